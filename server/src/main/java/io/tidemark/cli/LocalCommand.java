@@ -114,6 +114,9 @@ final class LocalCommand implements Callable<Integer> {
             description = "longest timeout that a producer can request (default 900)")
     Optional<Integer> maxTransactionSeconds = Optional.empty();
 
+    @Mixin
+    TopicOptions topics;
+
     @Option(
             names = "--log-level",
             paramLabel = "LEVEL",
@@ -152,7 +155,7 @@ final class LocalCommand implements Callable<Integer> {
      * @throws ParameterException if the arguments do not fit together
      */
     ServerOptions options() {
-        ServerOptions options = ServerOptions.DEFAULT.withLocation(storage.location());
+        ServerOptions options = topics.applyTo(ServerOptions.DEFAULT.withLocation(storage.location()));
         options = options.withAccess(
                 new HttpAccessSettings(host.orElse(options.access().host()), allowedHosts, allowedOrigins));
         options = port.map(options::withPort).orElse(options);

@@ -99,6 +99,7 @@ public final class LocalServer implements AutoCloseable {
                                 settings.maxTransactionTimeout(),
                                 CACHE_BYTES,
                                 /* sealsInBackground= */ true)
+                        .withTopicDefaults(options.topicDefaults())
                         .withCommitInterval(options.commitIntervalOrDefault()));
         HandlerDependencies service =
                 new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());

@@ -4,6 +4,7 @@ import io.tidemark.TidemarkSettings;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.server.http.HttpAccessSettings;
 import io.tidemark.server.kafka.admin.BrokerSettings;
+import io.tidemark.topic.TopicDefaults;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -21,6 +22,8 @@ import java.util.function.Consumer;
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions
  * @param maintenanceInterval time between two maintenance runs; absent if maintenance never runs
  * @param commitInterval how long the requests of Kafka producers are collected for one write; absent for the default
+ * @param topicDefaults what a new topic gets on either port if its creator does not choose
+ * @param createsTopics false if a topic is never created just because a Kafka client uses its name
  */
 public record ServerOptions(
         int port,
@@ -31,7 +34,9 @@ public record ServerOptions(
         Optional<Duration> maintenanceInterval,
         Optional<Duration> commitInterval,
         LogLevel logLevel,
-        HttpAccessSettings access) {
+        HttpAccessSettings access,
+        TopicDefaults topicDefaults,
+        boolean createsTopics) {
     private static final Duration COMMIT_INTERVAL_ON_AWS = Duration.ofMillis(250);
 
     public static final ServerOptions DEFAULT = new ServerOptions(
@@ -43,7 +48,9 @@ public record ServerOptions(
             Optional.of(Duration.ofSeconds(30)),
             Optional.empty(),
             LogLevel.WARN,
-            HttpAccessSettings.LOCAL);
+            HttpAccessSettings.LOCAL,
+            TopicDefaults.KAFKA,
+            true);
 
     /**
      * Returns the settings for Kafka clients. Automatic topic creation is off if the data is on AWS, so that a
@@ -52,7 +59,11 @@ public record ServerOptions(
     public BrokerSettings brokerSettings() {
         boolean isAlone = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
         return new BrokerSettings(
-                !(location instanceof StorageBackend.Aws), maxTransactionTimeout, Map.of(), isAlone, advertised);
+                createsTopics && !(location instanceof StorageBackend.Aws),
+                maxTransactionTimeout,
+                Map.of(),
+                isAlone,
+                advertised);
     }
 
     /** Returns whether only this machine can reach the server. */
@@ -122,6 +133,14 @@ public record ServerOptions(
         return with(copy -> copy.access = value);
     }
 
+    public ServerOptions withTopicDefaults(TopicDefaults value) {
+        return with(copy -> copy.topicDefaults = value);
+    }
+
+    public ServerOptions withCreatesTopics(boolean value) {
+        return with(copy -> copy.createsTopics = value);
+    }
+
     private ServerOptions with(Consumer<Copy> change) {
         Copy copy = new Copy();
         change.accept(copy);
@@ -134,7 +153,9 @@ public record ServerOptions(
                 copy.maintenanceInterval,
                 copy.commitInterval,
                 copy.logLevel,
-                copy.access);
+                copy.access,
+                copy.topicDefaults,
+                copy.createsTopics);
     }
 
     /** A copy of the options that can be changed. */
@@ -148,5 +169,7 @@ public record ServerOptions(
         Optional<Duration> commitInterval = commitInterval();
         LogLevel logLevel = logLevel();
         HttpAccessSettings access = access();
+        TopicDefaults topicDefaults = topicDefaults();
+        boolean createsTopics = createsTopics();
     }
 }

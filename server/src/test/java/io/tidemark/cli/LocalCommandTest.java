@@ -8,6 +8,7 @@ import io.tidemark.server.ServerOptions;
 import io.tidemark.server.StorageBackend;
 import io.tidemark.server.http.HttpAccessSettings;
 import io.tidemark.server.kafka.admin.BrokerSettings;
+import io.tidemark.topic.TopicDefaults;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -32,7 +33,25 @@ class LocalCommandTest {
                         Optional.of(Duration.ofSeconds(30)),
                         Optional.empty(),
                         LogLevel.WARN,
-                        HttpAccessSettings.LOCAL));
+                        HttpAccessSettings.LOCAL,
+                        TopicDefaults.KAFKA,
+                        true));
+    }
+
+    @Test
+    void topicOptionsSetTheDefaultsOfNewTopics() {
+        assertThat(parse("--default-partitions", "6", "--default-retention", "36h")
+                        .topicDefaults())
+                .isEqualTo(new TopicDefaults(6, Map.of("retention.ms", "129600000")));
+        assertThat(parse("--default-retention", "forever").topicDefaults().configs())
+                .isEqualTo(Map.of("retention.ms", "-1"));
+        assertThat(parse("--no-auto-create-topics").brokerSettings().createsTopics())
+                .isFalse();
+        assertRejected(
+                "--default-retention 30 is neither forever nor a time with a unit (ms, s, m, h or d), such as 30d",
+                "--default-retention",
+                "30");
+        assertRejected("--default-partitions 1001 is not a number from 1 to 1000", "--default-partitions", "1001");
     }
 
     @Test

@@ -84,7 +84,8 @@ public final class KafkaServer implements AutoCloseable {
         this.writer = tidemark.newIntervalWriter(Scheduler.on(appenders));
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "kafka-timer"));
         this.groups = new EmbeddedGroupCoordinator(tidemark, servers, settings, workers, timer, offsetMemory);
-        RequestHandlerRegistry served = new RequestHandlerRegistryFactory(tidemark, servers, settings, groups, workers)
+        RequestHandlerRegistry served = new RequestHandlerRegistryFactory(
+                        tidemark, servers, settings, limits, groups, workers)
                 .served(timer, writer, Clock.systemUTC());
         this.connections = new NetworkThread(served, limits, LISTENER, PlaintextChannels.create(LISTENER, limits));
         this.threads = List.of(daemon(connections, "kafka-network"), daemon(this::accept, "kafka-accept"));

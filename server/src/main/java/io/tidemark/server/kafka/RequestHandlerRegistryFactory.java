@@ -3,8 +3,10 @@ package io.tidemark.server.kafka;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.produce.IntervalWriter;
+import io.tidemark.server.kafka.admin.AbsentFeaturesApi;
 import io.tidemark.server.kafka.admin.AlterConfigsApi;
 import io.tidemark.server.kafka.admin.ApiVersionsApi;
+import io.tidemark.server.kafka.admin.BrokerConfigs;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.admin.ClusterMembership;
 import io.tidemark.server.kafka.admin.CreatePartitionsApi;
@@ -13,11 +15,15 @@ import io.tidemark.server.kafka.admin.DeleteTopicsApi;
 import io.tidemark.server.kafka.admin.DescribeClusterApi;
 import io.tidemark.server.kafka.admin.DescribeConfigsApi;
 import io.tidemark.server.kafka.admin.DescribeLogDirsApi;
+import io.tidemark.server.kafka.admin.DescribeQuorumApi;
 import io.tidemark.server.kafka.admin.DescribeTopicPartitionsApi;
+import io.tidemark.server.kafka.admin.ElectLeadersApi;
 import io.tidemark.server.kafka.admin.FindCoordinatorApi;
 import io.tidemark.server.kafka.admin.MetadataApi;
+import io.tidemark.server.kafka.admin.ReassignmentsApi;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator;
 import io.tidemark.server.kafka.group.GroupRequestForwarder;
+import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import io.tidemark.server.kafka.records.DeleteRecordsApi;
 import io.tidemark.server.kafka.records.DescribeProducersApi;
@@ -31,42 +37,53 @@ import io.tidemark.server.kafka.transaction.DescribeTransactionsApi;
 import io.tidemark.server.kafka.transaction.EndTxnApi;
 import io.tidemark.server.kafka.transaction.InitProducerIdApi;
 import io.tidemark.server.kafka.transaction.ListTransactionsApi;
+import io.tidemark.server.kafka.transaction.WriteTxnMarkersApi;
 import java.time.Clock;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AddOffsetsToTxnRequest;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
+import org.apache.kafka.common.requests.AlterClientQuotasRequest;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
+import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.CreatePartitionsRequest;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.common.requests.DeleteTopicsRequest;
-import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.DescribeProducersRequest;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
 import org.apache.kafka.common.requests.DescribeTransactionsRequest;
+import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
+import org.apache.kafka.common.requests.ElectLeadersRequest;
 import org.apache.kafka.common.requests.EndTxnRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.ListConfigResourcesRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.ListTransactionsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 
 /** Creates the registry that maps each Kafka request type to its handler. */
 record RequestHandlerRegistryFactory(
         Tidemark tidemark,
         ClusterMembership servers,
         BrokerSettings settings,
+        NetworkLimits limits,
         EmbeddedGroupCoordinator groups,
         Executor workers) {
 
@@ -83,6 +100,9 @@ record RequestHandlerRegistryFactory(
         served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);
         addRecords(served);
         addTopics(served);
+        addConfigs(served);
+        addCluster(served, clock);
+        addAbsentFeatures(served);
         addTransactions(served, writer, clock);
         new GroupRequestForwarder(groups, served, workers).addAll(tidemark);
         return served;
@@ -103,35 +123,64 @@ record RequestHandlerRegistryFactory(
 
     private void addTopics(RequestHandlerRegistry served) {
         TopicAdmin topics = tidemark.topics();
-        AlterConfigsApi alterConfigs = new AlterConfigsApi(topics);
+
         served.addBlocking(ApiKeys.METADATA, MetadataRequest.class, new MetadataApi(topics, servers, settings)::answer);
         served.addBlocking(
                 ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
                 DescribeTopicPartitionsRequest.class,
                 new DescribeTopicPartitionsApi(topics, servers)::answer);
-        served.addBlocking(ApiKeys.CREATE_TOPICS, CreateTopicsRequest.class, new CreateTopicsApi(topics)::answer);
+        served.addBlocking(
+                ApiKeys.CREATE_TOPICS, CreateTopicsRequest.class, new CreateTopicsApi(topics, servers)::answer);
         served.addBlocking(ApiKeys.DELETE_TOPICS, DeleteTopicsRequest.class, new DeleteTopicsApi(topics)::answer);
         served.addBlocking(
-                ApiKeys.CREATE_PARTITIONS, CreatePartitionsRequest.class, new CreatePartitionsApi(topics)::answer);
-        served.addBlocking(
-                ApiKeys.DESCRIBE_CONFIGS,
-                DescribeConfigsRequest.class,
-                new DescribeConfigsApi(topics, servers.self(), settings)::answer);
-        served.addBlocking(ApiKeys.ALTER_CONFIGS, AlterConfigsRequest.class, alterConfigs::answer);
-        served.addBlocking(
-                ApiKeys.INCREMENTAL_ALTER_CONFIGS, IncrementalAlterConfigsRequest.class, alterConfigs::answer);
+                ApiKeys.CREATE_PARTITIONS,
+                CreatePartitionsRequest.class,
+                new CreatePartitionsApi(topics, servers)::answer);
         served.addBlocking(
                 ApiKeys.DESCRIBE_CLUSTER, DescribeClusterRequest.class, new DescribeClusterApi(servers)::answer);
         served.addBlocking(
                 ApiKeys.FIND_COORDINATOR,
                 FindCoordinatorRequest.class,
                 new FindCoordinatorApi(servers.self(), groups::coordinatorOf)::answer);
-        // MirrorMaker asks for ACLs. If it gets SECURITY_DISABLED, it continues without copying ACLs.
+    }
+
+    private void addConfigs(RequestHandlerRegistry served) {
+        TopicAdmin topics = tidemark.topics();
+        BrokerConfigs configs =
+                new BrokerConfigs(servers.self(), settings, limits, topics.defaults(), groups.settings());
+        DescribeConfigsApi describe = new DescribeConfigsApi(topics, servers, configs);
+        AlterConfigsApi alter = new AlterConfigsApi(topics);
+        served.addBlocking(ApiKeys.DESCRIBE_CONFIGS, DescribeConfigsRequest.class, describe::answer);
+        served.addBlocking(ApiKeys.LIST_CONFIG_RESOURCES, ListConfigResourcesRequest.class, describe::answer);
+        served.addBlocking(ApiKeys.ALTER_CONFIGS, AlterConfigsRequest.class, alter::answer);
+        served.addBlocking(ApiKeys.INCREMENTAL_ALTER_CONFIGS, IncrementalAlterConfigsRequest.class, alter::answer);
+    }
+
+    private void addCluster(RequestHandlerRegistry served, Clock clock) {
+        ReassignmentsApi reassignments = new ReassignmentsApi(tidemark.topics(), servers);
         served.addBlocking(
-                ApiKeys.DESCRIBE_ACLS,
-                DescribeAclsRequest.class,
-                (request, source) ->
-                        request.getErrorResponse(new SecurityDisabledException("This server has no ACLs.")));
+                ApiKeys.ALTER_PARTITION_REASSIGNMENTS, AlterPartitionReassignmentsRequest.class, reassignments::answer);
+        served.addBlocking(
+                ApiKeys.LIST_PARTITION_REASSIGNMENTS, ListPartitionReassignmentsRequest.class, reassignments::answer);
+        served.addBlocking(
+                ApiKeys.ELECT_LEADERS, ElectLeadersRequest.class, new ElectLeadersApi(tidemark.topics())::answer);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_QUORUM, DescribeQuorumRequest.class, new DescribeQuorumApi(servers, clock)::answer);
+    }
+
+    private static void addAbsentFeatures(RequestHandlerRegistry served) {
+        for (ApiKeys api : List.of(ApiKeys.DESCRIBE_ACLS, ApiKeys.CREATE_ACLS, ApiKeys.DELETE_ACLS)) {
+            served.addBlocking(api, AbstractRequest.class, AbsentFeaturesApi::acls);
+        }
+        served.addBlocking(ApiKeys.SASL_HANDSHAKE, AbstractRequest.class, AbsentFeaturesApi::login);
+        served.addBlocking(ApiKeys.SASL_AUTHENTICATE, AbstractRequest.class, AbsentFeaturesApi::login);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
+                DescribeUserScramCredentialsRequest.class,
+                AbsentFeaturesApi::describeUsers);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_CLIENT_QUOTAS, DescribeClientQuotasRequest.class, AbsentFeaturesApi::describeQuotas);
+        served.addBlocking(ApiKeys.ALTER_CLIENT_QUOTAS, AlterClientQuotasRequest.class, AbsentFeaturesApi::alterQuotas);
     }
 
     private void addTransactions(RequestHandlerRegistry served, IntervalWriter writer, Clock clock) {
@@ -147,6 +196,8 @@ record RequestHandlerRegistryFactory(
                 ApiKeys.ADD_OFFSETS_TO_TXN,
                 AddOffsetsToTxnRequest.class,
                 new AddOffsetsToTxnApi(tidemark, groups::partition)::answer);
+        served.addTransactional(
+                ApiKeys.WRITE_TXN_MARKERS, WriteTxnMarkersRequest.class, new WriteTxnMarkersApi(tidemark)::answer);
         served.addBlocking(
                 ApiKeys.LIST_TRANSACTIONS,
                 ListTransactionsRequest.class,

@@ -1,18 +1,16 @@
 package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.TopicAdmin;
-import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
-import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
@@ -20,9 +18,11 @@ import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsReso
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.AlterConfigsRequest;
 import org.apache.kafka.common.requests.AlterConfigsResponse;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 
@@ -43,56 +43,71 @@ public final class AlterConfigsApi {
     /** Changes only the configs that the request contains. */
     public AbstractResponse answer(IncrementalAlterConfigsRequest request, ClientRequestContext source) {
         IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
-        for (AlterConfigsResource resource : request.data().resources()) {
-            Optional<KafkaErrorDetails> refusal = alter(
-                    resource.resourceType(),
-                    resource.resourceName(),
-                    request.data().validateOnly(),
-                    topic -> changes(topic, resource));
+        Set<ConfigResource> repeated = AdminErrors.repeated(
+                request.data().resources(), each -> resource(each.resourceType(), each.resourceName()));
+        for (AlterConfigsResource asked : request.data().resources()) {
+            ConfigResource resource = resource(asked.resourceType(), asked.resourceName());
+            ApiError error = repeated.contains(resource)
+                    ? invalid(AdminErrors.REPEATED)
+                    : alter(resource, asked.configs(), request.data().validateOnly());
             response.responses()
                     .add(new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
-                            .setResourceType(resource.resourceType())
-                            .setResourceName(resource.resourceName())
-                            .setErrorCode(
-                                    refusal.map(found -> found.error().code()).orElse((short) 0))
-                            .setErrorMessage(
-                                    refusal.map(KafkaErrorDetails::message).orElse(null)));
+                            .setResourceType(asked.resourceType())
+                            .setResourceName(asked.resourceName())
+                            .setErrorCode(error.error().code())
+                            .setErrorMessage(error.message()));
         }
         return new IncrementalAlterConfigsResponse(response);
     }
 
-    private static ResultOrError<List<TopicConfigChange>> changes(Topic topic, AlterConfigsResource resource) {
-        List<TopicConfigChange> changes = new ArrayList<>();
-        for (AlterableConfig wanted : resource.configs()) {
-            ResultOrError<TopicConfigChange> change = TopicConfigConverter.change(topic, wanted);
-            if (change instanceof ResultOrError.Failure<TopicConfigChange> refused) {
-                return ResultOrError.failure(refused.details());
-            }
-            change.map(changes::add);
+    private ApiError alter(ConfigResource resource, Collection<AlterableConfig> operations, boolean validateOnly) {
+        if (!AdminErrors.repeated(operations, AlterableConfig::name).isEmpty()) {
+            return invalid("The request changes a config twice.");
         }
-        return ResultOrError.of(changes);
+        for (AlterableConfig wanted : operations) {
+            if (OpType.forId(wanted.configOperation()) == null || (wanted.value() == null && !isDelete(wanted))) {
+                return invalid("The change of " + wanted.name() + " has no value, or an unknown operation.");
+            }
+        }
+        if (resource.type() == ConfigResource.Type.BROKER && operations.stream().allMatch(AlterConfigsApi::isDelete)) {
+            // A server has no changed configs, so there is nothing to delete. kafka-reassign-partitions does this.
+            return ApiError.NONE;
+        }
+        return apply(resource, validateOnly, topic -> TopicConfigConverter.changes(topic, operations));
+    }
+
+    private static boolean isDelete(AlterableConfig wanted) {
+        return wanted.configOperation() == OpType.DELETE.id();
     }
 
     /** Replaces all configs of the topic. A config that the request does not contain gets its default value again. */
     public AbstractResponse answer(AlterConfigsRequest request, ClientRequestContext source) {
         AlterConfigsResponseData response = new AlterConfigsResponseData();
-        for (AlterConfigsRequestData.AlterConfigsResource resource :
-                request.data().resources()) {
-            Optional<KafkaErrorDetails> refusal = alter(
-                    resource.resourceType(),
-                    resource.resourceName(),
-                    request.data().validateOnly(),
-                    topic -> ResultOrError.of(replacements(topic, resource)));
+        Set<ConfigResource> repeated = AdminErrors.repeated(
+                request.data().resources(), each -> resource(each.resourceType(), each.resourceName()));
+        for (AlterConfigsRequestData.AlterConfigsResource asked : request.data().resources()) {
+            ConfigResource resource = resource(asked.resourceType(), asked.resourceName());
+            ApiError error = repeated.contains(resource)
+                    ? invalid(AdminErrors.REPEATED)
+                    : replace(resource, asked, request.data().validateOnly());
             response.responses()
                     .add(new AlterConfigsResourceResponse()
-                            .setResourceType(resource.resourceType())
-                            .setResourceName(resource.resourceName())
-                            .setErrorCode(
-                                    refusal.map(found -> found.error().code()).orElse((short) 0))
-                            .setErrorMessage(
-                                    refusal.map(KafkaErrorDetails::message).orElse(null)));
+                            .setResourceType(asked.resourceType())
+                            .setResourceName(asked.resourceName())
+                            .setErrorCode(error.error().code())
+                            .setErrorMessage(error.message()));
         }
         return new AlterConfigsResponse(response);
+    }
+
+    private ApiError replace(
+            ConfigResource resource, AlterConfigsRequestData.AlterConfigsResource asked, boolean validateOnly) {
+        for (AlterConfigsRequestData.AlterableConfig config : asked.configs()) {
+            if (config.value() == null) {
+                return invalid("The config " + config.name() + " has the value null. Leave it out to get its default.");
+            }
+        }
+        return apply(resource, validateOnly, topic -> ResultOrError.of(replacements(topic, asked)));
     }
 
     private static List<TopicConfigChange> replacements(
@@ -100,10 +115,8 @@ public final class AlterConfigsApi {
         List<TopicConfigChange> changes = new ArrayList<>();
         Set<String> set = new HashSet<>();
         for (AlterConfigsRequestData.AlterableConfig config : resource.configs()) {
-            if (config.value() != null) {
-                set.add(config.name());
-                changes.add(TopicConfigChange.set(config.name(), config.value()));
-            }
+            set.add(config.name());
+            changes.add(TopicConfigChange.set(config.name(), config.value()));
         }
         topic.config().overrides().keySet().stream()
                 .filter(name -> !set.contains(name))
@@ -111,18 +124,23 @@ public final class AlterConfigsApi {
         return changes;
     }
 
-    /** Returns the error; empty if the configs were changed. */
-    private Optional<KafkaErrorDetails> alter(byte type, String name, boolean validateOnly, RequestedChanges wanted) {
-        if (ConfigResource.Type.forId(type) != ConfigResource.Type.TOPIC) {
-            return Optional.of(new KafkaErrorDetails(
-                    KafkaError.INVALID_REQUEST,
-                    "Only the configs of topics can be changed. The options of the server are given at its start."));
+    private ApiError apply(ConfigResource resource, boolean validateOnly, RequestedChanges wanted) {
+        if (resource.type() != ConfigResource.Type.TOPIC) {
+            return invalid(
+                    "Only the configs of topics can be changed. The options of the server are given at its start.");
         }
-        ResultOrError<?> altered = TopicName.parse(name)
+        return AdminErrors.of(AdminErrors.existingName(resource.name())
                 .then(topics::describe)
                 .then(topic -> validateOnly
                         ? wanted.changes(topic).then(topic.config()::altered).map(topic::withConfig)
-                        : topics.alterConfigs(topic.name(), wanted::changes));
-        return altered instanceof ResultOrError.Failure<?> refused ? Optional.of(refused.details()) : Optional.empty();
+                        : topics.alterConfigs(topic.name(), wanted::changes)));
+    }
+
+    private static ConfigResource resource(byte type, String name) {
+        return new ConfigResource(ConfigResource.Type.forId(type), name);
+    }
+
+    private static ApiError invalid(String message) {
+        return new ApiError(Errors.INVALID_REQUEST, message);
     }
 }

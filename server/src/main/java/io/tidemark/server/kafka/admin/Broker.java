@@ -1,6 +1,5 @@
 package io.tidemark.server.kafka.admin;
 
-import java.util.List;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 
 /**
@@ -14,13 +13,5 @@ public record Broker(String clusterId, int id, String host, int port) {
 
     MetadataResponseBroker metadata() {
         return new MetadataResponseBroker().setNodeId(id).setHost(host).setPort(port);
-    }
-
-    /**
-     * Returns the replicas of a partition that this server leads: only this server. Servers keep no copies, because the
-     * stores replicate the data.
-     */
-    List<Integer> replicas() {
-        return List.of(id);
     }
 }

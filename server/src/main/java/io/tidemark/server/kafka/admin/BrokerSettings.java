@@ -4,7 +4,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Settings that Kafka's brokers also have. Clients can read them with DescribeConfigs.
@@ -38,14 +37,5 @@ public record BrokerSettings(
      */
     public boolean hasGroups() {
         return isAlone || advertised.isPresent();
-    }
-
-    /** Returns the settings, keyed by their Kafka config names. */
-    Map<String, String> configs() {
-        return new TreeMap<>(Map.of(
-                "auto.create.topics.enable",
-                Boolean.toString(createsTopics),
-                "transaction.max.timeout.ms",
-                Long.toString(maxTransactionTimeout.toMillis())));
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.admin;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.cluster.ServerRegistry.Server;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,7 +134,8 @@ public final class ClusterMembership implements AutoCloseable {
         Membership own = membership.orElseThrow();
         long now = System.nanoTime();
         List<Server> alive = new ArrayList<>();
-        for (Server server : own.registry().all()) {
+        List<Server> registered = own.registry().all();
+        for (Server server : registered) {
             LastHeartbeat last = seen.get(server.incarnationId());
             if (last == null || last.heartbeats() != server.heartbeats()) {
                 last = new LastHeartbeat(server.heartbeats(), now);
@@ -145,6 +148,7 @@ public final class ClusterMembership implements AutoCloseable {
                 own.registry().remove(server);
             }
         }
+        seen.keySet().retainAll(registered.stream().map(Server::incarnationId).toList());
         alive.sort(Comparator.comparing(Server::nodeId));
         live = List.copyOf(alive);
     }
@@ -212,6 +216,18 @@ public final class ClusterMembership implements AutoCloseable {
         return all().stream()
                 .max(Comparator.comparing(server -> mix(31 * hash + server.id())))
                 .orElse(self);
+    }
+
+    /**
+     * Returns the node ids that clients see as the replicas of a partition, the leader first. Every server can serve every
+     * partition. If the topic's replication factor is higher than the number of servers, the ids repeat.
+     */
+    List<Integer> replicas(Topic topic, int partition) {
+        List<Integer> ids = all().stream().map(Broker::id).toList();
+        int first = Math.max(0, ids.indexOf(leader(topic.id(), partition).id()));
+        return IntStream.range(first, first + topic.replicationFactor())
+                .mapToObj(i -> ids.get(i % ids.size()))
+                .toList();
     }
 
     /** Hashes a number, so that similar numbers get very different hashes. This is the last step of murmur3. */

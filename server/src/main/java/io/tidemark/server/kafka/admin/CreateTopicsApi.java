@@ -12,25 +12,31 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
 
 /**
  * Answers CreateTopics requests. Accepts any replication factor, so that tools with a hard-coded factor work. The
- * factor is ignored, because the stores replicate the data.
+ * factor is only stored and reported, because the stores replicate the data.
  */
 public final class CreateTopicsApi {
     private static final short DEFAULT_REPLICATION = -1;
 
     private final TopicAdmin topics;
+    private final ClusterMembership servers;
 
-    public CreateTopicsApi(TopicAdmin topics) {
+    public CreateTopicsApi(TopicAdmin topics, ClusterMembership servers) {
+        this.servers = servers;
         this.topics = topics;
     }
 
@@ -64,13 +70,38 @@ public final class CreateTopicsApi {
                     Errors.INVALID_REPLICATION_FACTOR,
                     "The replication factor is " + topic.replicationFactor() + ", but must be 1 or more, or -1.");
         }
-        int partitions = hasAssignments ? topic.assignments().size() : topic.numPartitions();
         Map<String, String> configs = new HashMap<>();
-        topic.configs().stream()
-                .filter(config -> config.value() != null)
-                .forEach(config -> configs.put(config.name(), config.value()));
-        NewTopic wanted = new NewTopic(topic.name(), Optional.of(partitions), configs);
+        for (CreatableTopicConfig config : topic.configs()) {
+            if (config.value() == null) {
+                return failed(
+                        topic,
+                        Errors.INVALID_CONFIG,
+                        "The config " + config.name() + " has the value null. Leave it out to get its default.");
+            }
+            configs.put(config.name(), config.value());
+        }
+        int partitions = hasAssignments ? topic.assignments().size() : topic.numPartitions();
+        int factor = hasAssignments
+                ? topic.assignments().iterator().next().brokerIds().size()
+                : topic.replicationFactor();
+        Optional<ApiError> misassigned = checkAssignments(topic, factor);
+        if (misassigned.isPresent()) {
+            return failed(topic, misassigned.get().error(), misassigned.get().message());
+        }
+        NewTopic wanted = new NewTopic(topic.name(), Optional.of(partitions), configs, Optional.of(factor));
         return result(topic, request.data().validateOnly() ? topics.validate(wanted) : topics.create(wanted));
+    }
+
+    private Optional<ApiError> checkAssignments(CreatableTopic topic, int factor) {
+        if (IntStream.range(0, topic.assignments().size())
+                .anyMatch(partition -> topic.assignments().find(partition) == null)) {
+            return ReplicaAssignments.invalid(
+                    "The partitions must have the numbers 0, 1, 2 and so on, each of them once.");
+        }
+        List<List<Integer>> replicas = topic.assignments().stream()
+                .map(CreatableReplicaAssignment::brokerIds)
+                .toList();
+        return ReplicaAssignments.check(servers, replicas, factor, /* mayRepeat= */ false);
     }
 
     private static CreatableTopicResult result(CreatableTopic topic, ResultOrError<Topic> answer) {
@@ -80,21 +111,21 @@ public final class CreateTopicsApi {
         }
         Topic created = ((ResultOrError.Success<Topic>) answer).value();
         List<CreatableTopicConfigs> configs = created.config().described().stream()
-                .map(CreateTopicsApi::config)
+                .map(config -> config(created, config))
                 .toList();
         return new CreatableTopicResult()
                 .setName(topic.name())
                 .setTopicId(TopicNameResolver.uuid(created.id()))
                 .setNumPartitions(created.partitionCount())
-                .setReplicationFactor((short) 1)
+                .setReplicationFactor((short) created.replicationFactor())
                 .setConfigs(configs);
     }
 
-    private static CreatableTopicConfigs config(DescribedTopicConfig config) {
+    private static CreatableTopicConfigs config(Topic topic, DescribedTopicConfig config) {
         return new CreatableTopicConfigs()
                 .setName(config.name())
                 .setValue(config.value())
-                .setConfigSource(TopicConfigConverter.source(config));
+                .setConfigSource(TopicConfigConverter.source(topic.config(), config));
     }
 
     private static CreatableTopicResult failed(CreatableTopic topic, Errors error, String message) {

@@ -1,13 +1,14 @@
 package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicName;
-import java.util.Optional;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
@@ -26,14 +27,29 @@ public final class DeleteTopicsApi {
 
     public AbstractResponse answer(DeleteTopicsRequest request, ClientRequestContext source) {
         DeleteTopicsResponseData response = new DeleteTopicsResponseData();
-        request.topics().forEach(topic -> response.responses().add(delete(topic)));
+        Set<DeleteTopicState> repeated = AdminErrors.repeated(request.topics(), topic -> topic);
+        for (DeleteTopicState topic : new LinkedHashSet<>(request.topics())) {
+            response.responses()
+                    .add(result(
+                            topic,
+                            repeated.contains(topic)
+                                    ? ResultOrError.failure(KafkaError.INVALID_REQUEST, AdminErrors.REPEATED)
+                                    : delete(topic)));
+        }
         return new DeleteTopicsResponse(response);
     }
 
-    private DeletableTopicResult delete(DeleteTopicState topic) {
-        ResultOrError<Topic> deleted = topic.topicId().equals(Uuid.ZERO_UUID)
-                ? TopicName.parse(Optional.ofNullable(topic.name()).orElse("")).then(topics::delete)
-                : topics.delete(TopicNameResolver.id(topic.topicId()));
+    private ResultOrError<Topic> delete(DeleteTopicState topic) {
+        boolean hasId = !topic.topicId().equals(Uuid.ZERO_UUID);
+        if (hasId == (topic.name() != null)) {
+            return ResultOrError.failure(KafkaError.INVALID_REQUEST, "Give either the name or the id of a topic.");
+        }
+        return hasId
+                ? topics.delete(TopicNameResolver.id(topic.topicId()))
+                : AdminErrors.existingName(topic.name()).then(topics::delete);
+    }
+
+    private static DeletableTopicResult result(DeleteTopicState topic, ResultOrError<Topic> deleted) {
         if (deleted instanceof ResultOrError.Success<Topic> success) {
             return new DeletableTopicResult()
                     .setName(success.value().name().value())

@@ -27,7 +27,9 @@ public final class DescribeClusterApi {
         DescribeClusterResponseData response = new DescribeClusterResponseData()
                 .setEndpointType(BROKERS)
                 .setClusterId(servers.self().clusterId())
-                .setControllerId(servers.controllerId());
+                .setControllerId(servers.controllerId())
+                .setClusterAuthorizedOperations(
+                        AuthorizedOperations.CLUSTER.bits(request.data().includeClusterAuthorizedOperations()));
         servers.all()
                 .forEach(broker -> response.brokers()
                         .add(new DescribeClusterBroker()

@@ -2,61 +2,78 @@ package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
-import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.DescribedTopicConfig;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.message.ListConfigResourcesResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.apache.kafka.common.requests.ListConfigResourcesRequest;
+import org.apache.kafka.common.requests.ListConfigResourcesResponse;
+import org.apache.kafka.coordinator.group.GroupConfig;
+import org.apache.kafka.storage.internals.log.LogConfig;
 
-/** Answers DescribeConfigs requests, which read the configs of topics and of this server. */
+/** Answers DescribeConfigs and ListConfigResources requests, which read the configs of topics, groups and this server. */
 public final class DescribeConfigsApi {
-    private final TopicAdmin topics;
-    private final Broker broker;
-    private final BrokerSettings settings;
+    private static final Map<String, ConfigKey> TOPIC_KEYS = LogConfig.configKeys();
 
-    public DescribeConfigsApi(TopicAdmin topics, Broker broker, BrokerSettings settings) {
+    private final TopicAdmin topics;
+    private final ClusterMembership servers;
+    private final BrokerConfigs broker;
+
+    public DescribeConfigsApi(TopicAdmin topics, ClusterMembership servers, BrokerConfigs broker) {
         this.topics = topics;
+        this.servers = servers;
         this.broker = broker;
-        this.settings = settings;
     }
 
     public AbstractResponse answer(DescribeConfigsRequest request, ClientRequestContext source) {
-        boolean withSynonyms = request.data().includeSynonyms();
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
         for (DescribeConfigsResource resource :
                 new LinkedHashSet<>(request.data().resources())) {
-            response.results().add(describe(resource, withSynonyms));
+            response.results().add(describe(resource, request.data()));
         }
         return new DescribeConfigsResponse(response);
     }
 
-    private DescribeConfigsResult describe(DescribeConfigsResource resource, boolean withSynonyms) {
+    private DescribeConfigsResult describe(DescribeConfigsResource resource, DescribeConfigsRequestData request) {
+        ResultOrError<List<DescribeConfigsResourceResult>> configs = configs(resource);
+        ApiError error = AdminErrors.of(configs);
         DescribeConfigsResult result = new DescribeConfigsResult()
                 .setResourceType(resource.resourceType())
-                .setResourceName(resource.resourceName());
-        ResultOrError<List<DescribeConfigsResourceResult>> configs = configs(resource);
-        if (configs instanceof ResultOrError.Failure<List<DescribeConfigsResourceResult>> refused) {
-            KafkaErrorDetails refusal = refused.details();
-            return result.setErrorCode(refusal.error().code()).setErrorMessage(refusal.message());
-        }
-        Optional<List<String>> wanted = Optional.ofNullable(resource.configurationKeys());
-        for (DescribeConfigsResourceResult config :
-                ((ResultOrError.Success<List<DescribeConfigsResourceResult>>) configs).value()) {
-            if (wanted.filter(names -> !names.contains(config.name())).isEmpty()) {
-                result.configs().add(withSynonyms ? config.setSynonyms(List.of(synonym(config))) : config);
+                .setResourceName(resource.resourceName())
+                .setErrorCode(error.error().code())
+                .setErrorMessage(error.message());
+        Set<String> wanted = new HashSet<>(Objects.requireNonNullElse(resource.configurationKeys(), List.of()));
+        if (configs instanceof ResultOrError.Success<List<DescribeConfigsResourceResult>> found) {
+            for (DescribeConfigsResourceResult config : found.value()) {
+                if (wanted.isEmpty() || wanted.contains(config.name())) {
+                    result.configs()
+                            .add(config.setSynonyms(request.includeSynonyms() ? config.synonyms() : List.of())
+                                    .setDocumentation(request.includeDocumentation() ? config.documentation() : null));
+                }
             }
         }
         return result;
@@ -69,39 +86,95 @@ public final class DescribeConfigsApi {
             return TopicName.parse(name)
                     .then(topics::describe)
                     .map(topic -> topic.config().described().stream()
-                            .map(DescribeConfigsApi::topicConfig)
+                            .map(config -> topicConfig(topic.config(), config))
                             .toList());
         }
-        if (type == ConfigResource.Type.BROKER && (name.isEmpty() || name.equals(Integer.toString(broker.id())))) {
-            return ResultOrError.of(settings.configs().entrySet().stream()
-                    .map(config -> brokerConfig(config.getKey(), config.getValue()))
+        if (type == ConfigResource.Type.BROKER && name.isEmpty()) {
+            // This asks for the configs that were changed for all brokers while they run.
+            return ResultOrError.of(List.of());
+        }
+        if (type == ConfigResource.Type.BROKER
+                && name.equals(Integer.toString(servers.self().id()))) {
+            return ResultOrError.of(broker.names().stream()
+                    .map(config -> brokerConfig(config, config))
                     .toList());
+        }
+        if (type == ConfigResource.Type.GROUP && !name.isEmpty()) {
+            return ResultOrError.of(groupConfigs());
         }
         return ResultOrError.failure(
                 KafkaError.INVALID_REQUEST,
-                "There are no configs for " + type + " \"" + name + "\". Ask for a topic, or for broker " + broker.id()
-                        + ".");
+                "There are no configs for " + type + " \"" + name + "\". Ask for a topic, a group, or broker "
+                        + servers.self().id() + ".");
     }
 
-    private static DescribeConfigsResourceResult topicConfig(DescribedTopicConfig config) {
-        return new DescribeConfigsResourceResult()
-                .setName(config.name())
+    private static DescribeConfigsResourceResult topicConfig(TopicConfig topic, DescribedTopicConfig config) {
+        List<DescribeConfigsSynonym> synonyms = new ArrayList<>(BrokerConfigs.defaultsOf(topic, config.name()));
+        if (!config.isDefault()) {
+            synonyms.add(0, BrokerConfigs.synonym(config.name(), config.value(), ConfigSource.TOPIC_CONFIG));
+        }
+        return defined(Objects.requireNonNull(TOPIC_KEYS.get(config.name())))
                 .setValue(config.value())
-                .setConfigSource(TopicConfigConverter.source(config));
+                .setConfigSource(TopicConfigConverter.source(topic, config))
+                .setSynonyms(synonyms);
     }
 
-    private static DescribeConfigsResourceResult brokerConfig(String name, String value) {
-        return new DescribeConfigsResourceResult()
-                .setName(name)
-                .setValue(value)
+    /** Returns the configs that Kafka has for a single group. Here, all groups have the values of the server. */
+    private List<DescribeConfigsResourceResult> groupConfigs() {
+        return GroupConfig.configNames().stream()
+                .sorted()
+                .flatMap(name -> GroupConfig.brokerSynonym(name)
+                        .filter(broker.names()::contains)
+                        .map(synonym -> brokerConfig(name, synonym))
+                        .stream())
+                .toList();
+    }
+
+    private DescribeConfigsResourceResult brokerConfig(String shownName, String name) {
+        List<DescribeConfigsSynonym> synonyms = broker.synonyms(name);
+        return defined(BrokerConfigs.definition(name))
+                .setName(shownName)
+                .setValue(broker.value(name).orElse(null))
                 .setReadOnly(true)
-                .setConfigSource(ConfigSource.STATIC_BROKER_CONFIG.id());
+                .setConfigSource(
+                        synonyms.isEmpty()
+                                ? ConfigSource.DEFAULT_CONFIG.id()
+                                : synonyms.get(0).source())
+                .setSynonyms(synonyms);
     }
 
-    private static DescribeConfigsSynonym synonym(DescribeConfigsResourceResult config) {
-        return new DescribeConfigsSynonym()
-                .setName(config.name())
-                .setValue(config.value())
-                .setSource(config.configSource());
+    private static DescribeConfigsResourceResult defined(ConfigKey key) {
+        return new DescribeConfigsResourceResult()
+                .setName(key.name)
+                .setConfigType(DescribeConfigsResponse.ConfigType.valueOf(key.type.name())
+                        .id())
+                .setDocumentation(key.documentation);
+    }
+
+    /** Lists the resources that have configs. As in Kafka, a group is not listed while it has none of its own. */
+    public AbstractResponse answer(ListConfigResourcesRequest request, ClientRequestContext source) {
+        Set<Byte> types = request.data().resourceTypes().isEmpty()
+                ? request.supportedResourceTypes()
+                : Set.copyOf(request.data().resourceTypes());
+        if (!request.supportedResourceTypes().containsAll(types)) {
+            return request.getErrorResponse(Errors.UNSUPPORTED_VERSION.exception());
+        }
+        ListConfigResourcesResponseData response = new ListConfigResourcesResponseData();
+        for (byte type : types) {
+            names(ConfigResource.Type.forId(type))
+                    .forEach(name -> response.configResources()
+                            .add(new ListConfigResourcesResponseData.ConfigResource()
+                                    .setResourceType(type)
+                                    .setResourceName(name)));
+        }
+        return new ListConfigResourcesResponse(response);
+    }
+
+    private Stream<String> names(ConfigResource.Type type) {
+        return switch (type) {
+            case TOPIC -> topics.all().stream().map(topic -> topic.name().value());
+            case BROKER -> servers.all().stream().map(server -> Integer.toString(server.id()));
+            default -> Stream.empty();
+        };
     }
 }

@@ -85,17 +85,18 @@ public final class DescribeTopicPartitionsApi {
         DescribeTopicPartitionsResponseTopic described = new DescribeTopicPartitionsResponseTopic()
                 .setName(topic.name().value())
                 .setTopicId(TopicNameResolver.uuid(topic.id()))
-                .setIsInternal(topic.name().isInternal());
+                .setIsInternal(topic.name().isInternal())
+                .setTopicAuthorizedOperations(AuthorizedOperations.TOPIC.bits(true));
         for (int partition = from; partition < to; partition++) {
-            Broker leader = servers.leader(topic.id(), partition);
+            List<Integer> replicas = servers.replicas(topic, partition);
             described
                     .partitions()
                     .add(new DescribeTopicPartitionsResponsePartition()
                             .setPartitionIndex(partition)
-                            .setLeaderId(leader.id())
+                            .setLeaderId(replicas.get(0))
                             .setLeaderEpoch(Broker.LEADER_EPOCH)
-                            .setReplicaNodes(leader.replicas())
-                            .setIsrNodes(leader.replicas())
+                            .setReplicaNodes(replicas)
+                            .setIsrNodes(replicas)
                             .setEligibleLeaderReplicas(List.of())
                             .setLastKnownElr(List.of()));
         }

@@ -39,7 +39,9 @@ public final class MetadataApi {
     public AbstractResponse answer(MetadataRequest request, ClientRequestContext source) {
         MetadataResponseData response = new MetadataResponseData()
                 .setClusterId(servers.self().clusterId())
-                .setControllerId(servers.controllerId());
+                .setControllerId(servers.controllerId())
+                .setClusterAuthorizedOperations(
+                        AuthorizedOperations.CLUSTER.bits(request.data().includeClusterAuthorizedOperations()));
         servers.all().forEach(broker -> response.brokers().add(broker.metadata()));
         if (request.isAllTopics()) {
             topics.all().forEach(topic -> response.topics().add(metadata(topic)));
@@ -53,6 +55,8 @@ public final class MetadataApi {
                 }
             }
         }
+        int operations = AuthorizedOperations.TOPIC.bits(request.data().includeTopicAuthorizedOperations());
+        response.topics().forEach(topic -> topic.setTopicAuthorizedOperations(operations));
         return new MetadataResponse(response, request.version());
     }
 
@@ -89,7 +93,7 @@ public final class MetadataApi {
 
     private MetadataResponseTopic metadata(Topic topic) {
         List<MetadataResponsePartition> partitions = IntStream.range(0, topic.partitionCount())
-                .mapToObj(partition -> metadata(servers.leader(topic.id(), partition), partition))
+                .mapToObj(partition -> metadata(servers.replicas(topic, partition), partition))
                 .toList();
         return new MetadataResponseTopic()
                 .setName(topic.name().value())
@@ -98,12 +102,12 @@ public final class MetadataApi {
                 .setPartitions(partitions);
     }
 
-    private static MetadataResponsePartition metadata(Broker leader, int partition) {
+    private static MetadataResponsePartition metadata(List<Integer> replicas, int partition) {
         return new MetadataResponsePartition()
                 .setPartitionIndex(partition)
-                .setLeaderId(leader.id())
+                .setLeaderId(replicas.get(0))
                 .setLeaderEpoch(Broker.LEADER_EPOCH)
-                .setReplicaNodes(leader.replicas())
-                .setIsrNodes(leader.replicas());
+                .setReplicaNodes(replicas)
+                .setIsrNodes(replicas);
     }
 }

@@ -3,52 +3,69 @@ package io.tidemark.server.kafka.admin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.DescribedTopicConfig;
-import io.tidemark.topic.DescribedTopicConfig.ConfigValueSource;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** Converts topic configs between Kafka's protocol classes and Tidemark's classes. */
 final class TopicConfigConverter {
     private TopicConfigConverter() {}
 
-    static byte source(DescribedTopicConfig config) {
-        return config.source() == ConfigValueSource.DYNAMIC_TOPIC_CONFIG
-                ? ConfigSource.TOPIC_CONFIG.id()
+    /** Returns where a value comes from. A default that an option of a server has set counts as a broker's config. */
+    static byte source(TopicConfig configs, DescribedTopicConfig config) {
+        if (!config.isDefault()) {
+            return ConfigSource.TOPIC_CONFIG.id();
+        }
+        return configs.defaults().containsKey(config.name())
+                ? ConfigSource.STATIC_BROKER_CONFIG.id()
                 : ConfigSource.DEFAULT_CONFIG.id();
     }
 
     /**
-     * Converts one IncrementalAlterConfigs operation to a {@link TopicConfigChange}.
+     * Converts the operations of an IncrementalAlterConfigs request, which {@link AlterConfigsApi} has checked.
      *
-     * @param topic provides the current config value, which APPEND and SUBTRACT need
+     * @param topic provides the current config values, which APPEND and SUBTRACT need
      */
-    static ResultOrError<TopicConfigChange> change(Topic topic, AlterableConfig wanted) {
-        OpType operation = OpType.forId(wanted.configOperation());
-        if (operation == OpType.DELETE) {
-            return ResultOrError.of(TopicConfigChange.reset(wanted.name()));
+    static ResultOrError<List<TopicConfigChange>> changes(Topic topic, Collection<AlterableConfig> operations) {
+        List<TopicConfigChange> changes = new ArrayList<>();
+        for (AlterableConfig wanted : operations) {
+            OpType operation = OpType.forId(wanted.configOperation());
+            if (operation == OpType.SET) {
+                changes.add(TopicConfigChange.set(wanted.name(), wanted.value()));
+            } else if (operation == OpType.DELETE) {
+                // Like Kafka, accept any name here, even an unknown one.
+                if (topic.config().overrides().containsKey(wanted.name())) {
+                    changes.add(TopicConfigChange.reset(wanted.name()));
+                }
+            } else if (LogConfig.configType(wanted.name()).equals(Optional.of(ConfigDef.Type.LIST))) {
+                changes.add(changeList(topic, wanted, operation == OpType.APPEND));
+            } else {
+                return ResultOrError.failure(
+                        KafkaError.INVALID_CONFIG,
+                        operation + " works only for a config that is a list, but " + wanted.name()
+                                + " is none. Use SET.");
+            }
         }
-        if (operation == null || wanted.value() == null) {
-            return ResultOrError.failure(
-                    KafkaError.INVALID_REQUEST,
-                    "The change of " + wanted.name() + " has no value, or an unknown operation.");
-        }
-        if (operation == OpType.SET) {
-            return ResultOrError.of(TopicConfigChange.set(wanted.name(), wanted.value()));
-        }
-        List<String> changed = new ArrayList<>(elements(value(topic, wanted.name())));
-        List<String> given = elements(wanted.value());
-        changed.removeAll(given);
-        if (operation == OpType.APPEND) {
-            changed.addAll(given);
-        }
-        return ResultOrError.of(TopicConfigChange.set(wanted.name(), String.join(",", changed)));
+        return ResultOrError.of(changes);
+    }
+
+    private static TopicConfigChange changeList(Topic topic, AlterableConfig wanted, boolean appends) {
+        Set<String> changed = new LinkedHashSet<>(elements(value(topic, wanted.name())));
+        // As in Kafka, an empty value is one empty element.
+        Arrays.stream(wanted.value().split(",")).map(String::trim).forEach(appends ? changed::add : changed::remove);
+        return TopicConfigChange.set(wanted.name(), String.join(",", changed));
     }
 
     private static String value(Topic topic, String name) {

@@ -24,9 +24,9 @@ final class CoordinatorSettings {
     private CoordinatorSettings() {}
 
     /** @param chosen settings that override the defaults of Tidemark and of Kafka */
-    static GroupCoordinatorConfig with(Map<String, String> chosen) {
+    static AbstractConfig with(Map<String, String> chosen) {
         Map<String, Object> all = new HashMap<>(TIDEMARK);
         all.putAll(chosen);
-        return new GroupCoordinatorConfig(new AbstractConfig(GroupCoordinatorConfig.CONFIG_DEF, all, false));
+        return new AbstractConfig(GroupCoordinatorConfig.CONFIG_DEF, all, false);
     }
 }

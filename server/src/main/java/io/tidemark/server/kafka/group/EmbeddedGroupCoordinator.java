@@ -85,7 +85,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         this.tidemark = tidemark;
         this.servers = servers;
         this.settings = settings;
-        this.config = CoordinatorSettings.with(settings.groups());
+        this.config = new GroupCoordinatorConfig(CoordinatorSettings.with(settings.groups()));
         this.workers = workers;
         this.leaderElection = new CoordinatorLeaderElection(tidemark, servers, timer, offsetBudget);
         this.log = new CoordinatorLogReader(tidemark);
@@ -138,6 +138,11 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         leaderElection.balance(topic);
         hasTopic = true;
         return true;
+    }
+
+    /** Returns the values of all settings of Kafka's coordinator, by name. */
+    public Map<String, ?> settings() {
+        return CoordinatorSettings.with(settings.groups()).values();
     }
 
     /** Returns the coordinator. Starts it if it does not run yet. */

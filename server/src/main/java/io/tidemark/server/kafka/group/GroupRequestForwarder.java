@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.group;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.server.kafka.admin.AuthorizedOperations;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
@@ -160,8 +161,14 @@ public final class GroupRequestForwarder {
                         .service()
                         .describeGroups(
                                 source.context(), distinct(request.data().groups()))
-                        .thenApply(described ->
-                                new DescribeGroupsResponse(new DescribeGroupsResponseData().setGroups(described))));
+                        .thenApply(described -> {
+                            int operations = AuthorizedOperations.GROUP.bits(
+                                    request.data().includeAuthorizedOperations());
+                            described.stream()
+                                    .filter(group -> group.errorCode() == Errors.NONE.code())
+                                    .forEach(group -> group.setAuthorizedOperations(operations));
+                            return new DescribeGroupsResponse(new DescribeGroupsResponseData().setGroups(described));
+                        }));
         add(
                 ApiKeys.DELETE_GROUPS,
                 DeleteGroupsRequest.class,
@@ -178,8 +185,15 @@ public final class GroupRequestForwarder {
                         .service()
                         .consumerGroupDescribe(
                                 source.context(), distinct(request.data().groupIds()))
-                        .thenApply(described -> new ConsumerGroupDescribeResponse(
-                                new ConsumerGroupDescribeResponseData().setGroups(described))));
+                        .thenApply(described -> {
+                            int operations = AuthorizedOperations.GROUP.bits(
+                                    request.data().includeAuthorizedOperations());
+                            described.stream()
+                                    .filter(group -> group.errorCode() == Errors.NONE.code())
+                                    .forEach(group -> group.setAuthorizedOperations(operations));
+                            return new ConsumerGroupDescribeResponse(
+                                    new ConsumerGroupDescribeResponseData().setGroups(described));
+                        }));
         add(
                 ApiKeys.STREAMS_GROUP_DESCRIBE,
                 StreamsGroupDescribeRequest.class,
@@ -187,8 +201,15 @@ public final class GroupRequestForwarder {
                         .service()
                         .streamsGroupDescribe(
                                 source.context(), distinct(request.data().groupIds()))
-                        .thenApply(described -> new StreamsGroupDescribeResponse(
-                                new StreamsGroupDescribeResponseData().setGroups(described))));
+                        .thenApply(described -> {
+                            int operations = AuthorizedOperations.GROUP.bits(
+                                    request.data().includeAuthorizedOperations());
+                            described.stream()
+                                    .filter(group -> group.errorCode() == Errors.NONE.code())
+                                    .forEach(group -> group.setAuthorizedOperations(operations));
+                            return new StreamsGroupDescribeResponse(
+                                    new StreamsGroupDescribeResponseData().setGroups(described));
+                        }));
     }
 
     /** Removes repeated ids. Otherwise a small request could ask for a huge response. */

@@ -1,0 +1,41 @@
+package io.tidemark.server.kafka.admin;
+
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.TopicName;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.requests.ApiError;
+
+/** Helps to answer admin requests, which have one error for each topic or other resource. */
+final class AdminErrors {
+    static final String REPEATED = "The request contains this entry several times.";
+
+    private AdminErrors() {}
+
+    /** Returns the error of a result; {@link ApiError#NONE} for a success. */
+    static ApiError of(ResultOrError<?> result) {
+        return result instanceof ResultOrError.Failure<?> refused
+                ? new ApiError(
+                        refused.details().error().code(), refused.details().message())
+                : ApiError.NONE;
+    }
+
+    /** Returns the keys that several entries have. Kafka refuses all of these entries. */
+    static <T, K> Set<K> repeated(Collection<T> entries, Function<T, K> key) {
+        Set<K> seen = new HashSet<>();
+        return entries.stream().map(key).filter(each -> !seen.add(each)).collect(Collectors.toSet());
+    }
+
+    /** Parses the name of a topic that must exist. As in Kafka, an invalid name is just an unknown topic. */
+    static ResultOrError<TopicName> existingName(String name) {
+        ResultOrError<TopicName> parsed = TopicName.parse(name);
+        return parsed instanceof ResultOrError.Failure<TopicName> refused
+                ? ResultOrError.failure(
+                        KafkaError.UNKNOWN_TOPIC_OR_PARTITION, refused.details().message())
+                : parsed;
+    }
+}

@@ -1,0 +1,222 @@
+package io.tidemark.server.kafka.admin;
+
+import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
+import static org.apache.kafka.server.config.ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS;
+
+import io.tidemark.server.kafka.network.NetworkLimits;
+import io.tidemark.topic.DescribedTopicConfig;
+import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.TopicDefaults;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.ConfigKey;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.server.config.ConfigSynonym;
+import org.apache.kafka.server.config.ServerConfigs;
+import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
+import org.apache.kafka.storage.internals.log.CleanerConfig;
+import org.apache.kafka.storage.internals.log.LogConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configs that this server reports as a broker. They are those of Kafka that have a true value here; frameworks
+ * and consoles read them. Types, texts and defaults come from Kafka's definitions.
+ */
+public final class BrokerConfigs {
+    private static final Map<String, ConfigKey> DEFINITIONS = definitions();
+
+    /** The settings of the group coordinator that apply. There are no share groups and no files. */
+    private static final Pattern GROUP_SETTING = Pattern.compile(
+            "group\\.(consumer|streams|initial|min|max)\\..*|offset\\.metadata\\.max\\.bytes|offsets\\.(retention\\..*|topic\\.num\\.partitions)");
+
+    private final Set<String> names = new TreeSet<>();
+
+    /** The values that this server sets. The other configs have Kafka's default. */
+    private final Map<String, String> chosen = new HashMap<>();
+
+    /**
+     * Collects the configs of a server.
+     *
+     * @param groupSettings the values of all settings of Kafka's group coordinator
+     */
+    public BrokerConfigs(
+            Broker self,
+            BrokerSettings settings,
+            NetworkLimits limits,
+            TopicDefaults topics,
+            Map<String, ?> groupSettings) {
+        for (DescribedTopicConfig config : TopicConfig.DEFAULTS.described()) {
+            if (config.hasEffect()) {
+                names.addAll(namesOf(config.name()));
+            }
+        }
+        topics.configs().forEach((name, value) -> set(namesOf(name).get(0), value));
+        groupSettings.forEach((name, value) -> {
+            if (GROUP_SETTING.matcher(name).matches() && !definition(name).internalConfig) {
+                set(name, value);
+            }
+        });
+        set("advertised.listeners", "PLAINTEXT://" + Utils.formatAddress(self.host(), self.port()));
+        set("auto.create.topics.enable", settings.createsTopics());
+        set("broker.id", self.id());
+        set("connections.max.idle.ms", limits.maxIdle().toMillis());
+        set("default.replication.factor", 1);
+        set("delete.topic.enable", true);
+        set("max.connections", limits.maxConnections());
+        set("min.insync.replicas", 1);
+        set("node.id", self.id());
+        set("num.partitions", topics.partitionCount());
+        set("offsets.topic.replication.factor", 1);
+        set("socket.request.max.bytes", limits.maxRequestBytes());
+        set("transaction.max.timeout.ms", settings.maxTransactionTimeout().toMillis());
+        set("transaction.state.log.min.isr", 1);
+        set("transaction.state.log.replication.factor", 1);
+        set("unclean.leader.election.enable", false);
+    }
+
+    private static Map<String, ConfigKey> definitions() {
+        // Kafka defines these in libraries that the server does not contain.
+        ConfigDef others = new ConfigDef()
+                .define(
+                        "advertised.listeners",
+                        ConfigDef.Type.LIST,
+                        null,
+                        LOW,
+                        "The address at which clients reach this server.")
+                .define(
+                        "auto.create.topics.enable",
+                        ConfigDef.Type.BOOLEAN,
+                        true,
+                        LOW,
+                        "Whether a topic is created when a client asks for it.")
+                .define(
+                        "connections.max.idle.ms",
+                        ConfigDef.Type.LONG,
+                        600_000,
+                        LOW,
+                        "A connection without traffic is closed after this time.")
+                .define(
+                        "default.replication.factor",
+                        ConfigDef.Type.INT,
+                        1,
+                        LOW,
+                        "The replication factor of a new topic. The stores replicate the data.")
+                .define(
+                        "max.connections",
+                        ConfigDef.Type.INT,
+                        Integer.MAX_VALUE,
+                        LOW,
+                        "Above this number, the server closes the least used connection.")
+                .define("node.id", ConfigDef.Type.INT, null, LOW, "The id of this server.")
+                .define("num.partitions", ConfigDef.Type.INT, 1, LOW, "The number of partitions of a new topic.")
+                .define(
+                        "socket.request.max.bytes",
+                        ConfigDef.Type.INT,
+                        100 << 20,
+                        LOW,
+                        "The maximum size of a Produce request.")
+                .define(
+                        "transaction.max.timeout.ms",
+                        ConfigDef.Type.INT,
+                        900_000,
+                        LOW,
+                        "The longest timeout that a producer can request.")
+                .define(
+                        "transaction.state.log.min.isr",
+                        ConfigDef.Type.INT,
+                        2,
+                        LOW,
+                        "Always 1. The stores replicate transactions.")
+                .define(
+                        "transaction.state.log.replication.factor",
+                        ConfigDef.Type.SHORT,
+                        (short) 3,
+                        LOW,
+                        "Always 1. The stores replicate transactions.")
+                .define(
+                        "unclean.leader.election.enable",
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        LOW,
+                        "Always false. No server has an incomplete copy.");
+        Map<String, ConfigKey> all = new HashMap<>();
+        Stream.of(
+                        others,
+                        ServerConfigs.CONFIG_DEF,
+                        LogConfig.SERVER_CONFIG_DEF,
+                        CleanerConfig.CONFIG_DEF,
+                        RemoteLogManagerConfig.configDef(),
+                        GroupCoordinatorConfig.CONFIG_DEF)
+                .forEach(each -> all.putAll(each.configKeys()));
+        return all;
+    }
+
+    private void set(String name, @Nullable Object value) {
+        names.add(name);
+        String text = value instanceof String given ? given : ConfigDef.convertToString(value, definition(name).type);
+        if (text != null && !defaultValue(name).equals(Optional.of(text))) {
+            chosen.put(name, text);
+        }
+    }
+
+    Set<String> names() {
+        return Collections.unmodifiableSet(names);
+    }
+
+    static ConfigKey definition(String name) {
+        return Objects.requireNonNull(DEFINITIONS.get(name), name);
+    }
+
+    /** Returns the value of a config. Empty if a config in another unit applies, as for {@code log.retention.ms}. */
+    Optional<String> value(String name) {
+        return Optional.ofNullable(chosen.get(name)).or(() -> defaultValue(name));
+    }
+
+    /** Returns the values that a config of this server can come from. The first one applies. */
+    List<DescribeConfigsSynonym> synonyms(String name) {
+        return synonyms(name, Optional.ofNullable(chosen.get(name)));
+    }
+
+    /** Returns the broker's values that a config of a topic falls back to. A topic keeps the defaults of its creation. */
+    static List<DescribeConfigsSynonym> defaultsOf(TopicConfig topic, String name) {
+        List<String> alike = namesOf(name);
+        return alike.isEmpty()
+                ? List.of()
+                : synonyms(alike.get(0), Optional.ofNullable(topic.defaults().get(name)));
+    }
+
+    private static List<DescribeConfigsSynonym> synonyms(String name, Optional<String> chosen) {
+        return Stream.concat(
+                        chosen.map(value -> synonym(name, value, ConfigSource.STATIC_BROKER_CONFIG)).stream(),
+                        defaultValue(name).map(value -> synonym(name, value, ConfigSource.DEFAULT_CONFIG)).stream())
+                .toList();
+    }
+
+    static DescribeConfigsSynonym synonym(String name, String value, ConfigSource source) {
+        return new DescribeConfigsSynonym().setName(name).setValue(value).setSource(source.id());
+    }
+
+    /** Returns the broker's names for a topic config, such as {@code log.retention.ms} and {@code log.retention.hours}. */
+    private static List<String> namesOf(String topicConfig) {
+        return ALL_TOPIC_CONFIG_SYNONYMS.getOrDefault(topicConfig, List.of()).stream()
+                .map(ConfigSynonym::name)
+                .toList();
+    }
+
+    private static Optional<String> defaultValue(String name) {
+        ConfigKey key = definition(name);
+        return Optional.ofNullable(key.hasDefault() ? ConfigDef.convertToString(key.defaultValue, key.type) : null);
+    }
+}

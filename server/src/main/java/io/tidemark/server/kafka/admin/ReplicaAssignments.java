@@ -1,0 +1,40 @@
+package io.tidemark.server.kafka.admin;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
+
+/** Checks the lists of replicas that clients give for partitions. Only the length of a valid list is stored. */
+final class ReplicaAssignments {
+    private ReplicaAssignments() {}
+
+    /**
+     * Returns what is wrong with the replicas of some partitions, if anything.
+     *
+     * @param factor the length that each list must have
+     * @param mayRepeat whether a list may repeat servers if there are too few, as {@link ClusterMembership#replicas} does
+     */
+    static Optional<ApiError> check(
+            ClusterMembership servers, List<List<Integer>> assignments, int factor, boolean mayRepeat) {
+        List<Integer> ids = servers.all().stream().map(Broker::id).toList();
+        for (List<Integer> replicas : assignments) {
+            if (replicas.isEmpty() || !ids.containsAll(replicas)) {
+                return invalid("The replicas of a partition must be some of the brokers " + ids + ".");
+            }
+            if (Set.copyOf(replicas).size() < (mayRepeat ? Math.min(ids.size(), replicas.size()) : replicas.size())) {
+                return invalid("The replicas of a partition include a broker more than once.");
+            }
+            if (replicas.size() != factor) {
+                return invalid(
+                        "Each partition must have " + factor + " replicas, but one has " + replicas.size() + ".");
+            }
+        }
+        return Optional.empty();
+    }
+
+    static Optional<ApiError> invalid(String message) {
+        return Optional.of(new ApiError(Errors.INVALID_REPLICA_ASSIGNMENT, message));
+    }
+}

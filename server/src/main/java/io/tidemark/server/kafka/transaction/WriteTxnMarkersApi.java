@@ -1,0 +1,84 @@
+package io.tidemark.server.kafka.transaction;
+
+import io.tidemark.Tidemark;
+import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.topic.TopicName;
+import io.tidemark.transaction.EndTransactionRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.TransactionResult;
+import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
+import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
+import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
+
+/**
+ * Answers WriteTxnMarkers requests, which {@code kafka-transactions abort} sends. The request names partitions, but the
+ * whole transaction is aborted. Otherwise its producer could still commit the records in the other partitions.
+ */
+public final class WriteTxnMarkersApi {
+    private final Tidemark tidemark;
+
+    public WriteTxnMarkersApi(Tidemark tidemark) {
+        this.tidemark = tidemark;
+    }
+
+    public AbstractResponse answer(WriteTxnMarkersRequest request, ClientRequestContext source) {
+        Map<Long, Map<TopicPartition, Errors>> errors = new HashMap<>();
+        for (TxnMarkerEntry marker : request.markers()) {
+            Map<TopicPartition, Errors> ofProducer = errors.computeIfAbsent(marker.producerId(), id -> new HashMap<>());
+            marker.partitions()
+                    .forEach(partition -> ofProducer.put(partition, error(abort(marker, partition, source))));
+        }
+        return new WriteTxnMarkersResponse(errors);
+    }
+
+    private ResultOrError<?> abort(TxnMarkerEntry marker, TopicPartition partition, ClientRequestContext source) {
+        if (marker.transactionResult() == TransactionResult.COMMIT) {
+            return ResultOrError.failure(KafkaError.INVALID_REQUEST, "Only its producer can commit a transaction.");
+        }
+        ResultOrError<List<ActiveProducer>> producers = TopicName.parse(partition.topic())
+                .then(name -> tidemark.producers(new io.tidemark.topic.TopicPartition(name, partition.partition())));
+        boolean isOpen = producers instanceof ResultOrError.Success<List<ActiveProducer>> found
+                && found.value().stream()
+                        .anyMatch(active -> active.producer().producerId() == marker.producerId()
+                                && active.transactionStart().isPresent());
+        if (!isOpen) {
+            return producers;
+        }
+        return transactionalId(marker.producerId())
+                .then(id -> tidemark.endTransaction(new EndTransactionRequest(
+                        id,
+                        marker.producerId(),
+                        marker.producerEpoch(),
+                        /* committed= */ false,
+                        /* newEpoch= */ true,
+                        source.transactionDeadline())));
+    }
+
+    private ResultOrError<String> transactionalId(long producerId) {
+        List<String> ids = new ArrayList<>();
+        tidemark.forEachTransaction(transaction -> {
+            if (transaction.producer().producerId() == producerId) {
+                ids.add(transaction.transactionalId());
+            }
+        });
+        return ids.isEmpty()
+                ? ResultOrError.failure(
+                        KafkaError.INVALID_PRODUCER_ID_MAPPING, "No transactional id has this producer.")
+                : ResultOrError.of(ids.get(0));
+    }
+
+    private static Errors error(ResultOrError<?> result) {
+        return result instanceof ResultOrError.Failure<?> refused
+                ? Errors.forCode(FencedProducerErrorCodeChooser.code(refused.details(), false))
+                : Errors.NONE;
+    }
+}
