@@ -19,6 +19,8 @@ import io.tidemark.log.PartitionFetcher;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.log.PartitionOffsetsAndSizeReader;
 import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
+import io.tidemark.log.ReadableRange;
+import io.tidemark.log.ReadableRangeReader;
 import io.tidemark.log.RecentHeads;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
@@ -61,6 +63,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -91,6 +94,7 @@ public final class Tidemark {
     private final FetchPrefetcher prefetcher;
     private final MultiPartitionFetcher multiPartitionFetch;
     private final PartitionOffsetsAndSizeReader descriptions;
+    private final ReadableRangeReader readableRanges;
     private final DeleteRecordsService deleteRecords;
     private final InternalTopicWriter internalTopicWriter;
     private final ServerRegistry servers;
@@ -135,11 +139,12 @@ public final class Tidemark {
         this.descriptions = new PartitionOffsetsAndSizeReader(partitions, heads, environment.clock());
         this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment, objects.isLocal());
         this.multiPartitionFetch = new MultiPartitionFetcher(prefetcher, descriptions, environment.executor());
+        this.readableRanges = new ReadableRangeReader(partitions, partitionReader, environment.executor());
         this.deleteRecords = new DeleteRecordsService(partitions, tails, environment.executor());
         this.servers = new ServerRegistry(items);
         this.internalTopicWriter = new InternalTopicWriter(partitions, heads, append, transactions);
         this.subscriptions = new SubscriptionService(
-                items,
+                heads.observedItems(),
                 new SubscriptionService.LogAccess(
                         topics, partitions, heads, partitionReader, fetch, listOffsets, this::produce),
                 environment);
@@ -323,6 +328,15 @@ public final class Tidemark {
     /** Returns where the log of each partition begins and ends, in the order of the list. Reads no records. */
     public List<ResultOrError<PartitionOffsetsAndSize>> status(List<TopicPartition> asked) {
         return descriptions.status(asked);
+    }
+
+    /**
+     * Returns the offsets at which readers can still get records, to compute their lag.
+     *
+     * @param slowest the offset of the slowest reader in each partition
+     */
+    public Map<TopicPartition, ResultOrError<ReadableRange>> readableRanges(Map<TopicPartition, Long> slowest) {
+        return readableRanges.read(slowest);
     }
 
     /** Returns the idempotent producers that have recently written to a partition, like Kafka's DescribeProducers. */

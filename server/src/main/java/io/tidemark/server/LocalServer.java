@@ -56,6 +56,7 @@ public final class LocalServer implements AutoCloseable {
             Optional<GroupHttpApiAndLagMetric> groups,
             ScheduledFunctionInvoker maintenance,
             LocalSubscriptionDelivery delivery,
+            StoreMetrics storeMetrics,
             Executor storeCalls) {}
 
     private LocalServer(ItemAndObjectStores stores, HttpListener listener, KafkaServer kafka, Background background) {
@@ -90,9 +91,10 @@ public final class LocalServer implements AutoCloseable {
             throws StartupException {
         BrokerSettings settings = options.brokerSettings();
         LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(options.location());
+        StoreMetrics storeMetrics = new StoreMetrics(system.clock());
         Tidemark tidemark = new Tidemark(
-                stores.objects(),
-                delivery.watched(stores.items()),
+                storeMetrics.metered(stores.objects()),
+                storeMetrics.metered(stores.items()),
                 system,
                 new TidemarkSettings(
                                 options.maintenanceSettings(),
@@ -118,12 +120,16 @@ public final class LocalServer implements AutoCloseable {
                     new ScheduledFunctionInvoker(maintain, service.invocations(), options.maintenanceInterval());
             Optional<GroupHttpApiAndLagMetric> groups = settings.hasGroups()
                     ? Optional.of(new GroupHttpApiAndLagMetric(
-                            CLUSTER_ID, kafka.bootstrapServers(), system.clock(), dispatcher.registry()))
+                            CLUSTER_ID, kafka.bootstrapServers(), tidemark, system.clock(), dispatcher.registry()))
                     : Optional.empty();
             groups.ifPresent(endpoints -> dispatcher.add(endpoints.handlers()));
-            delivery.start(tidemark.subscriptions(), wake, service.invocations());
+            storeMetrics.start(dispatcher.registry());
+            delivery.start(tidemark, wake, service.invocations());
             return new LocalServer(
-                    stores, listener, kafka, new Background(groups, maintenance, delivery, system.executor()));
+                    stores,
+                    listener,
+                    kafka,
+                    new Background(groups, maintenance, delivery, storeMetrics, system.executor()));
         } catch (StartupException e) {
             listener.stop(Duration.ZERO);
             throw e;
@@ -200,6 +206,7 @@ public final class LocalServer implements AutoCloseable {
         listener.stop(GRACE);
         background.maintenance().close();
         background.delivery().close();
+        background.storeMetrics().close();
         if (background.storeCalls() instanceof ExecutorService threads) {
             awaitStoreCalls(threads);
         }

@@ -1,5 +1,6 @@
 package io.tidemark.server;
 
+import io.tidemark.Tidemark;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.delivery.HttpSubscriberInvoker;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
@@ -7,8 +8,6 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.record.RequestDeadline;
-import io.tidemark.store.ItemStore;
-import io.tidemark.subscription.HeadChangeNotifyingItemStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Duration;
@@ -59,11 +58,6 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         this.isActive = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
     }
 
-    /** Wraps the item store so that a write to a partition starts the delivery to the partition's subscribers. */
-    ItemStore watched(ItemStore items) {
-        return isActive ? new HeadChangeNotifyingItemStore(items, this::changed) : items;
-    }
-
     SubscriberInvocationConfig access() {
         return isActive
                 ? new SubscriberInvocationConfig(
@@ -77,16 +71,18 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
      * @param wake the job that restarts deliveries, for example after a failure. This class invokes it every
      *     minute, as a schedule does on AWS.
      */
-    void start(SubscriptionService all, Job wake, InvocationRunner invocations) {
+    void start(Tidemark tidemark, Job wake, InvocationRunner invocations) {
         if (isActive) {
+            SubscriptionService all = tidemark.subscriptions();
             subscriptions = Optional.of(all);
+            tidemark.newRecords().onSubscribedChange(this::changed);
             schedule = Optional.of(new ScheduledFunctionInvoker(wake, invocations, Optional.of(SCHEDULE)));
             run(() -> all.wakeAll(this::deliver));
         }
     }
 
     private void changed(PartitionId partition) {
-        if (subscriptions.isPresent() && changed.add(partition)) {
+        if (changed.add(partition)) {
             run(() -> {
                 changed.remove(partition);
                 subscriptions.orElseThrow().wake(List.of(partition), this::deliver);

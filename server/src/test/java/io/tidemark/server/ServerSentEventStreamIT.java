@@ -164,6 +164,8 @@ class ServerSentEventStreamIT {
         assertThat(metrics.headers().firstValue("content-type").orElseThrow()).startsWith("text/plain");
         assertThat(metrics.body())
                 .contains("tidemark_http_request_duration_seconds_count{operation=\"createTopic\",status=\"201\"}")
+                .containsPattern("tidemark_store_requests_total\\{kind=\"item_update\"} [1-9]")
+                .contains("tidemark_store_units_total{kind=\"write\"}", "tidemark_store_cost_dollars_per_month ")
                 .contains("jvm_memory_used_bytes");
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Attempts;
 import io.tidemark.layout.SubscriptionCursor.State;
+import io.tidemark.log.EndOfRecordsFinder;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.BatchByteRange;
@@ -28,6 +29,7 @@ import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -128,16 +130,20 @@ public final class SubscriptionService {
         creation.forEachPartition(topic, number -> {
             PartitionId partition = topic.partition(number);
             store.cursor(new SubscriptionAndPartition(partition, subscription.name()))
-                    .flatMap(cursor -> reader.read(partition, snapshot -> progress(number, cursor, snapshot)))
+                    .flatMap(cursor -> reader.read(
+                            partition,
+                            snapshot -> progress(new TopicPartition(topic.name(), number), cursor, snapshot)))
                     .ifPresent(progress -> partitions.put(number, progress));
         });
         return new SubscriptionStatus(subscription, List.copyOf(partitions.values()));
     }
 
-    private SubscriptionStatus.Progress progress(int partition, SubscriptionCursor cursor, PartitionSnapshot snapshot) {
+    private SubscriptionStatus.Progress progress(
+            TopicPartition partition, SubscriptionCursor cursor, PartitionSnapshot snapshot) {
         PartitionHead head = snapshot.head();
         long next = Math.max(cursor.next(), snapshot.logStartOffset());
-        long lag = Math.max(0, cursor.end(head) - next);
+        long end = cursor.end(head);
+        long lag = next < end ? Math.max(0, EndOfRecordsFinder.find(partition, snapshot, end) - next) : 0;
         Optional<Duration> behind = Optional.empty();
         if (lag > 0) {
             Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(next);
@@ -145,7 +151,7 @@ public final class SubscriptionService {
             long ageMs = Math.max(0, environment.clock().millis() - timestampMs);
             behind = timestampMs < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMs));
         }
-        return new SubscriptionStatus.Progress(partition, cursor, lag, behind);
+        return new SubscriptionStatus.Progress(partition.partition(), cursor, lag, behind);
     }
 
     /**

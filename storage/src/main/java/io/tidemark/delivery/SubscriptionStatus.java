@@ -13,7 +13,7 @@ public record SubscriptionStatus(Subscription subscription, List<Progress> parti
     /**
      * The progress in one partition.
      *
-     * @param lag number of offsets that are not delivered yet
+     * @param lag number of offsets from the next record to deliver up to the last committed record
      * @param behind age of the next record to deliver; empty if all records are delivered, or if the record has no
      *     timestamp
      */

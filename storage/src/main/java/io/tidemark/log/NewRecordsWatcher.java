@@ -3,6 +3,7 @@ package io.tidemark.log;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.PartitionHeadStore.Origin;
 import io.tidemark.partition.PartitionHeadStore.SeenHead;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +46,8 @@ public final class NewRecordsWatcher {
     /** A partition is still polled for this time after its last use, because a consumer pauses between fetches. */
     private static final long PAUSE_MS = 2 * TICK_MS;
 
+    private static final long MAX_POLL_DELAY_MS = 10_000;
+
     /** A partition is forgotten after this time without a reader. */
     private static final long MAX_UNUSED_MS = 5_000;
 
@@ -53,6 +57,7 @@ public final class NewRecordsWatcher {
     private final PartitionHeadStore heads;
     private final Clock clock;
     private final Map<PartitionId, WatchedPartition> watched = new HashMap<>();
+    private volatile Consumer<PartitionId> subscribers = partition -> {};
 
     /** A partition with readers. Guarded by the lock of the watcher. */
     private static final class WatchedPartition {
@@ -61,6 +66,9 @@ public final class NewRecordsWatcher {
 
         /** The highest offsets that this process has seen. Empty if the head is missing or could not be read. */
         Optional<PartitionOffsets> offsets = Optional.empty();
+
+        /** Whether the partition had a reader at the last tick. */
+        boolean isPolled;
 
         long seenMs;
         long usedMs;
@@ -82,8 +90,7 @@ public final class NewRecordsWatcher {
         }
 
         boolean isDue(long nowMs) {
-            boolean hasReader = !waiting.isEmpty() || nowMs - usedMs <= PAUSE_MS;
-            return hasReader && ageMs(nowMs) >= intervalMs(nowMs) - TICK_MS / 2;
+            return isPolled && ageMs(nowMs) >= intervalMs(nowMs) - TICK_MS / 2;
         }
 
         void see(SeenHead head, boolean isOwnUpdate) {
@@ -156,7 +163,7 @@ public final class NewRecordsWatcher {
         asked.forEach(id -> Optional.ofNullable(watched.get(id)).ifPresent(each -> each.waiting.remove(reader)));
     }
 
-    /** Returns the offsets of a partition without a request. They are at most 2.5 seconds old. */
+    /** Returns the offsets of a partition without a request. They are at most 2.5 seconds old, unless polls are late. */
     public Optional<PartitionOffsets> recentOffsets(TopicPartition partition) {
         return find(partition).flatMap(this::recentOffsets);
     }
@@ -164,7 +171,9 @@ public final class NewRecordsWatcher {
     private synchronized Optional<PartitionOffsets> recentOffsets(PartitionId id) {
         WatchedPartition partition = use(id);
         long nowMs = partition.usedMs;
-        return partition.offsets.filter(known -> partition.ageMs(nowMs) <= partition.intervalMs(nowMs) + PAUSE_MS);
+        // If each reader made up for a late poll with its own reads, a busy server would get even busier.
+        long maxAgeMs = partition.isPolled ? MAX_POLL_DELAY_MS : partition.intervalMs(nowMs) + PAUSE_MS;
+        return partition.offsets.filter(known -> partition.ageMs(nowMs) <= maxAgeMs);
     }
 
     /**
@@ -208,10 +217,20 @@ public final class NewRecordsWatcher {
      * Takes note of a head, and wakes the readers that it concerns.
      *
      * @param head empty if the head is missing or cannot be read
-     * @param isOwnUpdate whether the head is the result of an update by this process
      */
-    public void see(PartitionId id, Optional<SeenHead> head, boolean isOwnUpdate) {
-        update(id, head, isOwnUpdate).forEach(reader -> reader.complete(true));
+    public void see(PartitionId id, Optional<SeenHead> head, Origin origin) {
+        update(id, head, origin != Origin.READ).forEach(reader -> reader.complete(true));
+        if (origin == Origin.OWN_UPDATE_OF_SUBSCRIBED) {
+            subscribers.accept(id);
+        }
+    }
+
+    /**
+     * Sets the listener for each change that this process makes to a partition with subscriptions. Only a server that
+     * is alone with its stores delivers records, so there are no polls for it. It must be fast, and must not throw.
+     */
+    public void onSubscribedChange(Consumer<PartitionId> listener) {
+        subscribers = listener;
     }
 
     private synchronized List<CompletableFuture<Boolean>> update(
@@ -240,7 +259,7 @@ public final class NewRecordsWatcher {
         List<PartitionId> due = due(nowMs);
         Map<PartitionId, PartitionHead> polled = pollOrNothing(due);
         for (PartitionId id : due) {
-            see(id, Optional.ofNullable(polled.get(id)).map(head -> new SeenHead(head, nowMs)), false);
+            see(id, Optional.ofNullable(polled.get(id)).map(head -> new SeenHead(head, nowMs)), Origin.READ);
         }
     }
 
@@ -255,6 +274,7 @@ public final class NewRecordsWatcher {
 
     private synchronized List<PartitionId> due(long nowMs) {
         watched.values().removeIf(each -> each.waiting.isEmpty() && Math.abs(nowMs - each.usedMs) > MAX_UNUSED_MS);
+        watched.values().forEach(each -> each.isPolled = !each.waiting.isEmpty() || nowMs - each.usedMs <= PAUSE_MS);
         return watched.entrySet().stream()
                 .filter(each -> each.getValue().isDue(nowMs))
                 .map(Map.Entry::getKey)

@@ -10,6 +10,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -34,7 +35,7 @@ public final class PartitionHeadStore {
             new LruCache<>(HeapShare.PARTITION_HEADS.bytes(), Entry::heapBytes);
     private final AtomicLong logicalClock = new AtomicLong();
     private final AtomicLong highestObjectCutoffMs = new AtomicLong();
-    private volatile Listener listener = (partition, head, isOwnUpdate) -> {};
+    private volatile Listener listener = (partition, head, origin) -> {};
 
     /** Creates a store for callers that do not ask for the age of a head. */
     public PartitionHeadStore(ItemStore items) {
@@ -50,7 +51,21 @@ public final class PartitionHeadStore {
     @FunctionalInterface
     public interface Listener {
         /** @param head empty if the head is missing or damaged */
-        void see(PartitionId partition, Optional<SeenHead> head, boolean isOwnUpdate);
+        void see(PartitionId partition, Optional<SeenHead> head, Origin origin);
+    }
+
+    /** How this process got a head. */
+    public enum Origin {
+        /** From a read, or with the refusal of an update. */
+        READ,
+        OWN_UPDATE,
+        /** An update of a partition that has subscriptions. On AWS, DynamoDB Streams reports such an update. */
+        OWN_UPDATE_OF_SUBSCRIBED;
+
+        private static Origin ofUpdate(Item head) {
+            Optional<ItemValue> flag = head.attribute(PartitionHead.SUBSCRIBED_FLAG.attribute());
+            return flag.equals(Optional.of(PartitionHead.SUBSCRIBED)) ? OWN_UPDATE_OF_SUBSCRIBED : OWN_UPDATE;
+        }
     }
 
     /** A head, and the time on this process's clock when it was requested from the store. */
@@ -147,7 +162,7 @@ public final class PartitionHeadStore {
         ItemKey key = PartitionHead.key(partition);
         Moment requested = thisMoment();
         Optional<PartitionHead> read = items.get(key).map(item -> PartitionHead.decode(key, item));
-        cache(partition, read, requested, false);
+        cache(partition, read, requested, Origin.READ);
         return read.map(head -> new CachedHead(head, requested.logicalTime()));
     }
 
@@ -162,7 +177,8 @@ public final class PartitionHeadStore {
     public Map<PartitionId, PartitionHead> readAll(List<PartitionId> partitions) {
         Moment requested = thisMoment();
         Map<PartitionId, PartitionHead> heads = readAll(partitions, items::getAll);
-        partitions.forEach(partition -> cache(partition, Optional.ofNullable(heads.get(partition)), requested, false));
+        partitions.forEach(
+                partition -> cache(partition, Optional.ofNullable(heads.get(partition)), requested, Origin.READ));
         return heads;
     }
 
@@ -210,12 +226,15 @@ public final class PartitionHeadStore {
     public ConditionalWriteResult<PartitionHead> update(PartitionId partition, ItemUpdate update) {
         ItemKey key = PartitionHead.key(partition);
         Moment requested = thisMoment();
-        ConditionalWriteResult<PartitionHead> outcome =
-                items.update(key, update).map(item -> PartitionHead.decode(key, item));
+        ConditionalWriteResult<Item> written = items.update(key, update);
+        ConditionalWriteResult<PartitionHead> outcome = written.map(item -> PartitionHead.decode(key, item));
         Optional<PartitionHead> head = outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied
                 ? Optional.of(applied.item())
                 : ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome).current();
-        cache(partition, head, requested, outcome instanceof ConditionalWriteResult.Applied);
+        Origin origin = written instanceof ConditionalWriteResult.Applied<Item> applied
+                ? Origin.ofUpdate(applied.item())
+                : Origin.READ;
+        cache(partition, head, requested, origin);
         return outcome;
     }
 
@@ -231,14 +250,18 @@ public final class PartitionHeadStore {
                 ConditionalWriteResult<Item> outcome = super.update(key, update);
                 if (outcome instanceof ConditionalWriteResult.Applied<Item> applied) {
                     PartitionHead.partitionOf(key)
-                            .ifPresent(partition -> cache(partition, decode(key, applied.item()), requested, true));
+                            .ifPresent(partition -> cache(
+                                    partition,
+                                    decode(key, applied.item()),
+                                    requested,
+                                    Origin.ofUpdate(applied.item())));
                 }
                 return outcome;
             }
         };
     }
 
-    private void cache(PartitionId partition, Optional<PartitionHead> head, Moment requested, boolean isOwnUpdate) {
+    private void cache(PartitionId partition, Optional<PartitionHead> head, Moment requested, Origin origin) {
         Optional<Entry> received = head.map(seen -> new Entry(seen, requested));
         if (received.isPresent()) {
             highestObjectCutoffMs.accumulateAndGet(received.get().head().objectCutoffMs(), Math::max);
@@ -246,7 +269,7 @@ public final class PartitionHeadStore {
         } else {
             cache.remove(partition);
         }
-        listener.see(partition, received.map(Entry::seen), isOwnUpdate);
+        listener.see(partition, received.map(Entry::seen), origin);
     }
 
     /**

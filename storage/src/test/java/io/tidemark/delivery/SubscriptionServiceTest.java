@@ -17,6 +17,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicName;
@@ -143,6 +144,21 @@ final class SubscriptionServiceTest {
         env.deliver();
 
         assertThat(env.calls).containsExactlyInAnyOrder(List.of("c"), List.of("d"));
+    }
+
+    @Test
+    void markerAndAbortedRecordAfterTheLastRecordAreNoLag() {
+        env.subscribe();
+        value(subscriptions.pause(TOPIC, NAME));
+        TransactionWritingProcess writer = new TransactionWritingProcess(env.log);
+        writer.write(0, TransactionWritingProcess.transaction(7, 0), 0);
+        writer.commit(0, TransactionWritingProcess.transaction(7, 0));
+        writer.write(0, TransactionWritingProcess.transaction(8, 0), 0);
+        assertThat(env.progress(0).lag()).isEqualTo(1);
+
+        writer.abort(0, TransactionWritingProcess.transaction(8, 0));
+
+        assertThat(env.progress(0).lag()).isEqualTo(1);
     }
 
     @Test

@@ -217,6 +217,17 @@ final class NewRecordsWatcherTest {
         assertThat(watcher.recentOffsets(partition(0))).isEmpty();
     }
 
+    @Test
+    void offsetsStayValidForSomeSecondsWhileAPollIsLate() {
+        assertThat(waitAtEnd(0)).isNotDone();
+        tick(1);
+
+        env.passes(Duration.ofSeconds(5));
+        assertThat(watcher.recentOffsets(partition(0))).isPresent();
+        env.passes(Duration.ofSeconds(5));
+        assertThat(watcher.recentOffsets(partition(0))).isEmpty();
+    }
+
     @ParameterizedTest
     @EnumSource(IsolationLevel.class)
     void readerThatKeepsUpReadsOnlyAPageAfterEachSeal(IsolationLevel isolation) {

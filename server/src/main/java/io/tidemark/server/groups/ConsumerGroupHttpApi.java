@@ -1,6 +1,7 @@
 package io.tidemark.server.groups;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.Tidemark;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
@@ -8,7 +9,7 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RestResourcePathAndName;
-import io.tidemark.server.groups.ConsumerGroupStateReader.Lag;
+import io.tidemark.server.groups.GroupLagReader.Lag;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -36,16 +37,18 @@ public final class ConsumerGroupHttpApi {
     private final RestResourcePathAndName cluster;
     private final Admin admin;
     private final ConsumerGroupStateReader groups;
+    private final GroupLagReader lagReader;
 
     /**
      * Creates the HTTP API for consumer groups.
      *
      * @param admin a Kafka admin client that is connected to this server
      */
-    public ConsumerGroupHttpApi(String clusterId, Admin admin) {
+    public ConsumerGroupHttpApi(String clusterId, Admin admin, Tidemark tidemark) {
         this.cluster = RestResourcePathAndName.cluster(clusterId);
         this.admin = admin;
         this.groups = new ConsumerGroupStateReader(admin);
+        this.lagReader = new GroupLagReader(admin, tidemark);
     }
 
     /** An operation that asks the group coordinator. */
@@ -58,8 +61,9 @@ public final class ConsumerGroupHttpApi {
                 "listConsumerGroups", handler(request -> list()),
                 "getConsumerGroup", handler(request -> describe(group(request))),
                 "listConsumers", handler(request -> consumers(group(request))),
-                "listConsumerLags", handler(request -> lags(id(request), groups.lags(group(request)))),
-                "getConsumerGroupLagSummary", handler(request -> summary(id(request), groups.lags(group(request)))),
+                "listConsumerLags", handler(request -> lags(group(request), lagReader.lags(id(request)))),
+                "getConsumerGroupLagSummary",
+                        handler(request -> summary(group(request).groupId(), lagReader.lags(id(request)))),
                 "resetConsumerGroupOffsets", handler(this::reset));
     }
 
@@ -144,7 +148,9 @@ public final class ConsumerGroupHttpApi {
                 .put("client_id", member.map(MemberDescription::clientId).orElse(null));
     }
 
-    private ObjectNode lags(String groupId, Collection<Lag> lags) {
+    private ObjectNode lags(ConsumerGroupDescription group, Collection<Lag> lags) {
+        String groupId = group.groupId();
+        Map<TopicPartition, MemberDescription> readers = ConsumerGroupStateReader.readers(group);
         RestResourcePathAndName resource = resource(groupId);
         List<ObjectNode> all = new ArrayList<>();
         for (Lag lag : lags) {
@@ -157,7 +163,7 @@ public final class ConsumerGroupHttpApi {
                     .put("current_offset", lag.committed())
                     .put("log_end_offset", lag.end())
                     .put("lag", lag.records());
-            putMember(json, lag.member());
+            putMember(json, Optional.ofNullable(readers.get(lag.partition())));
             all.add(json);
         }
         return resource.list("lags", "KafkaConsumerLagList", Optional.empty(), all);

@@ -1,6 +1,7 @@
 package io.tidemark.server.groups;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.tidemark.Tidemark;
 import io.tidemark.api.http.RouteHandler;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,7 +30,7 @@ public final class GroupHttpApiAndLagMetric implements AutoCloseable {
      * @param metrics registry for the lag metric
      */
     public GroupHttpApiAndLagMetric(
-            String clusterId, String bootstrapServers, Clock clock, PrometheusRegistry metrics) {
+            String clusterId, String bootstrapServers, Tidemark tidemark, Clock clock, PrometheusRegistry metrics) {
         this.admin = Admin.create(Map.of(
                 "bootstrap.servers",
                 bootstrapServers,
@@ -39,8 +40,8 @@ public final class GroupHttpApiAndLagMetric implements AutoCloseable {
                 (int) TIMEOUT.toMillis(),
                 "default.api.timeout.ms",
                 (int) TIMEOUT.toMillis()));
-        this.api = new ConsumerGroupHttpApi(clusterId, admin);
-        LagMonitor lags = new LagMonitor(admin, clock, metrics);
+        this.api = new ConsumerGroupHttpApi(clusterId, admin, tidemark);
+        LagMonitor lags = new LagMonitor(admin, tidemark, clock, metrics);
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "group-lag");
             thread.setDaemon(true);

@@ -175,7 +175,7 @@ public final class TestServer implements AutoCloseable {
                 .sum();
     }
 
-    private Tidemark process(StoreInterceptor interceptor) {
+    Tidemark process(StoreInterceptor interceptor) {
         return process(interceptor, Clock.systemUTC());
     }
 

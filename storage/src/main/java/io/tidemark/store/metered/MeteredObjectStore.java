@@ -5,6 +5,7 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.metered.StoreUsageCounter.Count;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,10 +13,32 @@ import java.util.Optional;
 public final class MeteredObjectStore implements ObjectStore {
     private final ObjectStore objects;
     private final StoreUsageCounter meter;
+    private final boolean isLocal;
 
+    /** Creates a store that Tidemark uses like a bucket, even if the objects are on this machine. */
     public MeteredObjectStore(ObjectStore objects, StoreUsageCounter meter) {
+        this(objects, meter, false);
+    }
+
+    private MeteredObjectStore(ObjectStore objects, StoreUsageCounter meter, boolean isLocal) {
         this.objects = objects;
         this.meter = meter;
+        this.isLocal = isLocal;
+    }
+
+    /** Returns a store that Tidemark uses exactly as it would use {@code objects}. */
+    public static MeteredObjectStore keepingLocality(ObjectStore objects, StoreUsageCounter meter) {
+        return new MeteredObjectStore(objects, meter, objects.isLocal());
+    }
+
+    @Override
+    public boolean isLocal() {
+        return isLocal;
+    }
+
+    @Override
+    public void checkFreeSpace() {
+        objects.checkFreeSpace();
     }
 
     @Override
@@ -37,6 +60,15 @@ public final class MeteredObjectStore implements ObjectStore {
         Optional<Bytes> range = objects.get(key, position, length);
         range.ifPresent(bytes -> meter.add(Count.OBJECT_BYTES_READ, bytes.size()));
         return range;
+    }
+
+    @Override
+    public boolean readInto(String key, long position, ByteBuffer target) {
+        meter.add(Count.OBJECT_GETS, 1);
+        int before = target.position();
+        boolean exists = objects.readInto(key, position, target);
+        meter.add(Count.OBJECT_BYTES_READ, target.position() - before);
+        return exists;
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.tidemark.subscription;
+package io.tidemark.simulation;
 
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.store.ConditionalWriteResult;
@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Item store that calls a listener after each change of a partition that has subscriptions. Only the local server uses
- * this class. On AWS, DynamoDB Streams reports these changes. Thread-safe if the listener is thread-safe.
+ * Item store that calls a listener after each change of a partition that has subscriptions. It stands in for DynamoDB
+ * Streams. Thread-safe if the listener is thread-safe.
  */
 public final class HeadChangeNotifyingItemStore extends ForwardingItemStore {
     private final Consumer<PartitionId> listener;
