@@ -6,7 +6,6 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static io.tidemark.simulation.TransactionWritingProcess.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Objects;
 import io.tidemark.Tidemark;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.record.ResultOrError;
@@ -20,6 +19,7 @@ import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,7 +95,8 @@ final class ReadableRangeReaderTest {
         Map<TopicPartition, ResultOrError<ReadableRange>> ranges =
                 server.readableRanges(Map.of(partition(0), 0L, partition(1), 0L));
 
-        assertThat(value(Objects.requireNonNull(ranges.get(partition(0)))).lagOf(0)).isEqualTo(2);
+        assertThat(value(Objects.requireNonNull(ranges.get(partition(0)))).lagOf(0))
+                .isEqualTo(2);
         assertThat(ranges.get(partition(1))).isInstanceOf(ResultOrError.Failure.class);
     }
 
@@ -106,7 +107,8 @@ final class ReadableRangeReaderTest {
     }
 
     private long lagOf(long offset) {
-        return value(Objects.requireNonNull(server.readableRanges(Map.of(partition(0), offset)).get(partition(0))))
+        return value(Objects.requireNonNull(
+                        server.readableRanges(Map.of(partition(0), offset)).get(partition(0))))
                 .lagOf(offset);
     }
 }
