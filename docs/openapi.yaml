@@ -1192,7 +1192,7 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     Error:
-      description: '406: no accepted type is available. 500: unexpected error. 503 with `Retry-After`: try again. 504: it is
+      description: '406: no accepted type is available. 500: unexpected error, or damaged data. 503 with `Retry-After`: try again. 504: it is
         unknown whether a batch was stored.'
       content:
         application/json:

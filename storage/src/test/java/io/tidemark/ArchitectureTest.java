@@ -55,6 +55,7 @@ class ArchitectureTest {
                     "sweep",
                     "compaction",
                     "maintenance",
+                    "migration",
                     "audit")
             .map(name -> ROOT + "." + name)
             .toList();

@@ -10,9 +10,11 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.functions.delivery.LambdaSubscriberInvoker;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
+import io.tidemark.migration.Migration;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.StoreUsageCounter;
@@ -85,6 +87,7 @@ final class HandlerDependencyFactory {
 
     private HandlerDependencies service(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, FunctionSettings settings) {
+        refuseNewerLayout(items, environment);
         StoreUsageCounter meter = new StoreUsageCounter();
         InvocationLogger observer =
                 new InvocationLogger(environment.clock(), log, meter, settings.metrics(), System.out::println);
@@ -106,6 +109,16 @@ final class HandlerDependencyFactory {
         priming.addAll(SnapStartWarmup.storeCalls(settings.handler(), objects, items));
         snapStartHooks = Optional.of(new SnapStartHooks(service, priming));
         return service;
+    }
+
+    /** Data of an earlier layout does not prevent the start, so that a deployment can come before the migration. */
+    private static void refuseNewerLayout(ItemStore items, RuntimeEnvironment environment) {
+        try {
+            new Migration(items, environment).refuseNewerLayout();
+        } catch (StoreUnavailableException e) {
+            // Each item has its own version too, so no request can misread newer data.
+            LOG.warn("cannot check the layout of the stored data, reason={}", e.getMessage());
+        }
     }
 
     private static SubscriberInvocationConfig delivery(FunctionSettings settings) {

@@ -2,9 +2,14 @@ package io.tidemark.functions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.StoreLayout;
+import io.tidemark.store.embedded.EmbeddedStore;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -26,6 +31,19 @@ class HandlerDependencyFactoryTest {
                     .isEmpty();
             wiring.close();
         }
+    }
+
+    @Test
+    void dataOfANewerLayoutPreventsTheStart() {
+        try (EmbeddedStore store = EmbeddedStore.open(directory)) {
+            store.items().put(StoreLayout.key(), StoreLayout.encode(ItemFormatVersion.NEWEST + 1), List.of());
+        }
+        HandlerDependencyFactory wiring = new HandlerDependencyFactory();
+
+        assertThatThrownBy(() -> wiring.service(
+                        Map.of("QUARKUS_LAMBDA_HANDLER", "admin", "TIDEMARK_STORE", "embedded:" + directory)))
+                .hasMessageContaining("Run the release that wrote it");
+        wiring.close();
     }
 
     @Test

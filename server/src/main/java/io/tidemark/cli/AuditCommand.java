@@ -10,9 +10,8 @@ import io.tidemark.server.LoggingSetup;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.store.embedded.DataDirectoryException;
 import io.tidemark.topic.TopicName;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,22 +92,17 @@ final class AuditCommand implements Callable<Integer> {
     }
 
     private static AuditReport audit(StorageBackend location, AuditScope scope) throws StartupException {
-        if (location instanceof StorageBackend.Directory directory) {
-            checkExists(directory.path());
-        }
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
-        try (ItemAndObjectStores stores = ItemAndObjectStores.open(location, environment)) {
-            return new DataIntegrityAudit(stores.objects(), stores.items(), environment.clock()).run(scope);
-        }
-    }
-
-    /**
-     * Throws an exception if the data directory does not exist. Without this check, opening the store would create an
-     * empty one.
-     */
-    private static void checkExists(Path directory) throws StartupException {
-        if (!EmbeddedStore.isIn(directory)) {
-            throw new StartupException("there is no data directory " + directory);
+        try (ItemAndObjectStores stores = ItemAndObjectStores.openReadOnly(location, environment)) {
+            stores.checkLayout(environment);
+            AuditReport report =
+                    new DataIntegrityAudit(stores.objects(), stores.items(), environment.clock()).run(scope);
+            return scope.topics().isEmpty() ? report.withDamagedFiles(stores.findDamage()) : report;
+        } catch (StartupException e) {
+            if (e.getCause() instanceof DataDirectoryException refusal && refusal.isDamage()) {
+                return AuditReport.NOTHING_CHECKED.withDamagedFiles(List.of(String.valueOf(refusal.getMessage())));
+            }
+            throw e;
         }
     }
 

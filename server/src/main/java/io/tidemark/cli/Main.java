@@ -37,7 +37,7 @@ import picocli.CommandLine.ScopeType;
 public final class Main {
     private static final List<Class<?>> COMMANDS = List.of(
             // in the order of the help
-            LocalCommand.class, AuditCommand.class, CompletionCommand.class);
+            LocalCommand.class, AuditCommand.class, MigrateCommand.class, CompletionCommand.class);
 
     private static final int HELP_WIDTH = 100;
 

@@ -2,6 +2,8 @@ package io.tidemark.server;
 
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.StoreLimitVariables;
+import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.migration.Migration;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
@@ -12,23 +14,77 @@ import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.aws.MissingCredentials;
 import io.tidemark.store.embedded.DataDirectoryException;
 import io.tidemark.store.embedded.EmbeddedStore;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The item store and the object store that a command has opened. They must be closed when the command ends. */
-public record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable closing) implements AutoCloseable {
+/**
+ * The item store and the object store that a command has opened. They must be closed when the command ends.
+ *
+ * @param embedded the owner of both stores, unless they are on AWS
+ */
+public record ItemAndObjectStores(
+        ObjectStore objects, ItemStore items, Optional<EmbeddedStore> embedded, Runnable closing)
+        implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ItemAndObjectStores.class);
 
     private static final ItemKey ANY_ITEM = new ItemKey("T", "-");
     private static final String ANY_OBJECT = "data/-";
 
     /**
-     * Opens the stores at a location.
+     * Opens the stores for a server. Converts a data directory of an earlier release. A table is only checked, because
+     * other processes may use it.
      *
      * @throws StartupException if the data directory, or the table and the bucket, cannot be used
      */
     public static ItemAndObjectStores open(StorageBackend location, RuntimeEnvironment environment)
+            throws StartupException {
+        ItemAndObjectStores stores = open(location, environment, path -> upgrade(path, environment));
+        try {
+            if (location instanceof StorageBackend.Directory directory) {
+                stores.convert(directory.path(), environment);
+            } else {
+                stores.checkLayout(environment);
+            }
+            return stores;
+        } catch (StoreUnavailableException | UnreadableItemException e) {
+            stores.close();
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        } catch (StartupException | RuntimeException e) {
+            stores.close();
+            throw e;
+        }
+    }
+
+    /** Opens existing stores for a {@link Migration}. Throws like {@link #open}. */
+    public static ItemAndObjectStores openForMigration(StorageBackend location, RuntimeEnvironment environment)
+            throws StartupException {
+        checkExists(location);
+        return open(location, environment, path -> upgrade(path, environment));
+    }
+
+    /** Opens existing stores, and changes no byte of a data directory. Throws like {@link #open}. */
+    public static ItemAndObjectStores openReadOnly(StorageBackend location, RuntimeEnvironment environment)
+            throws StartupException {
+        checkExists(location);
+        return open(location, environment, EmbeddedStore::openReadOnly);
+    }
+
+    private static void checkExists(StorageBackend location) throws StartupException {
+        if (location instanceof StorageBackend.Directory directory && !EmbeddedStore.isIn(directory.path())) {
+            throw new StartupException("there is no data directory " + directory.path());
+        }
+    }
+
+    private static EmbeddedStore upgrade(Path path, RuntimeEnvironment environment) {
+        return EmbeddedStore.openAndUpgrade(path, items -> new Migration(items, environment).refuseNewerLayout());
+    }
+
+    private static ItemAndObjectStores open(
+            StorageBackend location, RuntimeEnvironment environment, Function<Path, EmbeddedStore> openDirectory)
             throws StartupException {
         if (location instanceof StorageBackend.Endpoint endpoint) {
             return onAws(endpoint.settings(), environment);
@@ -38,10 +94,10 @@ public record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable
         }
         try {
             EmbeddedStore store = location instanceof StorageBackend.Directory directory
-                    ? EmbeddedStore.open(directory.path())
+                    ? openDirectory.apply(directory.path())
                     : EmbeddedStore.inMemory();
-            return new ItemAndObjectStores(store.objects(), store.items(), store::close);
-        } catch (DataDirectoryException e) {
+            return new ItemAndObjectStores(store.objects(), store.items(), Optional.of(store), store::close);
+        } catch (DataDirectoryException | UnreadableItemException e) {
             throw new StartupException(Optional.ofNullable(e.getMessage()).orElse("no data directory"), e);
         }
     }
@@ -54,7 +110,7 @@ public record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable
             // the error only at the first request.
             stores.items().get(ANY_ITEM);
             stores.objects().get(ANY_OBJECT, 0, 1);
-            return new ItemAndObjectStores(stores.objects(), stores.items(), stores::close);
+            return new ItemAndObjectStores(stores.objects(), stores.items(), Optional.empty(), stores::close);
         } catch (StoreUnavailableException e) {
             stores.close();
             Optional<String> credentials = MissingCredentials.explain(e);
@@ -75,6 +131,45 @@ public record ItemAndObjectStores(ObjectStore objects, ItemStore items, Runnable
         } catch (IllegalArgumentException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private void convert(Path directory, RuntimeEnvironment environment) {
+        Migration migration = new Migration(items, environment);
+        long layout = migration.layout();
+        if (layout == 1 || copyOfItemFiles().isPresent()) {
+            LOG.warn(
+                    "converting data directory {} from layout {} to layout {}, which earlier releases cannot open{}",
+                    directory,
+                    layout,
+                    Migration.NEWEST_LAYOUT,
+                    copyOfItemFiles()
+                            .map(copy -> "; a copy of the item files is in " + copy)
+                            .orElse(""));
+        }
+        migration.run(Migration.Mode.UNPACED, progress -> {}).damaged().forEach(LOG::error);
+    }
+
+    /**
+     * Checks that this release can read the data.
+     *
+     * @throws StartupException if the data needs a migration
+     * @throws UnreadableItemException if its layout is newer than this release
+     */
+    public void checkLayout(RuntimeEnvironment environment) throws StartupException {
+        if (new Migration(items, environment).layout() == 1) {
+            throw new StartupException("the data has layout 1 of an earlier release. To convert it, stop all processes"
+                    + " of that release and run `tidemark migrate`; see docs/upgrading.md");
+        }
+    }
+
+    /** Returns where the item files of a data directory were copied before its upgrade. */
+    public Optional<Path> copyOfItemFiles() {
+        return embedded.flatMap(EmbeddedStore::copyOfItemFiles);
+    }
+
+    /** Describes the damage in the files of a data directory. */
+    public List<String> findDamage() {
+        return embedded.map(EmbeddedStore::findDamage).orElse(List.of());
     }
 
     @Override

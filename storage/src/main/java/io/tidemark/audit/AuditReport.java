@@ -1,6 +1,7 @@
 package io.tidemark.audit;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Result of an audit: the problems that it has found, and how much data it has checked.
@@ -24,6 +25,8 @@ public record AuditReport(
         long orphanBytes) {
     public static final int MAX_FINDINGS = 1_000;
 
+    public static final AuditReport NOTHING_CHECKED = new AuditReport(List.of(), 0, 0, 0, 0, 0, 0);
+
     public AuditReport {
         findings = List.copyOf(findings);
     }
@@ -31,5 +34,22 @@ public record AuditReport(
     /** Returns the report for people: the problems with what to do, and the totals. */
     public String text() {
         return AuditReportFormatter.of(this);
+    }
+
+    /** Returns a copy that begins with this damage in the files of a data directory. */
+    public AuditReport withDamagedFiles(List<String> damage) {
+        List<AuditFinding> all = Stream.concat(
+                        damage.stream().map(text -> new AuditFinding(AuditRule.FILE_IS_INTACT, "data directory", text)),
+                        findings.stream())
+                .toList();
+        int listed = Math.min(all.size(), MAX_FINDINGS);
+        return new AuditReport(
+                all.subList(0, listed),
+                moreFindings + all.size() - listed,
+                partitions,
+                batches,
+                indexEntries,
+                orphanObjects,
+                orphanBytes);
     }
 }

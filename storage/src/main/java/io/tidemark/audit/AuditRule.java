@@ -9,6 +9,9 @@ public enum AuditRule {
             "An item cannot be read: it is damaged, or a newer release wrote it.",
             "If its layout version is newer, run the audit of that release. Otherwise restore the table to a time"
                     + " before the damage."),
+    FILE_IS_INTACT(
+            "A file of the data directory is missing, or does not contain what was written.",
+            "Keep a copy of the directory. Then follow the advice for each file."),
     HEAD_EXISTS(
             "A partition has no head: its records cannot be read, and nothing can be appended.",
             "Restore the table to a time when the head existed, or delete the topic and create it again."),
@@ -36,11 +39,13 @@ public enum AuditRule {
     OBJECT_IS_COMPLETE(
             "An object that the log needs is missing or has the wrong length.",
             "If the bucket has versioning, restore the object by removing its delete marker. Otherwise its records are"
-                    + " lost: consumers get KAFKA_STORAGE_ERROR for them until you delete the records."),
+                    + " lost: consumers get KAFKA_STORAGE_ERROR for them until you delete the records. In a data"
+                    + " directory, restore the object's file below objects/ from a backup."),
     BATCH_IS_VALID(
             "The bytes of a batch differ from what was appended.",
             "If the bucket has versioning, restore an earlier version of the object. Otherwise the batch is lost:"
-                    + " consumers get an error for it until you delete the records."),
+                    + " consumers get an error for it until you delete the records. In a data directory, restore"
+                    + " the object's file below objects/ from a backup."),
     SEGMENT_MATCHES_ITEM(
             "The item of a segment does not match the content of its object: lookups may return wrong offsets.",
             "Keep a copy of the item, report the problem, and restore the table to a time before it."),

@@ -10,6 +10,7 @@ import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.record.CorruptBatchException;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
@@ -138,7 +139,15 @@ public final class DataIntegrityAudit {
             AuditReportBuilder found = new AuditReportBuilder();
             Optional<Item> head = items.get(PartitionHead.key(partition));
             if (head.isPresent()) {
-                checkPartition(topic, partition, head.get(), deep, found);
+                try {
+                    checkPartition(topic, partition, head.get(), deep, found);
+                } catch (CorruptBatchException e) {
+                    // A local store refuses to return a damaged object.
+                    found.add(
+                            AuditRule.FILE_IS_INTACT,
+                            topic.name() + "-" + partition.partition(),
+                            e.details().message());
+                }
             } else if (exists(topic)) {
                 found.add(AuditRule.HEAD_EXISTS, topic.name() + "-" + partition.partition(), "the head is missing");
             }

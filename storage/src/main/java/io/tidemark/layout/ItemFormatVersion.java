@@ -55,8 +55,8 @@ public final class ItemFormatVersion {
             throw tooNew(name, version, newest);
         }
         if (version < CURRENT) {
-            throw new UnreadableItemException(name + " has layout version " + version + ". It was made by a build from"
-                    + " before the first release, which this release cannot read. Delete the data and start again.");
+            throw new UnreadableItemException(name + " has layout version " + version + " of an earlier release. To"
+                    + " convert the data, stop all processes of that release and run `tidemark migrate`.");
         }
         return attributes;
     }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * Varint encoding, as in Protocol Buffers: 7 bits per byte, lowest bits first, at most 10 bytes. Signed numbers use
  * zigzag encoding.
  */
-final class Varints {
+public final class Varints {
     static final int MAX_SIZE_BYTES = 10;
 
     private Varints() {}
@@ -30,7 +30,7 @@ final class Varints {
      * @throws UnreadableItemException if the number has more than 10 bytes
      * @throws java.nio.BufferUnderflowException if the buffer ends before the number is complete
      */
-    static long getUnsigned(ByteBuffer buffer) {
+    public static long getUnsigned(ByteBuffer buffer) {
         long number = 0;
         for (int shift = 0; shift < 7 * MAX_SIZE_BYTES; shift += 7) {
             byte next = buffer.get();
@@ -47,7 +47,7 @@ final class Varints {
         return zigzag >>> 1 ^ -(zigzag & 1);
     }
 
-    static int getUnsignedInt(ByteBuffer buffer) {
+    public static int getUnsignedInt(ByteBuffer buffer) {
         long number = getUnsigned(buffer);
         if (number < 0 || number > Integer.MAX_VALUE) {
             throw new UnreadableItemException("the packed number " + number + " is out of range");

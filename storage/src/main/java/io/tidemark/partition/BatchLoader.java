@@ -114,8 +114,12 @@ public final class BatchLoader {
         }
     }
 
-    private static StalePartitionHeadException gone(BatchSource.Stored source) {
-        return new StalePartitionHeadException("object " + source.objectKey() + " is gone");
+    private StalePartitionHeadException gone(BatchSource.Stored source) {
+        String message = "object " + source.objectKey() + " is gone";
+        return objects.describeLoss(source.objectKey())
+                .map(loss -> new StalePartitionHeadException(
+                        message, new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, loss)))
+                .orElseGet(() -> new StalePartitionHeadException(message));
     }
 
     /**
@@ -152,10 +156,14 @@ public final class BatchLoader {
     private static void addBatches(List<StoredBatch> batches, List<BatchByteRange> adjacent, ByteBuffer bytes) {
         int position = 0;
         for (BatchByteRange range : adjacent) {
-            if (bytes.limit() < position + range.sizeBytes()) {
-                throw damaged(range, "its object ends early");
+            try {
+                if (bytes.limit() < position + range.sizeBytes()) {
+                    throw damaged("its object ends early");
+                }
+                addBatches(batches, range, bytes.slice(position, range.sizeBytes()));
+            } catch (CorruptBatchException e) {
+                throw withSource(range, e);
             }
-            addBatches(batches, range, bytes.slice(position, range.sizeBytes()));
             position += range.sizeBytes();
         }
     }
@@ -197,7 +205,7 @@ public final class BatchLoader {
             position += batch.sizeBytes();
         }
         if (next - 1 != range.lastOffset()) {
-            throw damaged(range, "its run ends at offset " + (next - 1) + " instead of " + range.lastOffset());
+            throw damaged("its run ends at offset " + (next - 1) + " instead of " + range.lastOffset());
         }
     }
 
@@ -208,38 +216,52 @@ public final class BatchLoader {
     private static void addBlock(List<StoredBatch> batches, BatchByteRange range, ByteBuffer block) {
         boolean isCut = ((BatchSource.Stored) range.source()).content() == BatchByteRange.ContentKind.CUT_BLOCK;
         int position = 0;
+        long next = range.baseOffset();
         while (position < block.limit()) {
             ByteBuffer rest = block.slice(position, block.limit() - position);
+            // No checksum covers a base offset. So compare it with the batch before, also if its own batch is cut off.
+            if (position > 0 && rest.limit() >= BASE_OFFSET_SIZE_BYTES && rest.getLong(0) < next) {
+                throw damaged("offset " + rest.getLong(0) + " follows offset " + (next - 1));
+            }
             if (isCut && !StoredBatch.isComplete(rest)) {
                 return;
             }
             if (rest.limit() < BASE_OFFSET_SIZE_BYTES) {
-                throw damaged(range, "its block ends early");
+                throw damaged("its block ends early");
             }
             StoredBatch batch =
                     StoredBatch.withOffsetInPlace(rest.getLong(0), rest).verified();
             if (batch.baseOffset() < range.baseOffset() || batch.lastOffset() > range.lastOffset()) {
-                throw damaged(range, "it contains the offsets " + batch.baseOffset() + " to " + batch.lastOffset());
+                throw damaged("it contains the offsets " + batch.baseOffset() + " to " + batch.lastOffset());
             }
             batches.add(batch);
+            next = batch.lastOffset() + 1;
             position += batch.sizeBytes();
         }
     }
 
     private static StoredBatch checked(BatchByteRange range, StoredBatch batch) {
         if (batch.lastOffset() != range.lastOffset()) {
-            throw damaged(range, "its last offset is " + batch.lastOffset());
+            throw damaged("its last offset is " + batch.lastOffset());
         }
         if (batch.sizeBytes() != range.sizeBytes()) {
-            throw damaged(range, "it has " + batch.sizeBytes() + " bytes instead of " + range.sizeBytes());
+            throw damaged("it has " + batch.sizeBytes() + " bytes instead of " + range.sizeBytes());
         }
         return batch.verified();
     }
 
-    private static CorruptBatchException damaged(BatchByteRange range, String reason) {
+    private static CorruptBatchException damaged(String reason) {
+        return new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, reason);
+    }
+
+    private static CorruptBatchException withSource(BatchByteRange range, CorruptBatchException damage) {
+        String source =
+                range.source() instanceof BatchSource.Stored stored ? "object " + stored.objectKey() : "a marker";
         return new CorruptBatchException(
-                KafkaError.CORRUPT_MESSAGE,
-                "The batch at offset " + range.baseOffset() + " is damaged: " + reason + ". It was read from "
-                        + range.source() + ".");
+                damage.error(),
+                "The batch at offset " + range.baseOffset() + " is damaged: " + damage.getMessage()
+                        + ". It was read from " + source
+                        + ". `tidemark audit --deep` lists all damage, and what to do.",
+                damage);
     }
 }

@@ -44,6 +44,7 @@ public final class PartitionReader {
      *
      * @return the result; empty if the partition has no head
      * @throws StoreUnavailableException if the head still refers to missing data after {@link #MAX_ATTEMPTS} attempts
+     * @throws CorruptBatchException instead, if the object store knows that this data is lost
      */
     public <T> Optional<T> read(PartitionId partition, Function<PartitionSnapshot, T> query) {
         String reason = "";
@@ -55,6 +56,9 @@ public final class PartitionReader {
             try {
                 return Optional.of(query.apply(new PartitionSnapshot(partition, head.get(), heads, loader)));
             } catch (StalePartitionHeadException e) {
+                if (attempt == MAX_ATTEMPTS && e.getCause() instanceof CorruptBatchException loss) {
+                    throw loss;
+                }
                 reason = String.valueOf(e.getMessage());
                 LOG.debug("data has moved, partition={} attempt={} reason={}", partition, attempt, reason);
             }

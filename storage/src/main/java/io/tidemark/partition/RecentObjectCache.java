@@ -70,6 +70,11 @@ public final class RecentObjectCache implements ObjectStore {
     }
 
     @Override
+    public Optional<String> describeLoss(String key) {
+        return objects.describeLoss(key);
+    }
+
+    @Override
     public boolean isLocal() {
         return objects.isLocal();
     }

@@ -178,6 +178,11 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     @Override
+    public Optional<String> describeLoss(String key) {
+        return SmallObjectItem.key(key).isPresent() ? Optional.empty() : objects.describeLoss(key);
+    }
+
+    @Override
     public boolean isLocal() {
         return objects.isLocal();
     }

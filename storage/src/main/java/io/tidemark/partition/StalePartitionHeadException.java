@@ -1,10 +1,17 @@
 package io.tidemark.partition;
 
+import io.tidemark.record.CorruptBatchException;
+
 /** The data that a head refers to has moved, or was deleted. The caller must read the head again and retry. */
 public final class StalePartitionHeadException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public StalePartitionHeadException(String message) {
         super(message);
+    }
+
+    /** @param loss the error for the reader if fresh heads still refer to the data */
+    StalePartitionHeadException(String message, CorruptBatchException loss) {
+        super(message, loss);
     }
 }

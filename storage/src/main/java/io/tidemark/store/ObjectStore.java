@@ -110,6 +110,14 @@ public interface ObjectStore {
     default void checkFreeSpace() {}
 
     /**
+     * Describes for users what has happened to an object that must exist but does not, and what they can do. Returns
+     * empty if the store cannot know that the object is lost for good.
+     */
+    default Optional<String> describeLoss(String key) {
+        return Optional.empty();
+    }
+
+    /**
      * Lists the objects whose key begins with {@code prefix}, sorted by key.
      *
      * @param after the list contains only keys that come after this text. If the text is empty, the list begins with

@@ -99,8 +99,8 @@ final class PartitionHeadTest {
     void headWithOldFormatVersion1IsRejected() {
         assertThatThrownBy(() -> PartitionHead.decode(GOLDEN.key(), GOLDEN.with("v", ItemValue.of(1))))
                 .isInstanceOf(UnreadableItemException.class)
-                .hasMessageContaining("before the first release")
-                .hasMessageContaining("Delete the data");
+                .hasMessageContaining("of an earlier release")
+                .hasMessageContaining("run `tidemark migrate`");
     }
 
     @Test

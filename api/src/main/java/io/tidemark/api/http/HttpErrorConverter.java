@@ -64,7 +64,8 @@ public final class HttpErrorConverter {
      * status. Status 503 means "retry".
      *
      * <p>"Unknown topic" is retriable in Kafka, because brokers learn about new topics with a delay. Tidemark has no
-     * such delay, so this error gets status 404.
+     * such delay, so this error gets status 404. Kafka also calls a damaged batch retriable, but a retry reads the
+     * same bytes, so it gets status 500.
      */
     private static int errorCode(KafkaError error) {
         return switch (error) {
@@ -91,9 +92,8 @@ public final class HttpErrorConverter {
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> 41300;
             case OFFSET_OUT_OF_RANGE -> 41600;
             case INVALID_TIMESTAMP, INVALID_RECORD -> 42200;
-            case UNKNOWN_SERVER_ERROR -> 50002;
-            case CORRUPT_MESSAGE,
-                    NOT_LEADER_OR_FOLLOWER,
+            case UNKNOWN_SERVER_ERROR, CORRUPT_MESSAGE -> 50002;
+            case NOT_LEADER_OR_FOLLOWER,
                     REQUEST_TIMED_OUT,
                     COORDINATOR_NOT_AVAILABLE,
                     CONCURRENT_TRANSACTIONS,

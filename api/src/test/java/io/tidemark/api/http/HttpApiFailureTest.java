@@ -7,6 +7,7 @@ import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.route.RouteTable;
+import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
@@ -47,11 +48,18 @@ class HttpApiFailureTest {
     }
 
     @Test
-    void corruptBatchInTheStoreReturns503WithKafkaErrorCorruptMessage() {
+    void corruptBatchInTheStoreReturns500WithKafkaErrorCorruptMessage() {
         GatewayResponse response = failing(new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, "CRC at 5"));
-        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.statusCode()).isEqualTo(500);
         assertThat(StrictJsonMapper.read(response.body()).path("kafka_error").textValue())
                 .isEqualTo("CORRUPT_MESSAGE");
+    }
+
+    @Test
+    void itemOfAnEarlierReleaseReturnsTheAdviceToMigrate() {
+        GatewayResponse response = failing(new UnreadableItemException("run `tidemark migrate`"));
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).contains("run `tidemark migrate`");
     }
 
     @ParameterizedTest

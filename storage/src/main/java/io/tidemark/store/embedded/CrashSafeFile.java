@@ -1,13 +1,19 @@
 package io.tidemark.store.embedded;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.embedded.files.DamagedFileException;
+import io.tidemark.store.embedded.files.FileOpener;
+import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.h2.store.fs.FileBaseDefault;
 
 /**
@@ -19,11 +25,16 @@ import org.h2.store.fs.FileBaseDefault;
  * <p>So this class writes all changes to a {@link Journal} first, and then to the file. After a crash, it replays the
  * journal. If an fsync fails on a full disk, the changes stay in memory, and the next fsync tries again.
  *
+ * <p>The {@link Manifest} gets the checksum of the new content after the journal, and before the file changes. So after
+ * a crash, it matches the file with some or all of the journal's entries.
+ *
  * <p>During an fsync, other threads can read without waiting, but must not write.
  */
 final class CrashSafeFile extends FileBaseDefault {
     private final UninterruptibleFile file;
     private final Journal journal;
+    private final Manifest manifest;
+    private final BlockChecksums checksums = new BlockChecksums();
 
     /** Changes buffered until the next fsync. Access only in {@code synchronized} code. */
     private List<JournaledFileChange> pending = new ArrayList<>();
@@ -33,15 +44,63 @@ final class CrashSafeFile extends FileBaseDefault {
     /** Number of pending changes that are already in the journal. */
     private int journaled;
 
-    CrashSafeFile(UninterruptibleFile file, Journal journal) throws IOException {
+    /** Whether the manifest's checksum has matched the file, with the journal entries that were read so far. */
+    private boolean isVerified;
+
+    private CrashSafeFile(UninterruptibleFile file, Journal journal, Manifest manifest) {
         this.file = file;
         this.journal = journal;
-        journal.readAll(entry -> apply(JournaledFileChange.decode(entry)));
-        if (!journal.isEmpty()) {
-            file.sync();
-            journal.clear();
+        this.manifest = manifest;
+    }
+
+    /**
+     * Opens the file, and replays its journal in memory. Changes no file.
+     *
+     * @throws DamagedFileException if the content is not what was written
+     */
+    static CrashSafeFile open(Path path, Path journalPath, Manifest manifest, FileOpener opener) throws IOException {
+        CrashSafeFile opened = new CrashSafeFile(
+                opener.open(path), new Journal(opener.open(journalPath), Journal.MAX_BYTES), manifest);
+        try {
+            opened.replay();
+            return opened;
+        } catch (IOException e) {
+            opened.close();
+            throw e;
         }
-        this.length = file.length();
+    }
+
+    private synchronized void replay() throws IOException {
+        length = file.length();
+        verify();
+        journal.readAll(entry -> {
+            JournaledFileChange.decode(entry).forEach(this::change);
+            verify();
+        });
+        journaled = pending.size();
+        if (manifest.get(ItemFiles.DATABASE).isEmpty()) {
+            journal.checkNoEntryFollows();
+        } else if (!isVerified) {
+            throw new DamagedFileException(
+                    file.path(),
+                    "is damaged: its checksum is wrong. After a crash, the cause can also be a damaged or missing "
+                            + ItemFiles.DATABASE_JOURNAL);
+        }
+    }
+
+    private void verify() throws IOException {
+        Optional<Long> expected = manifest.get(ItemFiles.DATABASE);
+        isVerified = isVerified || (expected.isPresent() && expected.get() == checksum());
+    }
+
+    private synchronized long checksum() throws IOException {
+        return checksums.of(this);
+    }
+
+    /** Creates the file and its journal if they do not exist. */
+    void create() throws IOException {
+        file.create();
+        journal.create();
     }
 
     @Override
@@ -60,6 +119,8 @@ final class CrashSafeFile extends FileBaseDefault {
         for (JournaledFileChange change : pending) {
             if (change instanceof JournaledFileChange.WriteBytes write) {
                 write.overlay(position, bytes);
+            } else if (change.position() < position + count) {
+                Arrays.fill(bytes, (int) Math.max(0, change.position() - position), count, (byte) 0);
             }
         }
         target.put(bytes);
@@ -91,7 +152,7 @@ final class CrashSafeFile extends FileBaseDefault {
         synchronized (this) {
             group = List.copyOf(pending);
         }
-        if (group.isEmpty()) {
+        if (group.isEmpty() && manifest.get(ItemFiles.DATABASE).isPresent()) {
             return;
         }
         if (group.size() > journaled) {
@@ -99,6 +160,7 @@ final class CrashSafeFile extends FileBaseDefault {
             journal.sync();
             journaled = group.size();
         }
+        manifest.set(ItemFiles.DATABASE, checksum());
         apply(group);
         file.sync();
         journal.clear();
@@ -106,6 +168,8 @@ final class CrashSafeFile extends FileBaseDefault {
         synchronized (this) {
             pending = new ArrayList<>();
         }
+        // An older release truncates this journal before it refuses the directory. So leave it nothing to change.
+        journal.freeSpace();
     }
 
     private void apply(List<JournaledFileChange> changes) throws IOException {
@@ -133,7 +197,11 @@ final class CrashSafeFile extends FileBaseDefault {
 
     private void change(JournaledFileChange change) {
         pending.add(change);
-        length = change.lengthAfter(length);
+        long newLength = change.lengthAfter(length);
+        long changedTo =
+                newLength == length ? change.position() + change.bytes().size() : Math.max(length, newLength);
+        checksums.changed(Math.min(change.position(), length), changedTo);
+        length = newLength;
     }
 
     private static final class NoLock extends FileLock {

@@ -1,30 +1,31 @@
 package io.tidemark.store.embedded;
 
-import io.tidemark.store.embedded.files.UninterruptibleFile;
-import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.h2.store.fs.FilePath;
 import org.h2.store.fs.FilePathWrapper;
 
 /**
- * MVStore file system that opens paths with the prefix "tidemark:" as a {@link CrashSafeFile}. Must be public, because
- * MVStore creates it by reflection.
+ * MVStore file system that hands an open {@link CrashSafeFile} to MVStore, which accepts only names of files. Must be
+ * public, because MVStore creates it by reflection.
  */
 public final class CrashSafeFileSystem extends FilePathWrapper {
-    static final String JOURNAL_SUFFIX = ".journal";
-
     private static final String SCHEME = "tidemark";
+    private static final ThreadLocal<CrashSafeFile> OPENING = new ThreadLocal<>();
 
     static {
         FilePath.register(new CrashSafeFileSystem());
     }
 
-    /**
-     * Returns the file name that MVStore must use for this path, so that it opens the file as {@link CrashSafeFile}.
-     */
-    static String name(Path path) {
-        return SCHEME + ":" + path.toAbsolutePath();
+    /** Calls {@code open} with a name under which MVStore gets {@code file}. */
+    static void withName(Path path, CrashSafeFile file, Consumer<String> open) {
+        OPENING.set(file);
+        try {
+            open.accept(SCHEME + ":" + path.toAbsolutePath());
+        } finally {
+            OPENING.remove();
+        }
     }
 
     @Override
@@ -32,11 +33,14 @@ public final class CrashSafeFileSystem extends FilePathWrapper {
         return SCHEME;
     }
 
+    /** Returns true also on a read-only disk, because MVStore writes only to the memory of the file. */
     @Override
-    public FileChannel open(String mode) throws IOException {
-        String name = unwrap().toString();
-        return new CrashSafeFile(
-                new UninterruptibleFile(Path.of(name)),
-                new Journal(new UninterruptibleFile(Path.of(name + JOURNAL_SUFFIX)), Journal.MAX_BYTES));
+    public boolean canWrite() {
+        return true;
+    }
+
+    @Override
+    public FileChannel open(String mode) {
+        return OPENING.get();
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.store.embedded;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Map;
 import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.SingleFileStore;
@@ -13,9 +14,11 @@ import org.h2.mvstore.SingleFileStore;
  * disk is full or broken, {@code flush} throws, and MVStore itself sees no write error.
  */
 final class CrashSafeMvStoreFile extends SingleFileStore {
+    private final CrashSafeFile file;
 
-    private CrashSafeMvStoreFile() {
+    private CrashSafeMvStoreFile(CrashSafeFile file) {
         super(Map.of());
+        this.file = file;
     }
 
     /**
@@ -23,10 +26,15 @@ final class CrashSafeMvStoreFile extends SingleFileStore {
      *
      * @throws MVStoreException if the file cannot be opened
      */
-    static CrashSafeMvStoreFile open(String fileName) {
-        CrashSafeMvStoreFile store = new CrashSafeMvStoreFile();
-        store.open(fileName, false, null);
+    static CrashSafeMvStoreFile open(Path path, CrashSafeFile file) {
+        CrashSafeMvStoreFile store = new CrashSafeMvStoreFile(file);
+        CrashSafeFileSystem.withName(path, file, name -> store.open(name, false, null));
         return store;
+    }
+
+    /** Creates the file if it does not exist. */
+    void create() throws IOException {
+        file.create();
     }
 
     /**

@@ -9,6 +9,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -26,9 +27,9 @@ final class DataDirectoryLock implements AutoCloseable {
     private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
     private final Path path;
-    private final FileChannel lockFile;
+    private final Optional<FileChannel> lockFile;
 
-    private DataDirectoryLock(Path path, FileChannel lockFile) {
+    private DataDirectoryLock(Path path, Optional<FileChannel> lockFile) {
         this.path = path;
         this.lockFile = lockFile;
     }
@@ -40,11 +41,33 @@ final class DataDirectoryLock implements AutoCloseable {
      */
     static DataDirectoryLock lock(Path directory) {
         Path path = create(directory);
+        if (!Files.isWritable(path)) {
+            throw new DataDirectoryException("data directory " + path + " is not writable");
+        }
+        return lock(path, false);
+    }
+
+    /**
+     * Locks an existing data directory against processes that write. Changes nothing in it.
+     *
+     * @throws DataDirectoryException if a store writes to the directory
+     */
+    static DataDirectoryLock lockForReading(Path directory) {
+        try {
+            return lock(directory.toRealPath(), true);
+        } catch (IOException e) {
+            throw new DataDirectoryException("cannot open data directory " + directory + ": " + e, e);
+        }
+    }
+
+    private static DataDirectoryLock lock(Path path, boolean shared) {
         if (!OPEN.add(path)) {
             throw new DataDirectoryException("data directory " + path + " is already open in this process");
         }
         try {
-            return new DataDirectoryLock(path, openLockFile(path));
+            // Without a lock file, no process uses the directory.
+            boolean isUnused = shared && Files.notExists(path.resolve(LOCK_FILE));
+            return new DataDirectoryLock(path, isUnused ? Optional.empty() : Optional.of(openLockFile(path, shared)));
         } catch (RuntimeException e) {
             OPEN.remove(path);
             throw e;
@@ -58,7 +81,9 @@ final class DataDirectoryLock implements AutoCloseable {
     @Override
     public void close() {
         try {
-            lockFile.close();
+            if (lockFile.isPresent()) {
+                lockFile.get().close();
+            }
         } catch (IOException e) {
             throw new DataDirectoryException("cannot unlock data directory " + path, e);
         } finally {
@@ -77,14 +102,13 @@ final class DataDirectoryLock implements AutoCloseable {
         }
     }
 
-    private static FileChannel openLockFile(Path path) {
-        if (!Files.isWritable(path)) {
-            throw new DataDirectoryException("data directory " + path + " is not writable");
-        }
+    private static FileChannel openLockFile(Path path, boolean shared) {
         try {
-            FileChannel channel =
-                    FileChannel.open(path.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            if (tryLock(channel)) {
+            Path file = path.resolve(LOCK_FILE);
+            FileChannel channel = shared
+                    ? FileChannel.open(file, StandardOpenOption.READ)
+                    : FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            if (tryLock(channel, shared)) {
                 return channel;
             }
             channel.close();
@@ -94,9 +118,9 @@ final class DataDirectoryLock implements AutoCloseable {
         throw new DataDirectoryException("data directory " + path + " is in use by another process: stop it first");
     }
 
-    private static boolean tryLock(FileChannel channel) throws IOException {
+    private static boolean tryLock(FileChannel channel, boolean shared) throws IOException {
         try {
-            FileLock lock = channel.tryLock();
+            FileLock lock = channel.tryLock(0, Long.MAX_VALUE, shared);
             return lock != null && lock.isValid();
         } catch (OverlappingFileLockException e) {
             return false;

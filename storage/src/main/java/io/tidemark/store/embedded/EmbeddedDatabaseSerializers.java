@@ -6,6 +6,7 @@ import io.tidemark.store.ItemKey;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import org.h2.mvstore.MVMap;
+import org.h2.mvstore.MVStore;
 import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
 
@@ -35,8 +36,19 @@ final class EmbeddedDatabaseSerializers {
         }
     }
 
-    static MVMap.Builder<ItemKey, EncodedItem> map() {
-        return new MVMap.Builder<ItemKey, EncodedItem>().keyType(new Keys()).valueType(new Items());
+    static MVStore open(MVStore.Builder builder) {
+        MVStore store = builder.autoCommitDisabled().open();
+        // Let MVStore reuse the file space of old data at once. By default it waits, in case the newer data is not on
+        // disk yet. That is not needed here, because a checkpoint reaches the disk completely or not at all.
+        store.setRetentionTime(0);
+        return store;
+    }
+
+    /** Returns the map of all items. Each call returns the same map. */
+    static MVMap<ItemKey, EncodedItem> items(MVStore store) {
+        return store.openMap(
+                "items",
+                new MVMap.Builder<ItemKey, EncodedItem>().keyType(new Keys()).valueType(new Items()));
     }
 
     /**

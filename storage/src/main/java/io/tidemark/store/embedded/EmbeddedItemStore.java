@@ -1,7 +1,6 @@
 package io.tidemark.store.embedded;
 
 import io.tidemark.concurrent.ConcurrentWriteBatcher;
-import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -13,13 +12,9 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
-import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.embedded.EmbeddedDatabaseSerializers.EncodedItem;
-import io.tidemark.store.embedded.files.UninterruptibleFile;
+import io.tidemark.store.embedded.files.DamagedFileException;
 import io.tidemark.store.embedded.objects.StoreMemoryLimiter;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +22,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores items in local files or in memory, with the embedded database H2 MVStore. Thread-safe.
@@ -45,16 +39,6 @@ import org.slf4j.LoggerFactory;
  * <p>If the disk is full, writes are rejected and reads continue.
  */
 public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedItemStore.class);
-    private static final String MAP = "items";
-    static final String JOURNAL_SUFFIX = ".writes";
-    private static final int STORE_VERSION = 3;
-
-    /** If less than this percentage of the database file is in use, each checkpoint defragments a part of the file. */
-    private static final int COMPACTION_FILL_PERCENT = 60;
-
-    private static final int COMPACTION_BYTES = 2 * 1024 * 1024;
-
     private final MVStore store;
     private final MVMap<ItemKey, EncodedItem> items;
     private final Optional<Files> files;
@@ -66,52 +50,28 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
             new ConcurrentWriteBatcher<>(this::commit);
     private volatile boolean closed;
 
-    private record Files(CrashSafeMvStoreFile database, Journal journal, Runnable syncObjects) {}
+    private record Files(ItemFiles items, Runnable syncObjects) {}
 
-    private EmbeddedItemStore(MVStore.Builder builder, Optional<Files> files, Optional<StoreMemoryLimiter> memory) {
+    private EmbeddedItemStore(MVStore store, Optional<Files> files, Optional<StoreMemoryLimiter> memory) {
+        this.store = store;
+        this.items = EmbeddedDatabaseSerializers.items(store);
         this.files = files;
         this.memory = memory;
-        this.store = builder.autoCommitDisabled().open();
-        // Let MVStore reuse the file space of old data at once. By default it waits, in case the newer data is not on
-        // disk yet. That is not needed here, because a checkpoint reaches the disk completely or not at all.
-        store.setRetentionTime(0);
-        checkVersion();
-        this.items = store.openMap(MAP, EmbeddedDatabaseSerializers.map());
     }
 
     /**
-     * Opens the item store in local files. Creates them if they do not exist.
+     * Returns the store that keeps its items in these files. Closing the store closes the files.
      *
      * @param syncObjects fsyncs the object store. Called before a write is confirmed, because items can refer to new
      *     objects.
-     * @throws DataDirectoryException if the files cannot be read or written, if they are damaged, or if a newer release
-     *     wrote them
      */
-    public static EmbeddedItemStore open(Path file, Runnable syncObjects) {
-        try {
-            UninterruptibleFile journal = new UninterruptibleFile(Path.of(file + JOURNAL_SUFFIX));
-            return open(CrashSafeFileSystem.name(file), new Journal(journal, Journal.MAX_BYTES), syncObjects);
-        } catch (IOException e) {
-            throw new DataDirectoryException("cannot open item file " + file + JOURNAL_SUFFIX + ": " + e, e);
-        }
-    }
-
-    static EmbeddedItemStore open(String fileName, Journal journal, Runnable syncObjects) {
-        try {
-            CrashSafeMvStoreFile database = CrashSafeMvStoreFile.open(fileName);
-            EmbeddedItemStore opened = new EmbeddedItemStore(
-                    new MVStore.Builder().adoptFileStore(database),
-                    Optional.of(new Files(database, journal, syncObjects)),
-                    Optional.empty());
-            opened.restore(journal);
-            return opened;
-        } catch (MVStoreException | IllegalStateException | UncheckedIOException e) {
-            throw new DataDirectoryException("cannot open item file " + fileName + ": " + e.getMessage(), e);
-        }
+    static EmbeddedItemStore in(ItemFiles files, Runnable syncObjects) {
+        return new EmbeddedItemStore(files.store(), Optional.of(new Files(files, syncObjects)), Optional.empty());
     }
 
     public static EmbeddedItemStore inMemory(StoreMemoryLimiter memory) {
-        return new EmbeddedItemStore(new MVStore.Builder(), Optional.empty(), Optional.of(memory));
+        return new EmbeddedItemStore(
+                EmbeddedDatabaseSerializers.open(new MVStore.Builder()), Optional.empty(), Optional.of(memory));
     }
 
     @Override
@@ -160,46 +120,8 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         if (closed) {
             return;
         }
-        try {
-            checkpoint();
-            closed = true;
-            // Pass 0 to skip MVStore's file compaction on close. That compaction can throw an AssertionError.
-            store.close(0);
-            closeJournal();
-        } catch (IOException | UncheckedIOException | MVStoreException e) {
-            LOG.warn("could not write the item file when closing it; no acknowledged write is lost", e);
-            closeImmediately();
-        }
-    }
-
-    private void checkVersion() {
-        int version = store.getStoreVersion();
-        if (version > STORE_VERSION) {
-            store.closeImmediately();
-            throw new IllegalStateException(
-                    "the file has version " + version + ", but this program supports only version " + STORE_VERSION);
-        }
-        if (version < STORE_VERSION) {
-            store.setStoreVersion(STORE_VERSION);
-        }
-    }
-
-    /** Replays the journal, which contains the writes since the last checkpoint. */
-    private void restore(Journal journal) {
-        try {
-            journal.readAll(entry -> {
-                PendingItemChanges changes = new PendingItemChanges(items);
-                changes.decode(entry);
-                changes.apply();
-            });
-            checkpoint();
-        } catch (IOException e) {
-            closeImmediately();
-            throw new UncheckedIOException(e);
-        } catch (RuntimeException e) {
-            closeImmediately();
-            throw e;
-        }
+        closed = true;
+        files.ifPresentOrElse(opened -> opened.items().close(), store::closeImmediately);
     }
 
     private <T> T read(Function<MVMap<ItemKey, EncodedItem>, T> reader) {
@@ -211,10 +133,18 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         try {
             return reader.apply(items);
         } catch (MVStoreException e) {
-            throw new StoreUnavailableException(Effect.NONE, "the item store cannot be read", e);
+            throw readFailure(e);
         } finally {
             store.deregisterVersionUsage(usage);
         }
+    }
+
+    private RuntimeException readFailure(MVStoreException failure) {
+        if (files.isPresent() && !closed && failure.getErrorCode() == DataUtils.ERROR_FILE_CORRUPT) {
+            return new DataDirectoryException(
+                    new DamagedFileException(files.get().items().path(), "is damaged (" + failure.getMessage() + ")"));
+        }
+        return new StoreUnavailableException(Effect.NONE, "the item store cannot be read", failure);
     }
 
     private synchronized List<Supplier<ConditionalWriteResult<Item>>> commit(List<PendingItemWrite> group) {
@@ -245,7 +175,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
      * Adds the write to the {@code changes} of the current group commit, if its conditions hold. The returned result
      * acknowledges the write, so pass it on only after the changes are stored.
      */
-    private static Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
+    private Supplier<ConditionalWriteResult<Item>> evaluate(PendingItemWrite write, PendingItemChanges changes) {
         ConditionalWriteResult<Item> outcome;
         try {
             outcome = write.evaluate().apply(changes.get(write.key()).map(EncodedItem::item));
@@ -254,7 +184,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
             }
         } catch (MVStoreException e) {
             return () -> {
-                throw new StoreUnavailableException(Effect.NONE, "the item store cannot be read", e);
+                throw readFailure(e);
             };
         } catch (RuntimeException e) {
             // Throw later, and only to this write's caller. The other writes of the same commit must not fail.
@@ -282,51 +212,12 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
             return;
         }
         files.get().syncObjects().run();
-        Journal journal = files.get().journal();
-        Effect effect = Effect.NONE;
-        try {
-            Bytes entry = changes.encode();
-            if (!journal.hasRoomFor(entry)) {
-                checkpoint();
-            }
-            journal.write(entry);
-            effect = Effect.UNKNOWN;
-            journal.sync();
-        } catch (IOException | UncheckedIOException | MVStoreException e) {
-            String file = files.get().database().getFileName();
-            throw new StoreUnavailableException(
-                    effect, Kind.DISK, "cannot write item file " + file + ": " + e.getMessage(), e);
-        }
-    }
-
-    /**
-     * Writes all changes to the database file, and clears the journal. If this fails, the changes stay in memory and in
-     * the journal.
-     */
-    private void checkpoint() throws IOException {
-        if (files.isEmpty()) {
-            return;
-        }
-        store.commit();
-        files.get().database().flush();
-        files.get().journal().clear();
-        store.compact(COMPACTION_FILL_PERCENT, COMPACTION_BYTES);
+        files.get().items().write(changes.encode());
     }
 
     private void closeImmediately() {
         closed = true;
-        store.closeImmediately();
-        closeJournal();
-    }
-
-    private void closeJournal() {
-        try {
-            if (files.isPresent()) {
-                files.get().journal().close();
-            }
-        } catch (IOException e) {
-            LOG.warn("could not close the journal of the item file", e);
-        }
+        files.ifPresentOrElse(opened -> opened.items().closeImmediately(), store::closeImmediately);
     }
 
     private static List<Supplier<ConditionalWriteResult<Item>>> failures(

@@ -1,10 +1,13 @@
 package io.tidemark.store.embedded;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.embedded.files.DamagedFileException;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -41,6 +44,8 @@ final class Journal implements Closeable {
     private static final int MAGIC = 0x74_64_6A_31;
     private static final int HEADER_BYTES = 4 + 4 + 4 + 8;
     private static final int CRC_START = 8;
+    private static final int NUMBER_START = 12;
+    private static final byte[] CLEARED = new byte[HEADER_BYTES];
 
     private final UninterruptibleFile file;
     private final int maxBytes;
@@ -55,6 +60,9 @@ final class Journal implements Closeable {
      */
     private boolean mustClear;
 
+    /** True while the file may have bytes behind the entries that {@link #readAll} has found. */
+    private boolean mustTrim;
+
     Journal(UninterruptibleFile file, int maxBytes) {
         this.file = file;
         this.maxBytes = maxBytes;
@@ -67,6 +75,7 @@ final class Journal implements Closeable {
 
     /**
      * Reads all entries in order. Must be called once, before any other method. Later writes go after these entries.
+     * Does not change the file.
      */
     void readAll(EntryReader reader) throws IOException {
         Optional<ByteBuffer> entry = readNext();
@@ -74,7 +83,60 @@ final class Journal implements Closeable {
             reader.read(entry.get());
             entry = readNext();
         }
-        file.setLength(position);
+        mustTrim = file.length() > position;
+    }
+
+    /**
+     * Checks that {@link #readAll} has not stopped at damage in the middle. A crash can tear only the last entry. So if
+     * an intact, newer entry follows, the entries before it were complete once.
+     */
+    void checkNoEntryFollows() throws IOException {
+        byte[] bytes = new byte[Math.toIntExact(file.length() - position)];
+        file.read(position, bytes);
+        ByteBuffer rest = ByteBuffer.wrap(bytes);
+        if (bytes.length < HEADER_BYTES
+                || (isEmpty() && Arrays.equals(bytes, 0, HEADER_BYTES, CLEARED, 0, HEADER_BYTES))) {
+            return;
+        }
+        long last = isEmpty() ? rest.getLong(NUMBER_START) : sequence;
+        for (int at = HEADER_BYTES; at <= bytes.length - HEADER_BYTES; at++) {
+            if (rest.getInt(at) != MAGIC) {
+                continue;
+            }
+            long number = rest.getLong(at + NUMBER_START);
+            if ((number > last && entryAt(position + at).isPresent()) || isIntactWithNumber(rest, at, number - 1)) {
+                throw damaged("is damaged at position " + position + ", and later writes follow");
+            }
+        }
+    }
+
+    /** Returns whether the first {@code size} bytes are an entry in which only the sequence number is damaged. */
+    private static boolean isIntactWithNumber(ByteBuffer bytes, int size, long number) {
+        if (bytes.getInt(CRC_START) != size - HEADER_BYTES || bytes.getLong(NUMBER_START) == number) {
+            return false;
+        }
+        byte[] header = new byte[HEADER_BYTES];
+        bytes.get(0, header);
+        ByteBuffer.wrap(header).putLong(NUMBER_START, number);
+        return bytes.getInt(4) == crc(header, bytes.slice(HEADER_BYTES, size - HEADER_BYTES));
+    }
+
+    DamagedFileException damaged(String problem) {
+        return new DamagedFileException(file.path(), Files.exists(file.path()) ? problem : "is missing");
+    }
+
+    /** Returns the sequence number of the last entry that was read or synced. */
+    long lastNumber() {
+        return sequence;
+    }
+
+    /** Gives the entries after the next {@link #clear} higher sequence numbers than {@code number}. */
+    void continueAfter(long number) {
+        sequence = Math.max(sequence, number);
+    }
+
+    void create() throws IOException {
+        file.create();
     }
 
     boolean isEmpty() {
@@ -97,6 +159,7 @@ final class Journal implements Closeable {
         if (mustClear) {
             clear();
         }
+        trim();
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
         header.putInt(MAGIC).putInt(0).putInt(content.size()).putLong(sequence + 1);
         header.putInt(4, crc(header.array(), content.asByteBuffer()));
@@ -119,10 +182,25 @@ final class Journal implements Closeable {
         mustClear = true;
         // Mark the journal as empty on disk before new entries overwrite the old ones. Otherwise a crash could leave
         // only the first few old entries intact. Recovery would replay them, and overwrite newer data with old values.
-        file.write(0, Bytes.wrap(new byte[HEADER_BYTES]));
+        file.write(0, Bytes.wrap(CLEARED));
         file.sync();
         position = 0;
         mustClear = false;
+    }
+
+    /** Gives the disk space of a cleared journal back. */
+    void freeSpace() throws IOException {
+        file.setLength(position);
+        fileBytes = position;
+    }
+
+    /** Removes what an earlier process has left behind the entries, because its sequence numbers may be any. */
+    private void trim() throws IOException {
+        if (mustTrim) {
+            file.setLength(position);
+            file.sync();
+            mustTrim = false;
+        }
     }
 
     @Override
@@ -135,8 +213,20 @@ final class Journal implements Closeable {
      * is incomplete, damaged, or left over from before the last {@link #clear}.
      */
     private Optional<ByteBuffer> readNext() throws IOException {
+        Optional<Entry> entry = entryAt(position).filter(found -> isEmpty() || found.number() == sequence + 1);
+        if (entry.isPresent()) {
+            position += HEADER_BYTES + entry.get().content().remaining();
+            sequence = entry.get().number();
+        }
+        return entry.map(Entry::content);
+    }
+
+    private record Entry(long number, ByteBuffer content) {}
+
+    /** Returns the entry that begins at this position of the file, if it is intact. */
+    private Optional<Entry> entryAt(long start) throws IOException {
         byte[] header = new byte[HEADER_BYTES];
-        if (file.read(position, header) < HEADER_BYTES) {
+        if (file.read(start, header) < HEADER_BYTES) {
             return Optional.empty();
         }
         ByteBuffer fields = ByteBuffer.wrap(header);
@@ -144,17 +234,14 @@ final class Journal implements Closeable {
         int crc = fields.getInt();
         int length = fields.getInt();
         long number = fields.getLong();
-        if (magic != MAGIC || length < 0 || length > file.length() - position - HEADER_BYTES) {
+        if (magic != MAGIC || length < 0 || length > file.length() - start - HEADER_BYTES) {
             return Optional.empty();
         }
         byte[] content = new byte[length];
-        file.read(position + HEADER_BYTES, content);
-        if (crc != crc(header, ByteBuffer.wrap(content)) || (!isEmpty() && number != sequence + 1)) {
-            return Optional.empty();
-        }
-        position += HEADER_BYTES + length;
-        sequence = number;
-        return Optional.of(ByteBuffer.wrap(content));
+        file.read(start + HEADER_BYTES, content);
+        return crc == crc(header, ByteBuffer.wrap(content))
+                ? Optional.of(new Entry(number, ByteBuffer.wrap(content)))
+                : Optional.empty();
     }
 
     private static int crc(byte[] header, ByteBuffer content) {

@@ -6,6 +6,7 @@
  *       write only after its fsync.
  *   <li>Small objects share files, and each large object is a file: see {@link
  *       io.tidemark.store.embedded.objects.DiskObjectStore}.
+ *   <li>A manifest says what the other files must contain, so that damage is not taken for the end of a crashed write.
  *   <li>A lock file prevents two processes from using the same directory.
  * </ul>
  *

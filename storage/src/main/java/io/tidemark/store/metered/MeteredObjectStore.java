@@ -72,6 +72,11 @@ public final class MeteredObjectStore implements ObjectStore {
     }
 
     @Override
+    public Optional<String> describeLoss(String key) {
+        return objects.describeLoss(key);
+    }
+
+    @Override
     public List<StoredObject> list(String prefix, String after, int limit) {
         meter.add(Count.OBJECT_LISTS, 1);
         return objects.list(prefix, after, limit);

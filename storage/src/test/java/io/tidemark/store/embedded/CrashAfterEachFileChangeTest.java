@@ -9,6 +9,8 @@ import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.embedded.ItemStoreDiskRecorder.ItemDiskEvent;
 import io.tidemark.store.embedded.ItemStoreDiskRecorder.StoreFile;
+import io.tidemark.store.embedded.files.Manifest;
+import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,7 +115,8 @@ class CrashAfterEachFileChangeTest {
             Files.write(file.in(crashed), disk.contents.getOrDefault(file, new byte[0]));
         }
         Map<String, Item> found = new HashMap<>();
-        try (EmbeddedItemStore store = EmbeddedItemStore.open(StoreFile.DATABASE.in(crashed), () -> {})) {
+        try (Manifest manifest = Manifest.read(crashed, UnsyncedFile::new);
+                EmbeddedItemStore store = recover(crashed, manifest)) {
             store.query(ItemRangeQuery.ascending("p", "k", "l", KEYS + 1))
                     .entries()
                     .forEach(entry -> found.put(entry.key().sortKey(), entry.item()));
@@ -121,6 +124,22 @@ class CrashAfterEachFileChangeTest {
         assertThat(found)
                 .as("seed %s, %s, %s acknowledged", SEED, when, acknowledged)
                 .isIn(states.subList(acknowledged, Math.min(acknowledged + 2, states.size())));
+    }
+
+    private static EmbeddedItemStore recover(Path crashed, Manifest manifest) throws IOException {
+        ItemFiles files = ItemFiles.read(crashed, manifest, UnsyncedFile::new, Journal.MAX_BYTES);
+        files.startWriting(ItemFiles.FORMAT);
+        return EmbeddedItemStore.in(files, () -> {});
+    }
+
+    /** Saves the time of real syncs, which the recovered files do not need. */
+    private static final class UnsyncedFile extends UninterruptibleFile {
+        private UnsyncedFile(Path path) throws IOException {
+            super(path);
+        }
+
+        @Override
+        public void sync() {}
     }
 
     /** Contents of the files of the store. */

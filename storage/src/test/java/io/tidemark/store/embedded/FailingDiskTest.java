@@ -99,7 +99,14 @@ class FailingDiskTest {
      * database file. No acknowledged write may be lost.
      */
     @ParameterizedTest
-    @CsvSource({"DATABASE,true", "DATABASE,false", "DATABASE_JOURNAL,true", "DATABASE_JOURNAL,false"})
+    @CsvSource({
+        "DATABASE,true",
+        "DATABASE,false",
+        "DATABASE_JOURNAL,true",
+        "DATABASE_JOURNAL,false",
+        "MANIFEST,true",
+        "MANIFEST,false"
+    })
     void storeRejectsWritesUntilCheckpointSucceeds(StoreFile file, boolean sync) {
         Predicate<ItemDiskEvent> fault = event -> sync
                 ? event.equals(new ItemDiskEvent.ItemFileSynced(file))
@@ -134,9 +141,9 @@ class FailingDiskTest {
 
     private void assertContainsAfterReopening(Item atKey, Optional<Item> atOther) {
         store.close();
-        try (EmbeddedItemStore reopened = EmbeddedItemStore.open(StoreFile.DATABASE.in(directory), () -> {})) {
-            assertThat(reopened.get(KEY)).contains(atKey);
-            assertThat(reopened.get(OTHER)).isEqualTo(atOther);
+        try (EmbeddedStore reopened = EmbeddedStore.open(directory)) {
+            assertThat(reopened.items().get(KEY)).contains(atKey);
+            assertThat(reopened.items().get(OTHER)).isEqualTo(atOther);
         }
     }
 

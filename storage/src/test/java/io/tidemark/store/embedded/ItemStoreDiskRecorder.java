@@ -1,54 +1,50 @@
 package io.tidemark.store.embedded;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.embedded.files.FileOpener;
+import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
-import org.h2.store.fs.FilePath;
-import org.h2.store.fs.FilePathWrapper;
+import java.util.stream.Stream;
 
 /**
  * Recorder of the file changes and fsyncs of an embedded item store. Can simulate a failing disk.
  *
- * <p>H2 creates the instances of this class, so the recording is static. Only one recorded store can be open at a time.
+ * <p>The recording is static, so only one recorded store can be open at a time.
  * Several threads may write to that store. For the object store, see {@code ObjectStoreDiskRecorder}.
  */
-public final class ItemStoreDiskRecorder extends FilePathWrapper {
+final class ItemStoreDiskRecorder {
     /** The JUnit {@code @ResourceLock} that each test class needs to use this recorder. */
     static final String LOCK = "item store disk recorder";
 
     private static final int SMALL_JOURNAL_BYTES = 60_000;
-    private static final String SCHEME = "recorded";
-    private static final String FILE_NAME = "items.mv";
     private static final List<ItemDiskEvent> EVENTS = Collections.synchronizedList(new ArrayList<>());
 
-    static {
-        FilePath.register(new ItemStoreDiskRecorder());
-    }
+    private ItemStoreDiskRecorder() {}
 
     /**
      * The files of the item store. The journal {@code WRITES} holds item changes until they are written to
      * {@code DATABASE}. That write goes through {@code DATABASE_JOURNAL}, so that a crash cannot leave it incomplete.
      */
     enum StoreFile {
-        DATABASE(""),
-        DATABASE_JOURNAL(CrashSafeFileSystem.JOURNAL_SUFFIX),
-        WRITES(EmbeddedItemStore.JOURNAL_SUFFIX);
+        DATABASE(ItemFiles.DATABASE),
+        DATABASE_JOURNAL(ItemFiles.DATABASE_JOURNAL),
+        WRITES(ItemFiles.WRITES),
+        MANIFEST(Manifest.FILE_NAME);
 
-        private final String suffix;
+        private final String name;
 
-        StoreFile(String suffix) {
-            this.suffix = suffix;
+        StoreFile(String name) {
+            this.name = name;
         }
 
         Path in(Path directory) {
-            return directory.resolve(FILE_NAME + suffix);
+            return directory.resolve(name);
         }
     }
 
@@ -70,8 +66,15 @@ public final class ItemStoreDiskRecorder extends FilePathWrapper {
     static EmbeddedItemStore openStore(Path directory, Runnable syncObjects) throws IOException {
         EVENTS.clear();
         fault = event -> false;
-        String name = SCHEME + ":" + StoreFile.DATABASE.in(directory).toAbsolutePath();
-        return EmbeddedItemStore.open(name, journal(directory, StoreFile.WRITES), syncObjects);
+        FileOpener opener = path -> new RecordedItemFile(
+                directory,
+                Stream.of(StoreFile.values())
+                        .filter(file -> file.in(directory).equals(path))
+                        .findFirst()
+                        .orElseThrow());
+        ItemFiles files = ItemFiles.read(directory, Manifest.read(directory, opener), opener, SMALL_JOURNAL_BYTES);
+        files.startWriting(ItemFiles.FORMAT);
+        return EmbeddedItemStore.in(files, syncObjects);
     }
 
     static void acknowledge(int update) {
@@ -88,23 +91,6 @@ public final class ItemStoreDiskRecorder extends FilePathWrapper {
 
     static List<ItemDiskEvent> events() {
         return List.copyOf(EVENTS);
-    }
-
-    @Override
-    public String getScheme() {
-        return SCHEME;
-    }
-
-    @Override
-    public FileChannel open(String mode) throws IOException {
-        Path directory =
-                Optional.ofNullable(Path.of(unwrap().toString()).getParent()).orElseThrow();
-        return new CrashSafeFile(
-                new RecordedItemFile(directory, StoreFile.DATABASE), journal(directory, StoreFile.DATABASE_JOURNAL));
-    }
-
-    private static Journal journal(Path directory, StoreFile file) throws IOException {
-        return new Journal(new RecordedItemFile(directory, file), SMALL_JOURNAL_BYTES);
     }
 
     private static final class RecordedItemFile extends UninterruptibleFile {

@@ -7,6 +7,7 @@ import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConcurrentRunner;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.embedded.ItemStoreDiskRecorder.ItemDiskEvent;
@@ -55,7 +56,8 @@ class ItemStoreSyncCountTest {
         int coldItems = 300;
         SplittableRandom random = new SplittableRandom(3);
         java.nio.file.Path file = directory.resolve("items.mv");
-        try (EmbeddedItemStore store = EmbeddedItemStore.open(file, () -> {})) {
+        try (EmbeddedStore opened = EmbeddedStore.open(directory)) {
+            ItemStore store = opened.items();
             for (int i = 0; i < writes; i++) {
                 byte[] tail = new byte[4_000];
                 random.nextBytes(tail);

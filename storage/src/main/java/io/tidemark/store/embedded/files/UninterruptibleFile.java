@@ -7,16 +7,21 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /**
  * A file that stays open if a thread is interrupted. Java's FileChannel does not: an interrupt of one thread closes it
  * for all threads. Thread-safe. Reads do not wait for a running sync.
+ *
+ * <p>Only the first write or sync creates the file, or opens it for writing. Until then, a missing file is empty.
  */
 public class UninterruptibleFile implements Closeable {
     private final Path path;
-    private final RandomAccessFile file;
+    private Optional<RandomAccessFile> file;
+    private boolean isWritable;
+    private boolean closed;
 
     /**
      * Channel for reading into off-heap buffers, because RandomAccessFile can read only into arrays. It is opened on
@@ -24,22 +29,31 @@ public class UninterruptibleFile implements Closeable {
      */
     private Optional<FileChannel> channel = Optional.empty();
 
-    /** Opens a file for reading and writing. Creates it if it does not exist. */
     public UninterruptibleFile(Path path) throws IOException {
-        this(path, "rw");
+        this(path, Files.notExists(path) ? Optional.empty() : Optional.of(new RandomAccessFile(path.toFile(), "r")));
     }
 
-    private UninterruptibleFile(Path path, String mode) throws IOException {
+    private UninterruptibleFile(Path path, Optional<RandomAccessFile> file) {
         this.path = path;
-        this.file = new RandomAccessFile(path.toFile(), mode);
+        this.file = file;
     }
 
+    /** Opens a file that must exist. */
     public static UninterruptibleFile forReading(Path path) throws IOException {
-        return new UninterruptibleFile(path, "r");
+        return new UninterruptibleFile(path, Optional.of(new RandomAccessFile(path.toFile(), "r")));
+    }
+
+    public final Path path() {
+        return path;
+    }
+
+    /** Creates the file if it does not exist. */
+    public final void create() throws IOException {
+        writable();
     }
 
     public final synchronized long length() throws IOException {
-        return file.length();
+        return file.isPresent() ? file.get().length() : 0;
     }
 
     /**
@@ -60,7 +74,7 @@ public class UninterruptibleFile implements Closeable {
      */
     public final synchronized int read(long position, ByteBuffer target) throws IOException {
         int filled = 0;
-        while (target.hasRemaining()) {
+        while (file.isPresent() && target.hasRemaining()) {
             long next = position + filled;
             int count =
                     target.hasArray() ? readIntoArray(next, target) : channel().read(target, next);
@@ -73,14 +87,15 @@ public class UninterruptibleFile implements Closeable {
     }
 
     private int readIntoArray(long position, ByteBuffer target) throws IOException {
-        file.seek(position);
-        int count = file.read(target.array(), target.arrayOffset() + target.position(), target.remaining());
+        RandomAccessFile source = file.orElseThrow();
+        source.seek(position);
+        int count = source.read(target.array(), target.arrayOffset() + target.position(), target.remaining());
         target.position(target.position() + Math.max(0, count));
         return count;
     }
 
     private FileChannel channel() throws IOException {
-        if (!file.getFD().valid()) {
+        if (closed) {
             throw new ClosedChannelException();
         }
         if (channel.isEmpty() || !channel.get().isOpen()) {
@@ -90,23 +105,44 @@ public class UninterruptibleFile implements Closeable {
     }
 
     public synchronized void write(long position, Bytes bytes) throws IOException {
-        file.seek(position);
-        bytes.writeTo(file);
+        RandomAccessFile target = writable();
+        target.seek(position);
+        bytes.writeTo(target);
     }
 
     public synchronized void setLength(long length) throws IOException {
-        file.setLength(length);
+        writable().setLength(length);
     }
 
     public void sync() throws IOException {
-        file.getFD().sync();
+        writable().getFD().sync();
+    }
+
+    private synchronized RandomAccessFile writable() throws IOException {
+        if (closed) {
+            throw new ClosedChannelException();
+        }
+        if (!isWritable) {
+            Optional<RandomAccessFile> readable = file;
+            file = Optional.of(new RandomAccessFile(path.toFile(), "rw"));
+            isWritable = true;
+            if (readable.isPresent()) {
+                readable.get().close();
+            }
+        }
+        return file.orElseThrow();
     }
 
     @Override
     public final synchronized void close() throws IOException {
-        try (file) {
+        closed = true;
+        try {
             if (channel.isPresent()) {
                 channel.get().close();
+            }
+        } finally {
+            if (file.isPresent()) {
+                file.get().close();
             }
         }
     }

@@ -7,6 +7,9 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
+import io.tidemark.store.embedded.files.DamagedFileException;
+import io.tidemark.store.embedded.files.FileOpener;
+import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -22,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -55,6 +59,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
     private final ConcurrentNavigableMap<String, Bytes> newObjects = new ConcurrentSkipListMap<>();
 
     private final AtomicLong newBytes = new AtomicLong();
+    private volatile boolean writes;
 
     /**
      * Locks that prevent two threads from creating a small and a large object with the same key. Such objects go to
@@ -69,26 +74,63 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
         this.files = files;
     }
 
-    /** Opens the store in this directory. */
-    public static DiskObjectStore open(Path directory) throws IOException {
-        return open(directory, UninterruptibleFile::new, SmallObjectDiskStore.CapacityLimits.DEFAULT, RESERVED_BYTES);
+    /**
+     * Opens the store in this directory for reading. Changes no file.
+     *
+     * @throws DamagedFileException if a shared file is missing or too short
+     */
+    public static DiskObjectStore read(Path directory, Manifest manifest) throws IOException {
+        return read(
+                directory,
+                manifest,
+                UninterruptibleFile::new,
+                SmallObjectDiskStore.CapacityLimits.DEFAULT,
+                RESERVED_BYTES);
     }
 
-    static DiskObjectStore open(
+    static DiskObjectStore read(
             Path directory,
-            SmallObjectDiskStore.FileOpener opener,
+            Manifest manifest,
+            FileOpener opener,
             SmallObjectDiskStore.CapacityLimits limits,
             long reservedBytes)
             throws IOException {
-        FilePerObjectStore files =
-                FilePerObjectStore.open(directory.resolve(FILES), directory.resolve(TEMPORARY_FILES));
-        SmallObjectDiskStore packed = SmallObjectDiskStore.open(directory.resolve(PACKED), opener, limits);
+        FilePerObjectStore files = new FilePerObjectStore(directory.resolve(FILES), directory.resolve(TEMPORARY_FILES));
+        SmallObjectDiskStore packed = SmallObjectDiskStore.read(directory.resolve(PACKED), manifest, opener, limits);
         return new DiskObjectStore(directory, reservedBytes, packed, files);
+    }
+
+    /** Removes what a crash has left unfinished, and allows writes. */
+    public void startWriting() throws IOException {
+        files.startWriting();
+        packed.startWriting();
+        writes = true;
+    }
+
+    private void checkWritable() {
+        if (!writes) {
+            throw new IllegalStateException("data directory " + directory + " is open only for reading");
+        }
+    }
+
+    /** Reads all shared files, and describes each damaged place. */
+    public List<String> findDamage() {
+        return packed.findDamage();
+    }
+
+    @Override
+    public Optional<String> describeLoss(String key) {
+        String shared = packed.filesWithLostObjects().stream()
+                .map(file -> ", or the object was in the damaged part of file " + file)
+                .collect(Collectors.joining());
+        return Optional.of("Object " + key + " is lost: file " + files.path(key) + " is missing" + shared + ". "
+                + DamagedFileException.RESTORE);
     }
 
     @Override
     public boolean putIfAbsent(String key, Bytes content) {
         ObjectStore.checkKey(key);
+        checkWritable();
         synchronized (lock(key)) {
             if (content.size() > MAX_PACKED_BYTES || packed.isFull()) {
                 return !containsSmall(key) && files.putIfAbsent(key, content);
@@ -145,6 +187,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
 
     @Override
     public ObjectWriter write(String key) {
+        checkWritable();
         return new LocalObjectWriter(key, files.write(key));
     }
 
@@ -189,6 +232,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
 
     @Override
     public void delete(List<String> keys) {
+        checkWritable();
         synchronized (newObjects) {
             keys.forEach(this::removeNew);
             packed.delete(keys);

@@ -54,17 +54,14 @@ final class FilePerObjectStore implements ObjectStore {
     /** Makes sure that no thread deletes an empty directory while another thread creates a file in it. */
     private final ReadWriteLock directoryLock = new ReentrantReadWriteLock();
 
-    private FilePerObjectStore(Path root, Path temporary) {
+    /** @param temporary directory for temporary files. It must be in the same file system as {@code root}. */
+    FilePerObjectStore(Path root, Path temporary) {
         this.root = root;
         this.temporary = temporary;
     }
 
-    /**
-     * Opens the store. Deletes temporary files that a crashed process has left.
-     *
-     * @param temporary directory for temporary files. It must be in the same file system as {@code root}.
-     */
-    static FilePerObjectStore open(Path root, Path temporary) throws IOException {
+    /** Creates the directories. Deletes temporary files that a crashed process has left. */
+    void startWriting() throws IOException {
         DirectorySync.createDirectories(root);
         DirectorySync.createDirectories(temporary);
         try (Stream<Path> leftovers = Files.list(temporary)) {
@@ -72,7 +69,6 @@ final class FilePerObjectStore implements ObjectStore {
                 Files.delete(leftover);
             }
         }
-        return new FilePerObjectStore(root, temporary);
     }
 
     @Override
@@ -158,7 +154,7 @@ final class FilePerObjectStore implements ObjectStore {
         }
     }
 
-    private Path path(String key) {
+    Path path(String key) {
         return root.resolve(ObjectStore.checkKey(key));
     }
 

@@ -1,14 +1,17 @@
 package io.tidemark.store.embedded.objects;
 
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toCollection;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
+import io.tidemark.store.embedded.files.DamagedFileException;
 import io.tidemark.store.embedded.files.DirectorySync;
-import io.tidemark.store.embedded.files.UninterruptibleFile;
+import io.tidemark.store.embedded.files.FileOpener;
+import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.objects.ObjectPackFile.PackedObject;
 import java.io.Closeable;
 import java.io.IOException;
@@ -19,8 +22,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,11 +35,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores small objects in shared files ({@link ObjectPackFile}). Thread-safe.
  *
- * <p>New objects are appended to the newest file. An in-memory index holds the location of each object. {@link #open}
+ * <p>New objects are appended to the newest file. An in-memory index holds the location of each object. {@link #read}
  * rebuilds the index from the files.
  *
  * <p>A deletion only marks the object as deleted. When a file is more than half unused, its live objects are copied to
- * the newest file. Then the old file is removed. A crash in between leaves duplicates, which {@link #open} deletes.
+ * the newest file. Then the old file is removed. A crash in between leaves duplicates, which the next start
+ * deletes.
+ *
+ * <p>A damaged object fails only its own reads. It is never copied, so its file stays until the object is deleted.
  */
 final class SmallObjectDiskStore implements Closeable {
     private static final Pattern FILE_NAME = Pattern.compile("[0-9]{1,18}");
@@ -42,6 +50,7 @@ final class SmallObjectDiskStore implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SmallObjectDiskStore.class);
 
     private final Path directory;
+    private final Manifest manifest;
     private final FileOpener opener;
     private final CapacityLimits limits;
     private final ObjectIndex<PackedObject> index = new ObjectIndex<>();
@@ -49,13 +58,9 @@ final class SmallObjectDiskStore implements Closeable {
 
     // The following fields are guarded by the lock of this object.
     private Optional<ObjectPackFile> newest = Optional.empty();
+    private final List<PackedObject> oldCopies = new ArrayList<>();
     private long newestNumber;
     private boolean closed;
-
-    /** Opens a file. Creates it if it does not exist. */
-    interface FileOpener {
-        UninterruptibleFile open(Path path) throws IOException;
-    }
 
     /**
      * Limits of the store.
@@ -68,20 +73,21 @@ final class SmallObjectDiskStore implements Closeable {
         static final CapacityLimits DEFAULT = new CapacityLimits(500_000, 500, 64 << 20);
     }
 
-    private SmallObjectDiskStore(Path directory, FileOpener opener, CapacityLimits limits) {
+    private SmallObjectDiskStore(Path directory, Manifest manifest, FileOpener opener, CapacityLimits limits) {
         this.directory = directory;
+        this.manifest = manifest;
         this.opener = opener;
         this.limits = limits;
     }
 
     /**
-     * Opens the store, and reads its index from the files.
+     * Opens the store, and reads its index from the files. Changes no file.
      *
-     * @throws IOException if a file cannot be read or is damaged
+     * @throws DamagedFileException if a file is missing or too short
      */
-    static SmallObjectDiskStore open(Path directory, FileOpener opener, CapacityLimits limits) throws IOException {
-        DirectorySync.createDirectories(directory);
-        SmallObjectDiskStore store = new SmallObjectDiskStore(directory, opener, limits);
+    static SmallObjectDiskStore read(Path directory, Manifest manifest, FileOpener opener, CapacityLimits limits)
+            throws IOException {
+        SmallObjectDiskStore store = new SmallObjectDiskStore(directory, manifest, opener, limits);
         try {
             store.readFiles();
             return store;
@@ -92,32 +98,97 @@ final class SmallObjectDiskStore implements Closeable {
     }
 
     private synchronized void readFiles() throws IOException {
-        List<Long> numbers;
-        try (Stream<Path> paths = Files.list(directory)) {
-            numbers = paths.map(path -> path.getFileName().toString())
-                    .filter(name -> FILE_NAME.matcher(name).matches())
-                    .map(Long::valueOf)
-                    .sorted()
-                    .toList();
-        }
-        List<PackedObject> oldCopies = new ArrayList<>();
-        for (int i = 0; i < numbers.size(); i++) {
-            newestNumber = numbers.get(i);
-            ObjectPackFile file = openFile(newestNumber);
-            newest = Optional.of(file);
-            for (PackedObject object : file.readAll(i == numbers.size() - 1)) {
-                index.put(object.key(), object).ifPresent(oldCopies::add);
+        NavigableSet<Long> numbers = fileNumbers();
+        for (long number : numbers) {
+            newestNumber = number;
+            ObjectPackFile file = openFile(number);
+            for (PackedObject object : file.readAll(number == numbers.last())) {
+                addToIndex(object);
             }
+            // Never append behind damage: an older release would take it for the torn end of the newest file.
+            newest = Optional.of(file).filter(found -> found.damage().isEmpty());
+        }
+    }
+
+    /** Returns the numbers of the files that exist, and of those that must exist. */
+    private NavigableSet<Long> fileNumbers() throws IOException {
+        List<String> names = new ArrayList<>(ObjectPackFile.namesIn(manifest));
+        names.addAll(fileNames());
+        return names.stream()
+                .filter(name -> FILE_NAME.matcher(name).matches())
+                .map(Long::valueOf)
+                .collect(toCollection(TreeSet::new));
+    }
+
+    private List<String> fileNames() throws IOException {
+        if (Files.notExists(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> paths = Files.list(directory)) {
+            return paths.map(path -> path.getFileName().toString()).toList();
+        }
+    }
+
+    /** Of two copies of an object, keeps the newer one, unless it is damaged. */
+    private void addToIndex(PackedObject object) throws IOException {
+        if (contains(object.key()) && !object.file().isIntact(object)) {
+            oldCopies.add(object);
+        } else {
+            index.put(object.key(), object).ifPresent(oldCopies::add);
+        }
+    }
+
+    /** Removes the torn end of the newest file, and the duplicates that a crash has left. Call it before any write. */
+    synchronized void startWriting() throws IOException {
+        DirectorySync.createDirectories(directory);
+        for (ObjectPackFile file : files) {
+            file.damage().forEach(LOG::error);
+            file.recover();
         }
         deleteFromFiles(oldCopies);
+        oldCopies.clear();
         removeUnusedFiles();
     }
 
     private ObjectPackFile openFile(long number) throws IOException {
-        Path path = directory.resolve(Long.toString(number));
-        ObjectPackFile file = new ObjectPackFile(path, opener.open(path));
+        ObjectPackFile file = new ObjectPackFile(opener.open(directory.resolve(Long.toString(number))), manifest);
         files.add(file);
         return file;
+    }
+
+    /** Reads all objects, and describes each damaged place. */
+    synchronized List<String> findDamage() {
+        try {
+            for (PackedObject object : index.values()) {
+                object.file().isIntact(object);
+            }
+        } catch (IOException e) {
+            throw unavailable(Effect.NONE, Kind.OUTAGE, "cannot read objects", e);
+        }
+        Stream<String> kept = keptFiles()
+                .map(path -> "File " + path + " is damaged, and was kept because it can hold records that are lost."
+                        + " Delete it when you do not need it any more.");
+        return Stream.concat(files.stream().flatMap(file -> file.damage().stream()), kept)
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the files with a part so damaged that it is unknown which objects it held. */
+    List<Path> filesWithLostObjects() {
+        return Stream.concat(
+                        files.stream().filter(ObjectPackFile::hasLostObjects).map(ObjectPackFile::path), keptFiles())
+                .sorted()
+                .toList();
+    }
+
+    private Stream<Path> keptFiles() {
+        try {
+            return fileNames().stream()
+                    .filter(name -> name.endsWith(ObjectPackFile.DAMAGED_SUFFIX))
+                    .map(directory::resolve);
+        } catch (IOException e) {
+            throw unavailable(Effect.NONE, Kind.OUTAGE, "cannot list objects", e);
+        }
     }
 
     /** Returns whether the store has reached its maximum number of objects or files. */
@@ -164,7 +235,7 @@ final class SmallObjectDiskStore implements Closeable {
         }
         newestNumber++;
         ObjectPackFile file = openFile(newestNumber);
-        DirectorySync.syncDirectory(directory);
+        file.create();
         newest = Optional.of(file);
     }
 
@@ -193,8 +264,8 @@ final class SmallObjectDiskStore implements Closeable {
         Map<ObjectPackFile, List<PackedObject>> byFile = objects.stream().collect(groupingBy(PackedObject::file));
         for (Map.Entry<ObjectPackFile, List<PackedObject>> entry : byFile.entrySet()) {
             entry.getKey().delete(entry.getValue());
-            // After a crash, an object can be on disk twice, and open() deletes the older copy. The index entry of the
-            // newer copy must stay. So remove an entry only if it points to the copy that was just deleted.
+            // After a crash, an object can be on disk twice, and the start deletes one copy. The index entry of the
+            // other copy must stay. So remove an entry only if it points to the copy that was just deleted.
             for (PackedObject object : entry.getValue()) {
                 if (index.get(object.key()).equals(Optional.of(object))) {
                     index.remove(object.key());
@@ -207,7 +278,7 @@ final class SmallObjectDiskStore implements Closeable {
     private void freeSpace() {
         try {
             for (ObjectPackFile file : files) {
-                if (file.usedBytes() < file.sizeBytes() / 2) {
+                if (file.usedBytes() < file.sizeBytes() / 2 && !file.hasDamagedObjects()) {
                     moveObjects(file);
                 }
             }
@@ -226,6 +297,9 @@ final class SmallObjectDiskStore implements Closeable {
         if (file.usedBytes() > 0) {
             for (PackedObject object : index.values()) {
                 if (object.file().equals(file)) {
+                    if (!file.isIntact(object)) {
+                        return;
+                    }
                     contents.put(object.key(), file.read(object, 0, object.sizeBytes()));
                 }
             }

@@ -11,6 +11,7 @@ import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
+import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.ObjectDiskEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,7 +33,15 @@ class DiskObjectStoreTest extends ObjectStoreContract {
 
     @BeforeEach
     void open() throws IOException {
-        store = DiskObjectStore.open(directory, diskFiles, SmallObjectDiskStore.CapacityLimits.DEFAULT, 0);
+        store = open(directory, SmallObjectDiskStore.CapacityLimits.DEFAULT, 0);
+    }
+
+    private DiskObjectStore open(Path path, SmallObjectDiskStore.CapacityLimits limits, long reservedBytes)
+            throws IOException {
+        DiskObjectStore opened =
+                DiskObjectStore.read(path, Manifest.read(path, diskFiles), diskFiles, limits, reservedBytes);
+        opened.startWriting();
+        return opened;
     }
 
     @AfterEach
@@ -74,7 +83,7 @@ class DiskObjectStoreTest extends ObjectStoreContract {
     @Test
     void smallObjectGetsItsOwnFileIfSharedFilesAreFull() throws IOException {
         SmallObjectDiskStore.CapacityLimits limits = new SmallObjectDiskStore.CapacityLimits(1, 9, 9);
-        try (DiskObjectStore full = DiskObjectStore.open(directory.resolve("full"), diskFiles, limits, 0)) {
+        try (DiskObjectStore full = open(directory.resolve("full"), limits, 0)) {
             full.putIfAbsent("a", Bytes.utf8("1"));
             full.sync();
             full.putIfAbsent("b", Bytes.utf8("2"));
@@ -131,8 +140,7 @@ class DiskObjectStoreTest extends ObjectStoreContract {
     @Test
     void checkFreeSpaceThrowsIfTheDiskIsAlmostFull() throws IOException {
         SmallObjectDiskStore.CapacityLimits limits = SmallObjectDiskStore.CapacityLimits.DEFAULT;
-        try (DiskObjectStore full =
-                DiskObjectStore.open(directory.resolve("full"), diskFiles, limits, Long.MAX_VALUE)) {
+        try (DiskObjectStore full = open(directory.resolve("full"), limits, Long.MAX_VALUE)) {
             assertThatThrownBy(full::checkFreeSpace)
                     .isInstanceOfSatisfying(
                             StoreUnavailableException.class,
@@ -159,7 +167,7 @@ class DiskObjectStoreTest extends ObjectStoreContract {
 
     @Test
     void smallObjectsWrittenByAnOlderReleaseRemainUsable() throws IOException {
-        FilePerObjectStore earlier = FilePerObjectStore.open(directory.resolve("objects"), directory.resolve("side"));
+        FilePerObjectStore earlier = new FilePerObjectStore(directory.resolve("objects"), directory.resolve("side"));
         earlier.putIfAbsent("data/1", Bytes.utf8("old"));
         store.putIfAbsent("data/0", Bytes.utf8("a"));
         store.putIfAbsent("data/2", Bytes.utf8("b"));

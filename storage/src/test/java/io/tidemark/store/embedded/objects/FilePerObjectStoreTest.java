@@ -27,7 +27,7 @@ class FilePerObjectStoreTest extends ObjectStoreContract {
 
     @BeforeEach
     void open() throws IOException {
-        store = FilePerObjectStore.open(root(), side());
+        store = started();
     }
 
     @Override
@@ -45,7 +45,7 @@ class FilePerObjectStoreTest extends ObjectStoreContract {
     @Test
     void objectsAreKeptWhenTheStoreIsReopened() throws IOException {
         store.putIfAbsent("a/b", Bytes.utf8("x"));
-        FilePerObjectStore reopened = FilePerObjectStore.open(root(), side());
+        FilePerObjectStore reopened = started();
         assertThat(reopened.get("a/b", 0, 9)).contains(Bytes.utf8("x"));
         assertThat(reopened.putIfAbsent("a/b", Bytes.utf8("y"))).isFalse();
     }
@@ -55,7 +55,7 @@ class FilePerObjectStoreTest extends ObjectStoreContract {
         ObjectWriter abandoned = store.write("a/b");
         abandoned.append(Bytes.utf8("half"));
         assertThat(files(side())).hasSize(1);
-        FilePerObjectStore reopened = FilePerObjectStore.open(root(), side());
+        FilePerObjectStore reopened = started();
         assertThat(files(side())).isEmpty();
         assertThat(reopened.list("", "", 9)).isEmpty();
         abandoned.close();
@@ -90,6 +90,12 @@ class FilePerObjectStoreTest extends ObjectStoreContract {
                         StoreUnavailableException.class,
                         outage -> assertThat(outage.effect()).isEqualTo(Effect.UNKNOWN));
         assertThat(files(side())).isEmpty();
+    }
+
+    private FilePerObjectStore started() throws IOException {
+        FilePerObjectStore opened = new FilePerObjectStore(root(), side());
+        opened.startWriting();
+        return opened;
     }
 
     private Path root() {

@@ -1,8 +1,11 @@
 package io.tidemark.store.embedded.objects;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.embedded.files.FileOpener;
+import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +20,7 @@ import java.util.function.Predicate;
  * <p>Each instance has its own recording, and skips the real fsyncs. Not thread-safe. For the item store, see
  * {@code ItemStoreDiskRecorder}.
  */
-final class ObjectStoreDiskRecorder implements SmallObjectDiskStore.FileOpener {
+final class ObjectStoreDiskRecorder implements FileOpener {
     private static final int SECTOR = 512;
 
     final List<ObjectDiskEvent> events = new ArrayList<>();
@@ -43,6 +46,15 @@ final class ObjectStoreDiskRecorder implements SmallObjectDiskStore.FileOpener {
     @Override
     public UninterruptibleFile open(Path path) throws IOException {
         return new RecordedObjectFile(path);
+    }
+
+    /** Opens a store whose files, and whose manifest in the same directory, this object records. */
+    SmallObjectDiskStore openStore(Path directory, SmallObjectDiskStore.CapacityLimits limits) throws IOException {
+        Manifest manifest = Manifest.read(Files.createDirectories(directory), this);
+        SmallObjectDiskStore store = SmallObjectDiskStore.read(directory, manifest, this, limits);
+        manifest.startWriting();
+        store.startWriting();
+        return store;
     }
 
     private void record(ObjectDiskEvent event) throws IOException {

@@ -92,8 +92,7 @@ class PackedObjectsCrashTest {
 
     private List<ObjectDiskEvent> record() throws IOException {
         ObjectStoreDiskRecorder files = new ObjectStoreDiskRecorder();
-        try (SmallObjectDiskStore store =
-                SmallObjectDiskStore.open(directory.resolve("recorded"), files, SMALL_FILES)) {
+        try (SmallObjectDiskStore store = files.openStore(directory.resolve("recorded"), SMALL_FILES)) {
             for (int call = 0; call < CALLS; call++) {
                 Map<String, Bytes> state = new HashMap<>(states.get(call));
                 if (random.nextInt(3) > 0) {
@@ -178,8 +177,8 @@ class PackedObjectsCrashTest {
     /** Opens a store, deletes some objects, and returns all others. */
     private static Map<String, Bytes> reopen(Path crashed, List<String> deleted) throws IOException {
         Map<String, Bytes> found = new HashMap<>();
-        try (SmallObjectDiskStore store =
-                SmallObjectDiskStore.open(crashed, new ObjectStoreDiskRecorder(), SMALL_FILES)) {
+        try (SmallObjectDiskStore store = new ObjectStoreDiskRecorder().openStore(crashed, SMALL_FILES)) {
+            assertThat(store.findDamage()).as("a crash is no damage").isEmpty();
             store.delete(deleted);
             for (StoredObject object : store.list("", "", CALLS)) {
                 found.put(

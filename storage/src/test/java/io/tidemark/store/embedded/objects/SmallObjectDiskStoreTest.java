@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.record.CorruptBatchException;
 import io.tidemark.store.ConcurrentRunner;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.Change;
 import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.ObjectDiskEvent;
 import java.io.IOException;
@@ -39,7 +41,7 @@ class SmallObjectDiskStoreTest {
 
     @BeforeEach
     void open() throws IOException {
-        store = SmallObjectDiskStore.open(directory, files, LIMITS);
+        store = files.openStore(directory, LIMITS);
     }
 
     @AfterEach
@@ -102,8 +104,9 @@ class SmallObjectDiskStoreTest {
     @Test
     void deleteOnFullDiskSucceedsAndKeepsTheOtherObjects() throws IOException {
         put(0, 4);
-        files.fault =
-                event -> event instanceof Change.Written write && write.bytes().size() > 1;
+        files.fault = event -> event instanceof Change.Written write
+                && write.bytes().size() > 1
+                && !write.file().equals(Manifest.FILE_NAME);
         store.delete(names(1, 4).toList());
         files.fault = event -> false;
         reopen();
@@ -142,16 +145,60 @@ class SmallObjectDiskStoreTest {
     }
 
     @Test
-    void errorContainsNameOfDamagedFile() throws IOException {
+    void damagedObjectFailsOnlyItsOwnReadsAndIsNeverCopied() throws IOException {
         put(0, 8);
-        store.close();
-        try (RandomAccessFile file = new RandomAccessFile(directory.resolve("1").toFile(), "rw")) {
-            file.seek(OBJECT_BYTES + 50);
-            file.write(new byte[OBJECT_BYTES]);
-        }
-        assertThatThrownBy(this::open)
-                .isInstanceOf(IOException.class)
+        overwrite("1", 50, 1);
+        store.delete(names(1, 4).toList());
+
+        assertThatThrownBy(() -> assertContains(0))
+                .isInstanceOf(CorruptBatchException.class)
                 .hasMessageContaining(directory.resolve("1").toString());
+        assertContains(4);
+        assertThat(store.findDamage()).hasSize(1);
+
+        store.delete(List.of("0"));
+        assertThat(store.findDamage()).isEmpty();
+        assertThat(directory.resolve("1")).doesNotExist();
+    }
+
+    @Test
+    void objectsBehindADamagedHeaderStayReadableAndTheDamagedFileIsKept() throws IOException {
+        put(0, 3);
+        overwrite("1", 2, 8);
+        byte[] damaged = Files.readAllBytes(directory.resolve("1"));
+        put(3, 4);
+
+        assertThat(directory.resolve("1")).hasBinaryContent(damaged);
+        assertThat(store.filesWithLostObjects()).containsExactly(directory.resolve("1"));
+        IntStream.range(1, 4).forEach(this::assertContains);
+
+        store.delete(List.of("1"));
+        assertContains(2);
+        assertThat(directory.resolve("1.damaged")).hasSize(damaged.length);
+    }
+
+    @Test
+    void intactCopyOfAnObjectWinsOverANewerDamagedCopy() throws IOException {
+        put(0, 4);
+        files.fault = event -> event instanceof Change.Truncated;
+        store.delete(names(1, 4).toList());
+        files.fault = event -> false;
+
+        overwrite("2", 50, 1);
+
+        assertContains(0);
+        assertThat(store.findDamage()).isEmpty();
+    }
+
+    /** Overwrites bytes of a file with zeros while the store is closed. */
+    private void overwrite(String name, int position, int length) throws IOException {
+        store.close();
+        try (RandomAccessFile file =
+                new RandomAccessFile(directory.resolve(name).toFile(), "rw")) {
+            file.seek(position);
+            file.write(new byte[length]);
+        }
+        open();
     }
 
     @Test
@@ -196,7 +243,8 @@ class SmallObjectDiskStoreTest {
     private long diskUsage() throws IOException {
         long bytes = 0;
         try (Stream<Path> paths = Files.list(directory)) {
-            for (Path path : paths.toList()) {
+            for (Path path :
+                    paths.filter(file -> !file.endsWith(Manifest.FILE_NAME)).toList()) {
                 bytes += Files.size(path);
             }
         }

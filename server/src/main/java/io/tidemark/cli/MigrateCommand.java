@@ -1,0 +1,109 @@
+package io.tidemark.cli;
+
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.migration.Migration;
+import io.tidemark.server.ItemAndObjectStores;
+import io.tidemark.server.LogLevel;
+import io.tidemark.server.LoggingSetup;
+import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
+import io.tidemark.store.RuntimeEnvironment;
+import java.io.PrintWriter;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The command {@code tidemark migrate}: brings the stored data of an earlier release to the newest layout. */
+@Command(
+        name = "migrate",
+        description = "convert the stored data of an earlier release; can be stopped and run again",
+        footer = {
+            "From layout 1, first stop all functions and servers of the earlier release. From layout 2, first upgrade"
+                    + " all of them. --dry-run shows the layout. See docs/upgrading.md.",
+            "",
+            "Exit status: 0 if the data is converted, 1 if it is not."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class MigrateCommand implements Callable<Integer> {
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
+
+    @Spec
+    CommandSpec spec;
+
+    @Mixin
+    StorageOptions storage;
+
+    @Option(names = "--dry-run", description = "say what would be converted, and change nothing")
+    boolean dryRun;
+
+    @Override
+    public Integer call() {
+        StorageBackend location = storage.location();
+        LoggingSetup.formatLines();
+        LoggingSetup.setLevel(LogLevel.ERROR);
+        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter err = spec.commandLine().getErr();
+        RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
+        try (ItemAndObjectStores stores = dryRun
+                ? ItemAndObjectStores.openReadOnly(location, environment)
+                : ItemAndObjectStores.openForMigration(location, environment)) {
+            stores.copyOfItemFiles().ifPresent(copy -> out.println("Copied the item files to " + copy + "."));
+            Migration.Result result = new Migration(stores.items(), environment)
+                    .run(mode(location), new ProgressLines(environment.clock(), err));
+            result.damaged().forEach(problem -> err.println("tidemark: " + problem));
+            out.println(summary(result));
+            return result.damaged().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+        } catch (StartupException | RuntimeException e) {
+            err.println("tidemark: not migrated: "
+                    + Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+            return ExitCode.SOFTWARE;
+        }
+    }
+
+    private Migration.Mode mode(StorageBackend location) {
+        if (dryRun) {
+            return Migration.Mode.DRY_RUN;
+        }
+        return location instanceof StorageBackend.Directory ? Migration.Mode.UNPACED : Migration.Mode.PACED;
+    }
+
+    private String summary(Migration.Result result) {
+        if (result.from() == Migration.NEWEST_LAYOUT) {
+            return "The data has layout " + result.from() + ", the newest. There is nothing to do.";
+        }
+        String layouts = "layout " + result.from() + " to layout " + Migration.NEWEST_LAYOUT;
+        return dryRun
+                ? "Would migrate from " + layouts + ", and convert " + result.items() + " items. Nothing was changed."
+                : "Migrated from " + layouts + ", and converted " + result.items() + " items.";
+    }
+
+    /** Prints the first progress, and then one line per interval. */
+    private static final class ProgressLines implements Consumer<Migration.Progress> {
+        private final Clock clock;
+        private final PrintWriter err;
+        private Instant next = Instant.MIN;
+
+        ProgressLines(Clock clock, PrintWriter err) {
+            this.clock = clock;
+            this.err = err;
+        }
+
+        @Override
+        public void accept(Migration.Progress progress) {
+            if (!clock.instant().isBefore(next)) {
+                next = clock.instant().plus(PROGRESS_INTERVAL);
+                err.println(progress.items() + " items so far, at " + progress.place());
+                err.flush();
+            }
+        }
+    }
+}

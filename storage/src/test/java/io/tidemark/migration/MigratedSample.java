@@ -1,0 +1,154 @@
+package io.tidemark.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Tidemark;
+import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.layout.CompactionCursor;
+import io.tidemark.migration.release.Answers;
+import io.tidemark.migration.release.JavaApi;
+import io.tidemark.migration.release.ReleaseApi;
+import io.tidemark.migration.release.SampleWriter;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.StoredBatch;
+import io.tidemark.record.TransactionResult;
+import io.tidemark.simulation.ManualClock;
+import io.tidemark.simulation.RawBatchBuilder;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/** The data of a {@link ReleasedSample} in any stores, with the checks that it must pass. */
+final class MigratedSample {
+    private final ReleasedSample sample;
+    private final ObjectStore objects;
+    private final ItemStore items;
+    private final ManualClock clock;
+    private final RuntimeEnvironment environment;
+    private final JavaApi api;
+
+    MigratedSample(ReleasedSample sample, ObjectStore objects, ItemStore items) {
+        this.sample = sample;
+        this.objects = objects;
+        this.items = items;
+        this.clock = sample.clock();
+        this.environment = new RuntimeEnvironment(clock, new Random(27), pause -> {}, Runnable::run);
+        this.api = new JavaApi(new Tidemark(objects, items, environment));
+    }
+
+    Migration migration() {
+        return new Migration(items, environment);
+    }
+
+    /** A later release may know more configs, so it may give more answers. */
+    void assertAnswersLikeItsRelease() {
+        assertThat(Answers.of(api, clock.millis())).containsAll(sample.answers());
+        assertAudited();
+    }
+
+    void assertWorkGoesOn() {
+        assertRetriesGetTheirOffsets();
+        assertOpenTransactionCommits();
+        assertDecidedTransactionsEnd();
+        assertAudited();
+    }
+
+    private void assertRetriesGetTheirOffsets() {
+        ReleaseApi.Batches before = api.fetch(SampleWriter.ORDERS, 0, 0, false);
+        // The first batch is of an idle producer. The last five are all that the head remembers of the busy one.
+        for (int batch : List.of(0, 12, 13, 14, 15, 16)) {
+            assertThat(api.produce(
+                            Optional.empty(),
+                            SampleWriter.ORDERS,
+                            0,
+                            withoutOffset(before.batches().get(batch))))
+                    .isEqualTo(2L * batch);
+        }
+        byte[] next = RawBatchBuilder.idempotent(RawBatchBuilder.idAndSequence(70_000, 3, 14), "next", 5)
+                .toByteArray();
+        assertThat(api.produce(Optional.empty(), SampleWriter.ORDERS, 0, next)).isEqualTo(before.nextOffset());
+    }
+
+    private static byte[] withoutOffset(byte[] batch) {
+        return StoredBatch.at(0, Bytes.copyOf(batch)).bytesWithOffset().toByteArray();
+    }
+
+    private void assertOpenTransactionCommits() {
+        ProducerEpoch open = producerOf("open");
+        byte[] more = RawBatchBuilder.transactional(
+                        RawBatchBuilder.idAndSequence(open.producerId(), open.epoch(), 2), "more", 5)
+                .toByteArray();
+        api.produce(Optional.of("open"), SampleWriter.PAYMENTS, 0, more);
+        api.endTransaction("open", new ReleaseApi.Producer(open.producerId(), open.epoch()), true);
+    }
+
+    /** Maintenance finds the two transactions through their entries in its queue. */
+    private void assertDecidedTransactionsEnd() {
+        clock.advance(Duration.ofMinutes(30));
+        api.maintain(List.of("end-transactions"), List.of());
+        for (int partition = 0; partition < 2; partition++) {
+            ReleaseApi.Batches read = api.fetch(SampleWriter.PAYMENTS, partition, 30, true);
+            assertThat(read.nextOffset())
+                    .isEqualTo(api.lookUp(SampleWriter.PAYMENTS, partition, -1, false)
+                            .get(0));
+            assertThat(markers(read, "open")).containsExactly(TransactionResult.COMMIT);
+            assertThat(markers(read, "committing")).containsExactly(TransactionResult.COMMIT);
+            assertThat(markers(read, "aborting")).containsExactly(TransactionResult.ABORT);
+            assertThat(read.aborted())
+                    .singleElement()
+                    .asString()
+                    .startsWith(producerOf("aborting").producerId() + "@");
+        }
+    }
+
+    private List<TransactionResult> markers(ReleaseApi.Batches read, String transactionalId) {
+        Optional<Long> producerId = Optional.of(producerOf(transactionalId).producerId());
+        return read.batches().stream()
+                .map(bytes -> StoredBatch.at(0, Bytes.wrap(bytes)))
+                .filter(batch -> batch.producerId().equals(producerId))
+                .flatMap(batch -> batch.transactionResult().stream())
+                .toList();
+    }
+
+    private ProducerEpoch producerOf(String transactionalId) {
+        return JavaApi.value(api.log().describeTransaction(transactionalId)).producer();
+    }
+
+    /** Completes the compaction, and merges old and new batches into segments. */
+    void assertMaintenanceGoesOn() {
+        ItemKey cursor =
+                CompactionCursor.key(JavaApi.value(api.log().topics().describe(new TopicName(SampleWriter.PRICES)))
+                        .partition(0));
+        assertThat(items.get(cursor)).isPresent();
+        List<byte[]> events = api.fetch(SampleWriter.EVENTS, 0, 3, false).batches();
+
+        for (int day = 0; day < 2; day++) {
+            clock.advance(Duration.ofHours(25));
+            api.maintain(List.of(), List.of());
+        }
+
+        assertThat(items.get(cursor)).isEmpty();
+        assertThat(api.fetch(SampleWriter.PRICES, 0, 0, false).batches().stream()
+                        .flatMap(bytes -> StoredBatch.at(0, Bytes.wrap(bytes)).records().stream())
+                        .map(record -> record.key().orElseThrow()))
+                .doesNotHaveDuplicates()
+                .hasSize(5 + 12);
+        assertThat(api.fetch(SampleWriter.EVENTS, 0, 3, false).batches()).containsExactlyElementsOf(events);
+        assertAudited();
+    }
+
+    private void assertAudited() {
+        assertThat(new DataIntegrityAudit(objects, items, clock)
+                        .run(AuditScope.everything())
+                        .findings())
+                .isEmpty();
+    }
+}

@@ -1,0 +1,140 @@
+package io.tidemark.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemValue;
+import io.tidemark.store.embedded.AllItems;
+import io.tidemark.store.embedded.DataDirectoryException;
+import io.tidemark.store.embedded.DirectoryContent;
+import io.tidemark.store.embedded.EmbeddedStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Opens the data directories that the releases have written. */
+class ReleasedDirectoriesTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"1,false", "1,true", "2,false", "2,true"})
+    void migratedDirectoryAnswersLikeItsReleaseAndWorkGoesOn(int layout, boolean killed) throws IOException {
+        ReleasedSample sample =
+                killed ? ReleasedSample.killed(layout, directory) : ReleasedSample.stopped(layout, directory);
+        try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
+            Migration migration = new MigratedSample(sample, store.objects(), store.items()).migration();
+            assertThat(migration.run(Migration.Mode.UNPACED, progress -> {}).from())
+                    .isEqualTo(layout);
+            assertThat(migration.layout()).isEqualTo(ItemFormatVersion.NEWEST);
+        }
+        assertThat(AllItems.in(sample.data()).values()).noneMatch(Layout1Items::hasLayout1);
+        try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
+            MigratedSample migrated = new MigratedSample(sample, store.objects(), store.items());
+            migrated.assertAnswersLikeItsRelease();
+            migrated.assertWorkGoesOn();
+            migrated.assertMaintenanceGoesOn();
+        }
+    }
+
+    @Test
+    void sampleOfLayout1HasEveryKindOfItem() throws IOException {
+        Map<ItemKey, Item> items =
+                AllItems.in(ReleasedSample.stopped(1, directory).data());
+
+        assertThat(kinds(items))
+                .contains("T", "X", "N due", "N purge", "N producer-ids", "N run", "N sweep")
+                .contains("P H", "P B", "P S", "P I1", "P A", "P C");
+        for (String attribute : List.of("once", "tx", "ab", "px", "po")) {
+            assertThat(items.values())
+                    .as(attribute)
+                    .anyMatch(item -> item.attribute(attribute)
+                            .filter(value -> !value.equals(ItemValue.Dictionary.EMPTY))
+                            .isPresent());
+        }
+    }
+
+    @Test
+    void sampleOfLayout2HasEveryKindOfItem() throws IOException {
+        assertThat(kinds(AllItems.in(ReleasedSample.stopped(2, directory).data())))
+                .contains("T", "X", "D", "V", "N due", "N purge", "N producer-ids", "N run", "N sweep")
+                .contains("P H", "P B", "P S", "P I1", "P A", "P C", "P Y", "P V");
+    }
+
+    private static List<String> kinds(Map<ItemKey, Item> items) {
+        return items.keySet().stream()
+                .map(key -> {
+                    String group = key.partitionKey().substring(0, 1);
+                    return group.matches("[NP]") ? group + " " + key.sortKey().replaceAll("#.*", "") : group;
+                })
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void programThatOpensLayout1IsSentToTheMigrationAndChangesNothing() throws IOException {
+        Path data = ReleasedSample.killed(1, directory).data();
+        DirectoryContent before = DirectoryContent.of(data);
+
+        assertThatThrownBy(() -> EmbeddedStore.open(data))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("tidemark migrate --data " + data.toRealPath());
+        assertThat(DirectoryContent.of(data)).isEqualTo(before);
+    }
+
+    @Test
+    void programThatWritesToLayout2LeavesItReadableForItsRelease() throws IOException {
+        ReleasedSample sample = ReleasedSample.killed(2, directory);
+        try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
+            MigratedSample opened = new MigratedSample(sample, store.objects(), store.items());
+            opened.assertAnswersLikeItsRelease();
+            opened.assertWorkGoesOn();
+            opened.assertMaintenanceGoesOn();
+        }
+
+        assertThat(AllItems.in(sample.data()).values())
+                .allSatisfy(item -> assertThat(item.attribute("v")).contains(ItemValue.of(2)));
+        assertThat(sample.data().resolve("manifest")).doesNotExist();
+        try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
+            assertThat(store.copyOfItemFiles())
+                    .as("the files still had the old format")
+                    .isPresent();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void copyingTheItemFilesBackUndoesTheUpgrade(int layout) throws IOException {
+        ReleasedSample sample = ReleasedSample.killed(layout, directory);
+        DirectoryContent before = DirectoryContent.of(sample.data());
+        // The second round shows that the directory can be upgraded again.
+        for (int round = 0; round < 2; round++) {
+            Path copy;
+            try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
+                MigratedSample migrated = new MigratedSample(sample, store.objects(), store.items());
+                migrated.migration().run(Migration.Mode.UNPACED, progress -> {});
+                migrated.assertAnswersLikeItsRelease();
+                copy = store.copyOfItemFiles().orElseThrow();
+            }
+            try (EmbeddedStore store = EmbeddedStore.openAndUpgrade(sample.data(), items -> {})) {
+                assertThat(store.copyOfItemFiles())
+                        .as("a later start keeps the copy")
+                        .isEmpty();
+            }
+
+            DirectoryContent.of(copy).writeTo(sample.data());
+
+            assertThat(DirectoryContent.of(sample.data()).files()).containsAllEntriesOf(before.files());
+            assertThat(sample.data().resolve("manifest")).isEmptyFile();
+        }
+    }
+}

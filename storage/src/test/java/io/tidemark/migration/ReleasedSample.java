@@ -1,0 +1,47 @@
+package io.tidemark.migration;
+
+import io.tidemark.migration.release.Answers;
+import io.tidemark.simulation.ManualClock;
+import io.tidemark.store.embedded.DirectoryContent;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/**
+ * A data directory that a release has written, and what that release answered about it. See {@code
+ * storage/src/test/releases/README.md}.
+ */
+public record ReleasedSample(Path data, List<String> answers) {
+
+    /** Unpacks the directory as a clean stop has left it. */
+    public static ReleasedSample stopped(int layout, Path into) throws IOException {
+        InputStream archive = ReleasedSample.class.getResourceAsStream("/releases/layout-" + layout + ".zip");
+        try (ZipInputStream zip = new ZipInputStream(Objects.requireNonNull(archive))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.isDirectory()) {
+                    Files.createDirectories(into.resolve(entry.getName()));
+                } else {
+                    Files.write(Files.createDirectories(into).resolve(entry.getName()), zip.readAllBytes());
+                }
+            }
+        }
+        return new ReleasedSample(into.resolve("data"), Files.readAllLines(into.resolve("answers.txt")));
+    }
+
+    /** Unpacks the directory as {@code kill -9} has left it. */
+    public static ReleasedSample killed(int layout, Path into) throws IOException {
+        ReleasedSample sample = stopped(layout, into);
+        DirectoryContent.of(into.resolve("killed")).writeTo(sample.data());
+        return sample;
+    }
+
+    /** Returns a clock at the time of the answers, so that no transaction, producer or record has expired. */
+    public ManualClock clock() {
+        return new ManualClock(Long.parseLong(answers.get(0).substring(Answers.TIME.length())));
+    }
+}
