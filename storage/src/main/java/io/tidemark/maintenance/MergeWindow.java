@@ -6,6 +6,7 @@ import io.tidemark.partition.BatchByteRange.BatchSource;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
@@ -131,7 +132,13 @@ final class MergeWindow {
     /** Reads each object once. The returned function works like {@link BatchLoader#load}, without any request. */
     Function<List<BatchByteRange>, List<StoredBatch>> download(ObjectStore objects) {
         List<ObjectRange> wanted = List.copyOf(spans.values());
-        List<Optional<Bytes>> contents = objects.getAll(wanted);
+        List<Optional<Bytes>> contents;
+        try {
+            contents = objects.getAll(wanted);
+        } catch (CorruptBatchException e) {
+            // A local store refuses a damaged object. Let each partition read alone, so that only its users fail.
+            return new BatchLoader(objects)::load;
+        }
         Map<String, Bytes> found = new HashMap<>();
         for (int i = 0; i < wanted.size(); i++) {
             String key = wanted.get(i).key();

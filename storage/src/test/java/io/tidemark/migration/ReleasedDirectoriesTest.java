@@ -3,18 +3,24 @@ package io.tidemark.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.Tidemark;
 import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.AllItems;
 import io.tidemark.store.embedded.DataDirectoryException;
 import io.tidemark.store.embedded.DirectoryContent;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +95,28 @@ class ReleasedDirectoriesTest {
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("tidemark migrate --data " + data.toRealPath());
         assertThat(DirectoryContent.of(data)).isEqualTo(before);
+    }
+
+    /** Release e2b9b7cb raised the file format of each directory that it opened, but left the items as they were. */
+    @Test
+    void maintenanceOfUnconvertedItemsDestroysNothing() throws IOException {
+        ReleasedSample sample = ReleasedSample.stopped(1, directory);
+        EmbeddedStore.openAndUpgrade(sample.data(), items -> {}).close();
+        try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
+            ManualClock later = sample.clock();
+            later.advance(Duration.ofDays(3));
+            RuntimeEnvironment environment = new RuntimeEnvironment(later, new Random(1), pause -> {}, Runnable::run);
+            Tidemark log = new Tidemark(store.objects(), store.items(), environment);
+
+            assertThat(log.maintain(MaintenanceRequest.due(Duration.ofMinutes(1)))
+                            .toString())
+                    .contains("run `tidemark migrate`");
+
+            MigratedSample migrated = new MigratedSample(sample, store.objects(), store.items());
+            migrated.migration().run(Migration.Mode.UNPACED, progress -> {});
+            migrated.assertAnswersLikeItsRelease();
+            migrated.assertWorkGoesOn();
+        }
     }
 
     @Test

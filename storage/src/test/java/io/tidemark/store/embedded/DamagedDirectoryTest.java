@@ -9,6 +9,7 @@ import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.migration.ReleasedSample;
 import io.tidemark.migration.release.JavaApi;
 import io.tidemark.record.Bytes;
@@ -25,6 +26,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -148,6 +150,39 @@ class DamagedDirectoryTest {
         try (EmbeddedStore store = EmbeddedStore.open(data)) {
             assertThat(failedReads(store, PACKED)).isEqualTo(position == 0 ? 0 : 1);
             assertThat(store.findDamage()).singleElement().asString().contains(PACKED);
+        }
+    }
+
+    @Test
+    void damagedObjectStopsOnlyTheMergeOfItsOwnPartition() throws IOException {
+        Path data = root.resolve("neighbours");
+        try (EmbeddedStore store = EmbeddedStore.open(data)) {
+            JavaApi api = new JavaApi(log(store));
+            api.createTopic("t", 2, Map.of());
+            for (int partition = 0; partition < 2; partition++) {
+                api.produce(
+                        Optional.empty(),
+                        "t",
+                        partition,
+                        RawBatchBuilder.plain("x".repeat(4_100), clock.millis()).toByteArray());
+            }
+        }
+        DirectoryContent.of(data).withFlippedBit(PACKED, 500, 0).writeTo(data);
+        try (EmbeddedStore store = EmbeddedStore.open(data)) {
+            Clock later = Clock.offset(clock, Duration.ofHours(25));
+            Tidemark log = new Tidemark(
+                    store.objects(),
+                    store.items(),
+                    new RuntimeEnvironment(later, new Random(1), pause -> {}, Runnable::run));
+
+            assertThat(log.maintain(MaintenanceRequest.due(Duration.ofMinutes(1)))
+                            .toString())
+                    .contains(PACKED + " is damaged");
+
+            assertThat(store.objects().list("segments/", "", 9))
+                    .singleElement()
+                    .matches(segment -> segment.key().contains("/1/"));
+            assertThat(store.findDamage()).as("the damaged object is kept").hasSize(1);
         }
     }
 
