@@ -19,7 +19,13 @@ ENTRANCES = {
     "io.tidemark.testing.TidemarkServer",
 }
 # Methods of Tidemark that only the server uses.
-PLUMBING = ("prefetcher", "servers", "internalTopicWriter")
+PLUMBING = (
+    "prefetcher()",
+    "servers()",
+    "internalTopicWriter()",
+    "newRecords()",
+    "newIntervalWriter(io.tidemark.concurrent.Scheduler)",
+)
 LAYOUT = "io.tidemark.layout."
 
 
@@ -30,7 +36,7 @@ def breaks(old_jar: Path, new_jar: Path) -> list[str]:
         *("--old", str(old_jar), "--old-classpath", class_path(old_jar)),
         *("--new", str(new_jar), "--new-classpath", class_path(new_jar)),
         *("--include", ";".join(sorted(promised_types(old_jar)))),
-        *("--exclude", ";".join(f"io.tidemark.Tidemark#{name}()" for name in PLUMBING)),
+        *("--exclude", ";".join(f"io.tidemark.Tidemark#{method}" for method in PLUMBING)),
         *("--only-modified", "--no-annotations"),
         *("--error-on-binary-incompatibility", "--error-on-source-incompatibility"),
     ]
@@ -66,7 +72,7 @@ def types_to_follow(name: str, declaration: str) -> set[str]:
     """Returns the types in the signatures of a type, without those that only Tidemark itself needs."""
     lines = declaration.splitlines()
     if name == "io.tidemark.Tidemark":
-        lines = [line for line in lines if not any(f" {method}()" in line for method in PLUMBING)]
+        lines = [line for line in lines if not any(f" {method}" in line for method in PLUMBING)]
     elif name not in ENTRANCES and "extends java.lang.Record" not in lines[0]:
         # A program gets a service such as TopicAdmin from Tidemark, and never sees the parts in its constructor.
         lines = [line for line in lines if f" {name}(" not in line]

@@ -6,8 +6,6 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.metered.ListPrices;
-import io.tidemark.store.metered.MeteredItemStore;
-import io.tidemark.store.metered.MeteredObjectStore;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Clock;
@@ -43,11 +41,11 @@ final class StoreMetrics implements AutoCloseable {
     }
 
     ItemStore metered(ItemStore items) {
-        return new MeteredItemStore(items, meter);
+        return meter.metered(items);
     }
 
     ObjectStore metered(ObjectStore objects) {
-        return MeteredObjectStore.keepingLocality(objects, meter);
+        return meter.meteredKeepingLocality(objects);
     }
 
     /** Registers the metrics. The price leaves out the requests before this call, which the start has made. */

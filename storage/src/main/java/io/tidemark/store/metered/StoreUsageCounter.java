@@ -48,6 +48,11 @@ public final class StoreUsageCounter {
         return new MeteredObjectStore(objects, this);
     }
 
+    /** Like {@link #metered(ObjectStore)}, but Tidemark uses a local store exactly as it would without the counting. */
+    public ObjectStore meteredKeepingLocality(ObjectStore objects) {
+        return MeteredObjectStore.keepingLocality(objects, this);
+    }
+
     /** Returns the totals so far. Requests in progress may be only partly counted. */
     public StoreUsage reading() {
         return new StoreUsage(
