@@ -8,6 +8,11 @@ info:
     `data`, and errors have `error_code` and `message`. The first three digits of an error code are the HTTP status.
     Some operations are not part of v3: lookup by time, fetch, DeleteRecords and transactions.
 
+    **Differences from v3.** Links are paths without the server. Tidemark has no ACLs, brokers, replicas or reassignments
+    here: the links that v3 requires for them, including a group's `coordinator`, lead to status 404. The `timestamp` of a
+    stored record is a number. A consumer's `assignments` is a list and not a link. The fields about a consumer are null
+    if no member reads the partition. Keys and values need a `type`, and cannot use a schema registry.
+
     **Numbers** are 64-bit: offsets, and timestamps in epoch milliseconds. Use a JSON library that keeps them exact.
 
     **Sizes.** The body of a request has at most 6,000,000 bytes of text, or 4,500,000 bytes of binary data. A larger
@@ -105,6 +110,7 @@ paths:
       summary: List topics
       description: Topics are almost sorted by name. If the list is long, `metadata.next` is the URL of the next page.
       parameters:
+        - $ref: "#/components/parameters/include_authorized_operations"
         - name: page_token
           in: query
           description: token of the next page, from `metadata.next`
@@ -156,6 +162,8 @@ paths:
       operationId: getTopic
       tags: [admin]
       summary: Describe a topic
+      parameters:
+        - $ref: "#/components/parameters/include_authorized_operations"
       responses:
         "200":
           description: the topic
@@ -994,6 +1002,27 @@ paths:
                 $ref: "#/components/schemas/ConsumerList"
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/consumers/{consumer_id}:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/consumer_group_id"
+      - name: consumer_id
+        in: path
+        required: true
+        schema: {type: string}
+    get:
+      operationId: getConsumer
+      tags: [consumer groups]
+      summary: Describe a member of a group
+      responses:
+        "200":
+          description: the member
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Consumer"
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/lags:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -1009,6 +1038,25 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/ConsumerLagList"
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/lags/{topic_name}/partitions/{partition_id}:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/consumer_group_id"
+      - $ref: "#/components/parameters/topic_name"
+      - $ref: "#/components/parameters/partition_id"
+    get:
+      operationId: getConsumerLag
+      tags: [consumer groups]
+      summary: Say how far a group is behind in one partition
+      responses:
+        "200":
+          description: the lag
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ConsumerLag"
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/lag-summary:
@@ -1067,6 +1115,11 @@ paths:
         default: {$ref: "#/components/responses/Error"}
 components:
   parameters:
+    include_authorized_operations:
+      name: include_authorized_operations
+      in: query
+      description: true to list what the caller may do with a topic
+      schema: {type: boolean, default: false}
     consumer_group_id:
       name: consumer_group_id
       in: path
@@ -1211,10 +1264,11 @@ components:
             $ref: "#/components/schemas/ConsumerGroup"
     ConsumerGroup:
       type: object
-      required: [kind, metadata, consumer_group_id, is_simple, state, consumer_count]
+      required: [kind, metadata, cluster_id, consumer_group_id, is_simple, state, consumer_count]
       properties:
         kind: {const: KafkaConsumerGroup}
         metadata: {type: object}
+        cluster_id: {type: string}
         consumer_group_id: {type: string}
         is_simple: {type: boolean, description: true if the group has only committed offsets and never had members}
         partition_assignor: {type: string}
@@ -1222,6 +1276,8 @@ components:
         consumer_count: {type: integer}
         consumers: {type: object}
         lags: {type: object}
+        lag_summary: {$ref: "#/components/schemas/Related"}
+        coordinator: {$ref: "#/components/schemas/Related"}
     ConsumerList:
       type: object
       required: [kind, metadata, data]
@@ -1234,10 +1290,11 @@ components:
             $ref: "#/components/schemas/Consumer"
     Consumer:
       type: object
-      required: [kind, metadata, consumer_group_id, consumer_id, client_id, host]
+      required: [kind, metadata, cluster_id, consumer_group_id, consumer_id, client_id, host]
       properties:
         kind: {const: KafkaConsumer}
         metadata: {type: object}
+        cluster_id: {type: string}
         consumer_group_id: {type: string}
         consumer_id: {type: [string, "null"]}
         instance_id: {type: [string, "null"]}
@@ -1262,10 +1319,11 @@ components:
             $ref: "#/components/schemas/ConsumerLag"
     ConsumerLag:
       type: object
-      required: [kind, metadata, topic_name, partition_id, current_offset, log_end_offset, lag]
+      required: [kind, metadata, cluster_id, topic_name, partition_id, current_offset, log_end_offset, lag]
       properties:
         kind: {const: KafkaConsumerLag}
         metadata: {type: object}
+        cluster_id: {type: string}
         consumer_group_id: {type: string}
         topic_name: {type: string}
         partition_id: {$ref: "#/components/schemas/PartitionId"}
@@ -1277,13 +1335,19 @@ components:
         client_id: {type: [string, "null"]}
     ConsumerGroupLagSummary:
       type: object
-      required: [kind, metadata, consumer_group_id, max_lag, total_lag]
+      required: [kind, metadata, cluster_id, consumer_group_id, max_lag, total_lag]
       properties:
         kind: {const: KafkaConsumerGroupLagSummary}
         metadata: {type: object}
+        cluster_id: {type: string}
         consumer_group_id: {type: string}
         max_lag_topic_name: {type: [string, "null"]}
         max_lag_partition_id: {type: [integer, "null"]}
+        max_lag_consumer_id: {type: [string, "null"]}
+        max_lag_instance_id: {type: [string, "null"]}
+        max_lag_client_id: {type: [string, "null"]}
+        max_lag_consumer: {type: [object, "null"], description: a link to the member that reads the partition}
+        max_lag_partition: {type: [object, "null"], description: a link to the partition}
         max_lag: {$ref: "#/components/schemas/Offset"}
         total_lag: {$ref: "#/components/schemas/Offset"}
     ConsumerGroupOffsetList:
@@ -1407,7 +1471,7 @@ components:
       additionalProperties: false
     Cluster:
       type: object
-      required: [kind, metadata, cluster_id, topics]
+      required: [kind, metadata, cluster_id, topics, consumer_groups, acls, brokers, broker_configs, partition_reassignments]
       properties:
         kind: {const: KafkaCluster}
         metadata:
@@ -1415,6 +1479,11 @@ components:
         cluster_id: {type: string}
         topics:
           $ref: "#/components/schemas/Related"
+        consumer_groups: {$ref: "#/components/schemas/Related"}
+        acls: {$ref: "#/components/schemas/Related"}
+        brokers: {$ref: "#/components/schemas/Related"}
+        broker_configs: {$ref: "#/components/schemas/Related"}
+        partition_reassignments: {$ref: "#/components/schemas/Related"}
       additionalProperties: false
     ClusterList:
       type: object
@@ -1457,6 +1526,19 @@ components:
               name: {type: string}
               value: {type: string}
             additionalProperties: false
+        replicas_assignments:
+          description: |
+            Instead of `partitions_count` and `replication_factor`: one entry for each partition. Only the number of
+            its brokers counts.
+          type: [array, "null"]
+          maxItems: 1000
+          items:
+            type: object
+            required: [partition_id, broker_ids]
+            properties:
+              partition_id: {$ref: "#/components/schemas/PartitionId"}
+              broker_ids: {type: array, minItems: 1, items: {type: integer}}
+            additionalProperties: false
       additionalProperties: false
     TopicChange:
       type: object
@@ -1469,7 +1551,18 @@ components:
       additionalProperties: false
     Topic:
       type: object
-      required: [kind, metadata, cluster_id, topic_name, topic_id, is_internal, partitions_count, partitions, configs]
+      required:
+        - kind
+        - metadata
+        - cluster_id
+        - topic_name
+        - topic_id
+        - is_internal
+        - replication_factor
+        - partitions_count
+        - partitions
+        - configs
+        - partition_reassignments
       properties:
         kind: {const: KafkaTopic}
         metadata:
@@ -1488,6 +1581,14 @@ components:
           $ref: "#/components/schemas/Related"
         configs:
           $ref: "#/components/schemas/Related"
+        replication_factor:
+          description: as it was given at the creation, or else 1; without effect, because the stores replicate all data
+          type: integer
+        authorized_operations:
+          description: only with `include_authorized_operations=true`
+          type: array
+          items: {type: string}
+        partition_reassignments: {$ref: "#/components/schemas/Related"}
       additionalProperties: false
     TopicList:
       type: object
@@ -1513,6 +1614,8 @@ components:
         - last_stable_offset
         - high_watermark
         - size_bytes
+        - replicas
+        - reassignment
       properties:
         kind: {const: KafkaPartition}
         metadata:
@@ -1534,6 +1637,8 @@ components:
           type: integer
           format: int64
           minimum: 0
+        replicas: {$ref: "#/components/schemas/Related"}
+        reassignment: {$ref: "#/components/schemas/Related"}
       additionalProperties: false
     PartitionList:
       type: object
@@ -1766,6 +1871,9 @@ components:
                 description: required for SET, not allowed for DELETE
                 type: [string, "null"]
             additionalProperties: false
+        validate_only:
+          description: true to check the request without changing a config
+          type: [boolean, "null"]
       additionalProperties: false
     Payload:
       type: object

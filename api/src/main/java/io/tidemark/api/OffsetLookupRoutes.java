@@ -44,8 +44,6 @@ final class OffsetLookupRoutes {
             "earliest_pending_upload",
             -6L);
 
-    private static final Map<String, Boolean> FLAGS = Map.of("true", true, "false", false);
-
     private final HandlerDependencies service;
 
     OffsetLookupRoutes(HandlerDependencies service) {
@@ -61,7 +59,7 @@ final class OffsetLookupRoutes {
         QueryParameters query = request.query();
         IsolationLevel isolation = query.choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS)
                 .orElse(IsolationLevel.READ_UNCOMMITTED);
-        boolean includeTimestamps = query.choice("include_timestamps", FLAGS).orElse(false);
+        boolean includeTimestamps = query.flag("include_timestamps");
         long target = target(query);
         if (query.required("offset_type").equals(BOTH)) {
             return both(partition, isolation);

@@ -59,7 +59,12 @@ final class TopicConfigRoutes {
     }
 
     private ApiReply alter(ApiRequest request) {
-        return change(request, TopicRequestJson.readChanges(request.text()));
+        TopicRequestJson.Alteration alteration = TopicRequestJson.readChanges(request.text());
+        if (!alteration.validateOnly()) {
+            return change(request, alteration.changes());
+        }
+        HttpErrorConverter.valueOf(service.tidemark().topics().validateConfigs(request.topic(), alteration.changes()));
+        return ApiReply.noContent();
     }
 
     private ApiReply change(ApiRequest request, List<TopicConfigChange> changes) {

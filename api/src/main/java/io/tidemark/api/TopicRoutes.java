@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.admin.TopicListPage;
 import io.tidemark.api.http.ApiReply;
@@ -64,7 +65,15 @@ final class TopicRoutes {
             throw HttpErrorException.badRequest("The page_token is not valid: use the one from the previous page.");
         }
         TopicListPage page = service.tidemark().topics().list(token);
-        return ApiReply.json(200, resources.topics(page.topics(), page.next()));
+        ObjectNode json = resources.topics(page.topics(), page.next());
+        if (includesOperations(request)) {
+            json.path("data").forEach(topic -> TopicReplyJson.putAuthorizedOperations((ObjectNode) topic));
+        }
+        return ApiReply.json(200, json);
+    }
+
+    private static boolean includesOperations(ApiRequest request) {
+        return request.query().flag("include_authorized_operations");
     }
 
     private ApiReply createTopic(ApiRequest request) {
@@ -77,7 +86,11 @@ final class TopicRoutes {
     }
 
     private ApiReply getTopic(ApiRequest request) {
-        return ApiReply.json(200, resources.topic(service.topic(request)));
+        ObjectNode json = resources.topic(service.topic(request));
+        if (includesOperations(request)) {
+            TopicReplyJson.putAuthorizedOperations(json);
+        }
+        return ApiReply.json(200, json);
     }
 
     private ApiReply updateTopic(ApiRequest request) {

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.store.ConditionWaiter;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -45,6 +49,18 @@ final class ConsumerGroupHttpIT {
                 assertThat(group.path("state").asText()).isEqualTo("STABLE");
                 assertThat(api.get("/consumer-groups/shop/consumers").json().at("/data/0/assignments/0/topic_name"))
                         .hasToString("\"orders\"");
+                assertThat(group.path("cluster_id").asText()).isEqualTo("local");
+                assertThat(api.get("/consumer-groups/shop/lag-summary")
+                                .json()
+                                .path("max_lag_consumer_id")
+                                .asText())
+                        .isEqualTo(consumer.groupMetadata().memberId());
+                assertThat(api.get("/consumer-groups/shop/consumers/nobody").status())
+                        .isEqualTo(404);
+                assertThat(api.get("/consumer-groups/shop/lags/orders/partitions/1")
+                                .status())
+                        .isEqualTo(404);
+                assertLinksWork(api);
                 assertThat(reset(api).status()).isEqualTo(409);
             }
 
@@ -61,6 +77,34 @@ final class ConsumerGroupHttpIT {
                             .status())
                     .isEqualTo(400);
         }
+    }
+
+    /** Follows all links from the cluster. Only those that the API description names may lead nowhere. */
+    private static void assertLinksWork(HttpApiClient api) throws Exception {
+        Set<String> seen = new HashSet<>(Set.of(""));
+        Deque<String> open = new ArrayDeque<>(seen);
+        Set<String> kinds = new HashSet<>();
+        while (!open.isEmpty()) {
+            String path = open.remove();
+            HttpApiClient.StatusAndBody answer = api.get(path);
+            boolean isAbsent = path.matches(".*/(acls|brokers(/\\d+)?|broker-configs|replicas|reassignment)");
+            assertThat(answer.status()).as(path).isEqualTo(isAbsent ? 404 : 200);
+            kinds.add(answer.json().path("kind").asText());
+            for (String field : List.of("self", "related")) {
+                answer.json().findValuesAsText(field).stream()
+                        .map(link -> link.substring("/v3/clusters/local".length()))
+                        .filter(link -> !link.contains("__consumer_offsets"))
+                        .filter(seen::add)
+                        .forEach(open::add);
+            }
+        }
+        assertThat(kinds)
+                .contains(
+                        "KafkaPartition",
+                        "KafkaTopicConfig",
+                        "KafkaConsumer",
+                        "KafkaConsumerLag",
+                        "KafkaConsumerGroupLagSummary");
     }
 
     private static HttpApiClient.StatusAndBody reset(HttpApiClient api) throws Exception {

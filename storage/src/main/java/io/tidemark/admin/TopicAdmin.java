@@ -206,6 +206,13 @@ public final class TopicAdmin {
         return alterConfigs(name, topic -> ResultOrError.of(changes));
     }
 
+    /** Returns what {@link #alterConfigs(TopicName, List)} would return, but changes nothing. */
+    public ResultOrError<Topic> validateConfigs(TopicName name, List<TopicConfigChange> changes) {
+        return changeable(name)
+                .then(this::describe)
+                .then(topic -> topic.config().altered(changes).map(topic::withConfig));
+    }
+
     /**
      * Applies config changes that depend on the current values, such as appending an element to a list config.
      *

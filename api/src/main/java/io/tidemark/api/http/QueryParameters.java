@@ -88,6 +88,15 @@ public final class QueryParameters {
                         "The query parameter " + name + " is missing: " + giveOneOf(choices)));
     }
 
+    /**
+     * Returns whether a parameter is {@code true}; false if it is missing.
+     *
+     * @throws HttpErrorException 400 if the value is neither true nor false
+     */
+    public boolean flag(String name) {
+        return choice(name, Map.of("true", true, "false", false)).orElse(false);
+    }
+
     private static String giveOneOf(Map<String, ?> choices) {
         return "give one of " + String.join(", ", new TreeMap<>(choices).keySet()) + ".";
     }

@@ -53,7 +53,22 @@ public record RestResourcePathAndName(String path, String name) {
 
     /** Adds a link to a collection of child resources, such as the partitions of a topic. */
     public void putRelated(ObjectNode json, String collection) {
-        json.putObject(collection).put("related", path + "/" + collection);
+        putRelated(json, collection, collection);
+    }
+
+    /** Adds a link to something below this resource. */
+    public void putRelated(ObjectNode json, String field, String below) {
+        json.putObject(field).put("related", path + "/" + below);
+    }
+
+    /** Adds a link to this resource. */
+    public void putLink(ObjectNode json, String field) {
+        json.putObject(field).put("related", path);
+    }
+
+    /** Returns the only resource of its kind below this one, such as the lag summary of a group. */
+    public RestResourcePathAndName part(String kind) {
+        return new RestResourcePathAndName(path + "/" + kind, name + "/" + kind);
     }
 
     /**

@@ -10,8 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Writes topics, configs and partitions in the format of Confluent's REST v3. */
+/**
+ * Writes topics, configs and partitions in the format of Confluent's REST v3. Clients that are generated from v3 reject
+ * a resource without its required links, so these are present even where Tidemark has nothing behind them.
+ */
 public final class TopicReplyJson {
+    /** What Kafka lets a caller do with a topic if there is no authorizer. */
+    private static final List<String> TOPIC_OPERATIONS =
+            List.of("ALTER", "ALTER_CONFIGS", "CREATE", "DELETE", "DESCRIBE", "DESCRIBE_CONFIGS", "READ", "WRITE");
+
     private final String clusterId;
 
     public TopicReplyJson(String clusterId) {
@@ -22,6 +29,11 @@ public final class TopicReplyJson {
         RestResourcePathAndName cluster = RestResourcePathAndName.cluster(clusterId);
         ObjectNode json = cluster.describe("KafkaCluster").put("cluster_id", clusterId);
         cluster.putRelated(json, "topics");
+        cluster.putRelated(json, "consumer_groups", "consumer-groups");
+        cluster.putRelated(json, "acls");
+        cluster.putRelated(json, "brokers");
+        cluster.putRelated(json, "broker_configs", "broker-configs");
+        cluster.putRelated(json, "partition_reassignments", "topics/-/partitions/-/reassignment");
         return json;
     }
 
@@ -48,10 +60,17 @@ public final class TopicReplyJson {
         ObjectNode json = putNames(resource.describe("KafkaTopic"), topic)
                 .put("topic_id", topic.id().toString())
                 .put("is_internal", topic.name().isInternal())
+                .put("replication_factor", topic.replicationFactor())
                 .put("partitions_count", topic.partitionCount());
         resource.putRelated(json, "partitions");
         resource.putRelated(json, "configs");
+        resource.putRelated(json, "partition_reassignments", "partitions/-/reassignment");
         return json;
+    }
+
+    /** Adds the field {@code authorized_operations} to the JSON of a topic. */
+    public static void putAuthorizedOperations(ObjectNode topic) {
+        TOPIC_OPERATIONS.forEach(topic.putArray("authorized_operations")::add);
     }
 
     public ObjectNode partitions(Topic topic, List<PartitionOffsetsAndSize> statuses) {
@@ -68,12 +87,15 @@ public final class TopicReplyJson {
     public ObjectNode partition(Topic topic, int partition, PartitionOffsetsAndSize status) {
         RestResourcePathAndName resource = RestResourcePathAndName.topic(clusterId, topic.name())
                 .child("partitions", "partition", Integer.toString(partition));
-        return putNames(resource.describe("KafkaPartition"), topic)
+        ObjectNode json = putNames(resource.describe("KafkaPartition"), topic)
                 .put("partition_id", partition)
                 .put("log_start_offset", status.offsets().logStartOffset())
                 .put("last_stable_offset", status.offsets().lastStableOffset())
                 .put("high_watermark", status.offsets().highWatermark())
                 .put("size_bytes", status.sizeBytes());
+        resource.putRelated(json, "replicas");
+        resource.putRelated(json, "reassignment");
+        return json;
     }
 
     public ObjectNode configs(Topic topic) {

@@ -6,10 +6,12 @@ import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.topic.TopicConfigChange;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads the bodies of requests that create topics or change configs. */
 public final class TopicRequestJson {
@@ -24,12 +26,25 @@ public final class TopicRequestJson {
      */
     public record Creation(NewTopic topic, boolean validateOnly) {}
 
-    /** Reads a request to create a topic.  */
+    /**
+     * A request to change several configs.
+     *
+     * @param validateOnly if true, the request is only checked, and nothing is changed
+     */
+    public record Alteration(List<TopicConfigChange> changes, boolean validateOnly) {}
+
+    /** Reads a request to create a topic. */
     public static Creation readCreation(String text) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.read(text),
-                List.of("topic_name", "partitions_count", "replication_factor", "configs", "validate_only"));
+                List.of(
+                        "topic_name",
+                        "partitions_count",
+                        "replication_factor",
+                        "replicas_assignments",
+                        "configs",
+                        "validate_only"));
         Optional<Integer> replicationFactor = body.number("replication_factor", Short.MIN_VALUE, Short.MAX_VALUE)
                 .map(Long::intValue);
         String name = body.required("topic_name", body.text("topic_name"));
@@ -42,8 +57,42 @@ public final class TopicRequestJson {
                 throw config.invalid("name", "is the same as in an earlier config");
             }
         }
-        NewTopic topic = new NewTopic(name, partitionsCount(body), configs, replicationFactor);
+        NewTopic topic = withAssignments(new NewTopic(name, partitionsCount(body), configs, replicationFactor), body);
         return new Creation(topic, body.flag("validate_only").orElse(false));
+    }
+
+    /** Takes the numbers of partitions and replicas from the assignments, if there are any. Ignores their brokers. */
+    private static NewTopic withAssignments(NewTopic topic, JsonFieldReader body) {
+        List<JsonNode> assignments = body.list("replicas_assignments", HttpLimits.MAX_PARTITIONS);
+        if (assignments.isEmpty()) {
+            return topic;
+        }
+        if (body.value("partitions_count").isPresent()
+                || body.value("replication_factor").isPresent()) {
+            throw body.invalid(
+                    "replicas_assignments", "cannot be combined with partitions_count or replication_factor");
+        }
+        Set<Long> partitions = new HashSet<>();
+        Set<Integer> replicas = new HashSet<>();
+        for (JsonNode node : assignments) {
+            JsonFieldReader assignment = JsonFieldReader.of(
+                    "replicas_assignments[" + partitions.size() + "]", node, List.of("partition_id", "broker_ids"));
+            if (!partitions.add(assignment.required(
+                    "partition_id", assignment.number("partition_id", 0, assignments.size() - 1)))) {
+                throw assignment.invalid("partition_id", "is the same as in an earlier assignment");
+            }
+            List<JsonNode> brokers = assignment.list("broker_ids", Short.MAX_VALUE);
+            replicas.add(brokers.size());
+            if (brokers.isEmpty() || replicas.size() > 1 || !brokers.stream().allMatch(JsonNode::isInt)) {
+                throw assignment.invalid(
+                        "broker_ids", "must list whole numbers: at least one, and equally many for each partition");
+            }
+        }
+        return new NewTopic(
+                topic.name(),
+                Optional.of(partitions.size()),
+                topic.configs(),
+                replicas.stream().findFirst());
     }
 
     /** Reads the body of a request that adds partitions, and returns the new number of partitions. */
@@ -63,8 +112,9 @@ public final class TopicRequestJson {
         return TopicConfigChange.set(name, body.required("value", body.text("value")));
     }
 
-    public static List<TopicConfigChange> readChanges(String text) {
-        JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("data"));
+    public static Alteration readChanges(String text) {
+        JsonFieldReader body =
+                JsonFieldReader.of("The body", StrictJsonMapper.read(text), List.of("data", "validate_only"));
         body.required("data", body.value("data"));
         List<TopicConfigChange> changes = new ArrayList<>();
         for (JsonNode node : body.list("data", HttpLimits.MAX_CONFIGS)) {
@@ -79,6 +129,6 @@ public final class TopicRequestJson {
                 throw change.invalid("value", "is not allowed with the operation DELETE");
             }
         }
-        return changes;
+        return new Alteration(changes, body.flag("validate_only").orElse(false));
     }
 }

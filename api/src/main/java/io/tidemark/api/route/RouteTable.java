@@ -70,9 +70,9 @@ public final class RouteTable {
                     .body(JSON),
             onBothHosts("GET", CLUSTERS, ADMIN, "listClusters"),
             onBothHosts("GET", CLUSTER, ADMIN, "getCluster"),
-            onBothHosts("GET", TOPICS, ADMIN, "listTopics").query("page_token"),
+            onBothHosts("GET", TOPICS, ADMIN, "listTopics").query("page_token", "include_authorized_operations"),
             onBothHosts("POST", TOPICS, ADMIN, "createTopic").body(JSON),
-            onBothHosts("GET", TOPIC, ADMIN, "getTopic"),
+            onBothHosts("GET", TOPIC, ADMIN, "getTopic").query("include_authorized_operations"),
             onBothHosts("PATCH", TOPIC, ADMIN, "updateTopic").body(JSON),
             onBothHosts("DELETE", TOPIC, ADMIN, "deleteTopic"),
             onBothHosts("GET", TOPIC + "/configs", ADMIN, "listTopicConfigs"),
@@ -97,7 +97,10 @@ public final class RouteTable {
             serverOnly("GET", GROUPS, "listConsumerGroups").with(LENIENT),
             serverOnly("GET", GROUP, "getConsumerGroup").with(LENIENT),
             serverOnly("GET", GROUP + "/consumers", "listConsumers").with(LENIENT),
+            serverOnly("GET", GROUP + "/consumers/{consumer_id}", "getConsumer").with(LENIENT),
             serverOnly("GET", GROUP + "/lags", "listConsumerLags").with(LENIENT),
+            serverOnly("GET", GROUP + "/lags/{topic_name}/partitions/{partition_id}", "getConsumerLag")
+                    .with(LENIENT),
             serverOnly("GET", GROUP + "/lag-summary", "getConsumerGroupLagSummary")
                     .with(LENIENT),
             serverOnly("POST", GROUP + "/offsets:reset", "resetConsumerGroupOffsets")

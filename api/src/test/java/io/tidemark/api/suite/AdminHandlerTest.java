@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -232,5 +233,62 @@ abstract class AdminHandlerTest {
         assertThat(configs.findValuesAsText("is_heeded"))
                 .contains("true", "false")
                 .isEqualTo(configs.findValuesAsText("has_effect"));
+    }
+
+    @Test
+    void topicHasItsReplicationFactorAndOnRequestItsOperations() {
+        api.post(TOPICS, "{\"topic_name\":\"three\",\"replication_factor\":3}");
+
+        JsonNode topic = api.get(TOPICS + "/three").json();
+
+        assertThat(topic.path("replication_factor").asInt()).isEqualTo(3);
+        assertThat(topic.has("authorized_operations")).isFalse();
+        for (String path : List.of(TOPICS, TOPICS + "/three")) {
+            assertThat(api.get(path + "?include_authorized_operations=true")
+                            .json()
+                            .findValue("authorized_operations"))
+                    .extracting(JsonNode::asText)
+                    .contains("READ", "WRITE", "ALTER_CONFIGS");
+        }
+    }
+
+    @Test
+    void assignmentsGiveTheNumbersOfPartitionsAndReplicas() {
+        String body =
+                "{\"topic_name\":\"assigned\",\"replicas_assignments\":[{\"partition_id\":0,\"broker_ids\":[1,2,3]},%s]}";
+
+        for (String wrong :
+                List.of("0,\"broker_ids\":[1,2,3]", "2,\"broker_ids\":[1,2,3]", "1,\"broker_ids\":[1]", "1")) {
+            assertThat(api.post(TOPICS, body.formatted("{\"partition_id\":" + wrong + "}"))
+                            .status())
+                    .as(wrong)
+                    .isEqualTo(400);
+        }
+        JsonNode topic = api.post(TOPICS, body.formatted("{\"partition_id\":1,\"broker_ids\":[2,3,1]}"))
+                .json();
+
+        assertThat(topic.path("partitions_count").asInt()).isEqualTo(2);
+        assertThat(topic.path("replication_factor").asInt()).isEqualTo(3);
+    }
+
+    @Test
+    void alterWithValidateOnlyChecksButChangesNothing() {
+        api.post(TOPICS, "{\"topic_name\":\"dry\"}");
+        String body = "{\"data\":[{\"name\":\"retention.ms\",\"value\":\"%s\"}],\"validate_only\":true}";
+
+        assertThat(api.post(TOPICS + "/dry/configs:alter", body.formatted("1000"))
+                        .status())
+                .isEqualTo(204);
+        assertThat(api.post(TOPICS + "/dry/configs:alter", body.formatted("soon"))
+                        .status())
+                .isEqualTo(400);
+        assertThat(api.post(TOPICS + "/absent/configs:alter", body.formatted("1000"))
+                        .status())
+                .isEqualTo(404);
+        assertThat(api.get(TOPICS + "/dry/configs/retention.ms")
+                        .json()
+                        .path("is_default")
+                        .asBoolean())
+                .isTrue();
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.server.groups;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Tidemark;
 import io.tidemark.api.http.ApiReply;
@@ -11,7 +12,6 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.server.groups.GroupLagReader.Lag;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +34,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class ConsumerGroupHttpApi {
     private static final String COLLECTION = "consumer-groups";
 
+    private final String clusterId;
     private final RestResourcePathAndName cluster;
     private final Admin admin;
     private final ConsumerGroupStateReader groups;
@@ -45,6 +46,7 @@ public final class ConsumerGroupHttpApi {
      * @param admin a Kafka admin client that is connected to this server
      */
     public ConsumerGroupHttpApi(String clusterId, Admin admin, Tidemark tidemark) {
+        this.clusterId = clusterId;
         this.cluster = RestResourcePathAndName.cluster(clusterId);
         this.admin = admin;
         this.groups = new ConsumerGroupStateReader(admin);
@@ -61,9 +63,10 @@ public final class ConsumerGroupHttpApi {
                 "listConsumerGroups", handler(request -> list()),
                 "getConsumerGroup", handler(request -> describe(group(request))),
                 "listConsumers", handler(request -> consumers(group(request))),
-                "listConsumerLags", handler(request -> lags(group(request), lagReader.lags(id(request)))),
-                "getConsumerGroupLagSummary",
-                        handler(request -> summary(group(request).groupId(), lagReader.lags(id(request)))),
+                "getConsumer", handler(this::consumer),
+                "listConsumerLags", handler(request -> lags(group(request))),
+                "getConsumerLag", handler(this::lag),
+                "getConsumerGroupLagSummary", handler(request -> summary(group(request))),
                 "resetConsumerGroupOffsets", handler(this::reset));
     }
 
@@ -109,71 +112,111 @@ public final class ConsumerGroupHttpApi {
 
     private ObjectNode describe(ConsumerGroupDescription group) {
         RestResourcePathAndName resource = resource(group.groupId());
-        ObjectNode json = resource.describe("KafkaConsumerGroup")
-                .put("consumer_group_id", group.groupId())
+        ObjectNode json = describe(resource, "KafkaConsumerGroup", group)
                 .put("is_simple", group.isSimpleConsumerGroup())
                 .put("partition_assignor", group.partitionAssignor())
                 .put("state", group.groupState().name())
                 .put("consumer_count", group.members().size());
         resource.putRelated(json, "consumers");
         resource.putRelated(json, "lags");
+        resource.putRelated(json, "lag_summary", "lag-summary");
+        cluster.putRelated(json, "coordinator", "brokers/" + group.coordinator().id());
         return json;
     }
 
+    private ObjectNode describe(RestResourcePathAndName resource, String kind, ConsumerGroupDescription group) {
+        return resource.describe(kind).put("cluster_id", clusterId).put("consumer_group_id", group.groupId());
+    }
+
     private ObjectNode consumers(ConsumerGroupDescription group) {
-        RestResourcePathAndName resource = resource(group.groupId());
-        List<ObjectNode> members = new ArrayList<>();
-        for (MemberDescription member : group.members()) {
-            ObjectNode json = resource.child("consumers", "consumer", member.consumerId())
-                    .describe("KafkaConsumer")
-                    .put("consumer_group_id", group.groupId());
-            putMember(json, Optional.of(member));
-            json.put("host", member.host());
-            member.assignment().topicPartitions().stream()
-                    .sorted(Comparator.comparing(TopicPartition::toString))
-                    .forEach(partition -> json.withArray("assignments")
-                            .addObject()
-                            .put("topic_name", partition.topic())
-                            .put("partition_id", partition.partition()));
-            members.add(json);
-        }
-        return resource.list("consumers", "KafkaConsumerList", Optional.empty(), members);
+        List<ObjectNode> members =
+                group.members().stream().map(member -> consumer(group, member)).toList();
+        return resource(group.groupId()).list("consumers", "KafkaConsumerList", Optional.empty(), members);
     }
 
-    private static void putMember(ObjectNode json, Optional<MemberDescription> member) {
-        json.put("consumer_id", member.map(MemberDescription::consumerId).orElse(null))
+    private ObjectNode consumer(ApiRequest request) throws ExecutionException, InterruptedException {
+        ConsumerGroupDescription group = group(request);
+        return group.members().stream()
+                .filter(member -> member.consumerId().equals(request.variable("consumer_id")))
+                .findFirst()
+                .map(member -> consumer(group, member))
+                .orElseThrow(() -> new HttpErrorException(new HttpError(40400, "The group has no such member.")));
+    }
+
+    private ObjectNode consumer(ConsumerGroupDescription group, MemberDescription member) {
+        ObjectNode json = describe(resource(group, member), "KafkaConsumer", group);
+        putMember(json, "", Optional.of(member));
+        json.put("host", member.host());
+        ArrayNode assignments = json.putArray("assignments");
+        member.assignment().topicPartitions().stream()
+                .sorted(Comparator.comparing(TopicPartition::toString))
+                .forEach(partition -> assignments
+                        .addObject()
+                        .put("topic_name", partition.topic())
+                        .put("partition_id", partition.partition()));
+        return json;
+    }
+
+    private RestResourcePathAndName resource(ConsumerGroupDescription group, MemberDescription member) {
+        return resource(group.groupId()).child("consumers", "consumer", member.consumerId());
+    }
+
+    private static void putMember(ObjectNode json, String prefix, Optional<MemberDescription> member) {
+        json.put(
+                        prefix + "consumer_id",
+                        member.map(MemberDescription::consumerId).orElse(null))
                 .put(
-                        "instance_id",
+                        prefix + "instance_id",
                         member.flatMap(MemberDescription::groupInstanceId).orElse(null))
-                .put("client_id", member.map(MemberDescription::clientId).orElse(null));
+                .put(
+                        prefix + "client_id",
+                        member.map(MemberDescription::clientId).orElse(null));
     }
 
-    private ObjectNode lags(ConsumerGroupDescription group, Collection<Lag> lags) {
-        String groupId = group.groupId();
+    private ObjectNode lags(ConsumerGroupDescription group) throws ExecutionException, InterruptedException {
         Map<TopicPartition, MemberDescription> readers = ConsumerGroupStateReader.readers(group);
-        RestResourcePathAndName resource = resource(groupId);
-        List<ObjectNode> all = new ArrayList<>();
-        for (Lag lag : lags) {
-            String partition = lag.partition().topic() + "/" + lag.partition().partition();
-            ObjectNode json = resource.child("lags", "lag", partition)
-                    .describe("KafkaConsumerLag")
-                    .put("consumer_group_id", groupId)
-                    .put("topic_name", lag.partition().topic())
-                    .put("partition_id", lag.partition().partition())
-                    .put("current_offset", lag.committed())
-                    .put("log_end_offset", lag.end())
-                    .put("lag", lag.records());
-            putMember(json, Optional.ofNullable(readers.get(lag.partition())));
-            all.add(json);
-        }
-        return resource.list("lags", "KafkaConsumerLagList", Optional.empty(), all);
+        List<ObjectNode> all = lagReader.lags(group.groupId()).stream()
+                .map(lag -> lag(group, lag, readers))
+                .toList();
+        return resource(group.groupId()).list("lags", "KafkaConsumerLagList", Optional.empty(), all);
     }
 
-    private ObjectNode summary(String groupId, List<Lag> lags) {
+    private ObjectNode lag(ApiRequest request) throws ExecutionException, InterruptedException {
+        TopicPartition asked =
+                new TopicPartition(request.topic().value(), request.partition().partition());
+        ConsumerGroupDescription group = group(request);
+        return lagReader.lags(group.groupId()).stream()
+                .filter(lag -> lag.partition().equals(asked))
+                .findFirst()
+                .map(lag -> lag(group, lag, ConsumerGroupStateReader.readers(group)))
+                .orElseThrow(() -> new HttpErrorException(
+                        new HttpError(40400, "The group has committed no offset for this partition.")));
+    }
+
+    private ObjectNode lag(ConsumerGroupDescription group, Lag lag, Map<TopicPartition, MemberDescription> readers) {
+        RestResourcePathAndName topic =
+                resource(group.groupId()).child("lags", "lag", lag.partition().topic());
+        ObjectNode json = describe(partition(topic, lag), "KafkaConsumerLag", group)
+                .put("topic_name", lag.partition().topic())
+                .put("partition_id", lag.partition().partition())
+                .put("current_offset", lag.committed())
+                .put("log_end_offset", lag.end())
+                .put("lag", lag.records());
+        putMember(json, "", Optional.ofNullable(readers.get(lag.partition())));
+        return json;
+    }
+
+    private static RestResourcePathAndName partition(RestResourcePathAndName topic, Lag lag) {
+        return topic.child(
+                "partitions", "partition", Integer.toString(lag.partition().partition()));
+    }
+
+    private ObjectNode summary(ConsumerGroupDescription group) throws ExecutionException, InterruptedException {
+        List<Lag> lags = lagReader.lags(group.groupId());
         Optional<Lag> largest = lags.stream().max(Comparator.comparing(Lag::records));
-        return resource(groupId)
-                .describe("KafkaConsumerGroupLagSummary")
-                .put("consumer_group_id", groupId)
+        Optional<MemberDescription> reader =
+                largest.map(Lag::partition).map(ConsumerGroupStateReader.readers(group)::get);
+        ObjectNode json = describe(resource(group.groupId()).part("lag-summary"), "KafkaConsumerGroupLagSummary", group)
                 .put(
                         "max_lag_topic_name",
                         largest.map(lag -> lag.partition().topic()).orElse(null))
@@ -181,7 +224,15 @@ public final class ConsumerGroupHttpApi {
                         "max_lag_partition_id",
                         largest.map(lag -> lag.partition().partition()).orElse(null))
                 .put("max_lag", largest.map(Lag::records).orElse(0L))
-                .put("total_lag", lags.stream().mapToLong(Lag::records).sum());
+                .put("total_lag", lags.stream().mapToLong(Lag::records).sum())
+                .putNull("max_lag_consumer")
+                .putNull("max_lag_partition");
+        putMember(json, "max_lag_", reader);
+        reader.ifPresent(member -> resource(group, member).putLink(json, "max_lag_consumer"));
+        largest.ifPresent(lag -> partition(
+                        cluster.child("topics", "topic", lag.partition().topic()), lag)
+                .putLink(json, "max_lag_partition"));
+        return json;
     }
 
     private ObjectNode offsets(String groupId, Map<TopicPartition, Long> offsets) {
@@ -192,7 +243,7 @@ public final class ConsumerGroupHttpApi {
                         .put("topic_name", entry.getKey().topic())
                         .put("partition_id", entry.getKey().partition())
                         .put("offset", entry.getValue())));
-        return resource(groupId).list("offsets", "KafkaConsumerGroupOffsetList", Optional.empty(), all);
+        return resource(groupId).list("offsets:reset", "KafkaConsumerGroupOffsetList", Optional.empty(), all);
     }
 
     private static HttpError error(Throwable failure) {
