@@ -8,6 +8,7 @@ import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.cli.Main;
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.server.groups.GroupHttpApiAndLagMetric;
 import io.tidemark.server.http.HttpListener;
 import io.tidemark.server.http.HttpRequestDispatcher;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +44,7 @@ public final class LocalServer implements AutoCloseable {
      * Size of the cache for the newest batches. Consumers at the end of a partition get their records from this cache,
      * and not from the stores.
      */
-    private static final long CACHE_BYTES = 64L << 20;
+    private static final long CACHE_BYTES = HeapShare.RECENT_BATCHES.bytes();
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalServer.class);
 
@@ -116,6 +118,10 @@ public final class LocalServer implements AutoCloseable {
                     port -> KafkaServer.start(
                             new InetSocketAddress(options.access().host(), port), tidemark, CLUSTER_ID, settings));
             kafka.addMetricsTo(dispatcher.registry());
+            MemoryMetrics.register(
+                    dispatcher.registry(),
+                    Stream.concat(kafka.memory().stream(), dispatcher.budgets().stream())
+                            .toList());
             ScheduledFunctionInvoker maintenance =
                     new ScheduledFunctionInvoker(maintain, service.invocations(), options.maintenanceInterval());
             Optional<GroupHttpApiAndLagMetric> groups = settings.hasGroups()

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Delivers records to the functions of subscriptions. The local server calls each function at an HTTP URL. When a
  * partition changes, this class starts its delivery, as DynamoDB Streams does on AWS. Each delivery has its own thread,
- * so a function that hangs delays no other delivery. Thread-safe.
+ * so a function that hangs delays no other delivery while there is memory for its records. Thread-safe.
  *
  * <p>If the server uses the data of a deployment on AWS, this class does nothing: the Lambda functions of the
  * deployment deliver the records.

@@ -46,6 +46,14 @@ public final class ServerProcess implements AutoCloseable {
         return run(ServerJavaCommand.of(options));
     }
 
+    /** Starts the server with a heap such as {@code 256m}. As with the start script, it ends if the heap is full. */
+    public static ServerProcess startWithHeap(String heap, String... options) throws IOException {
+        List<String> command = new ArrayList<>(ServerJavaCommand.of(options));
+        command.replaceAll(word -> word.startsWith("-Xmx") ? "-Xmx" + heap : word);
+        command.add(1, "-XX:+ExitOnOutOfMemoryError");
+        return run(command);
+    }
+
     /** Starts the server in an environment without AWS credentials. */
     static ServerProcess startWithoutCredentials(String... options) throws IOException {
         List<String> command = new ArrayList<>(List.of(

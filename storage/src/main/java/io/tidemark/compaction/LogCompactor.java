@@ -1,5 +1,6 @@
 package io.tidemark.compaction;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.LogIterator;
@@ -23,7 +24,7 @@ public final class LogCompactor {
      * Memory for record keys in one maintenance run, enough for about 2.5 million keys. Maintenance divides it among
      * the partitions that it compacts at the same time.
      */
-    public static final int MAX_MAP_SIZE_BYTES = 64 << 20;
+    public static final int MAX_MAP_SIZE_BYTES = (int) Math.min(64 << 20, HeapShare.MAINTENANCE_TABLE.bytes());
 
     /** Maximum number of uncompacted segments to check against {@code max.compaction.lag.ms}. Each costs one read. */
     private static final int MAX_SEGMENTS_CHECKED = 100;

@@ -33,6 +33,12 @@ public enum HeapShare {
     PARTITION_HEADS(32),
     /** The downloads and upload buffers of a merge. A local store needs only a small part of it. */
     MERGE(4),
+    /** The keys of a compaction, or the object ids of a sweep. With less memory, they need more passes. */
+    MAINTENANCE_TABLE(11),
+    /** The index of the small objects in a local directory. Further objects get a file each. */
+    PACKED_OBJECT_INDEX(8),
+    /** Batches that are being delivered to subscribers. Their events need a few times as much. */
+    DELIVERED_BATCHES(24),
     /** Each cache of small entries, such as topics or transactions. */
     SMALL_CACHE(128);
 

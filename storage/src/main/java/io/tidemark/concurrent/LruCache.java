@@ -12,20 +12,33 @@ import java.util.function.ToIntFunction;
  */
 public final class LruCache<K, V> {
 
+    /** The memory for an entry with a small key and value, including the map's own objects. */
+    public static final int SMALL_ENTRY_BYTES = 256;
+
     private final long maxSize;
     private final ToIntFunction<V> sizeOf;
     private final Map<K, V> entries = new LinkedHashMap<>(16, 0.75f, true);
     private long size;
 
-    /** Creates a cache with a maximum number of entries. */
+    /** Creates a cache for entries of a small, fixed size, such as an id and a time. A small heap holds fewer of them. */
     public LruCache(int maxEntries) {
-        this(maxEntries, value -> 1);
+        this(Math.min(maxEntries, HeapShare.SMALL_CACHE.bytes() / SMALL_ENTRY_BYTES), value -> 1);
     }
 
     /** Creates a cache with a maximum total size of its values. The size of a value must not change. */
     public LruCache(long maxSize, ToIntFunction<V> sizeOf) {
         this.maxSize = maxSize;
         this.sizeOf = sizeOf;
+    }
+
+    /**
+     * Creates a cache for entries that are usually small. It holds fewer of them if they are large.
+     *
+     * @param bytesOf estimates the memory of an entry
+     */
+    public static <K, V> LruCache<K, V> ofVaryingEntries(int maxEntries, ToIntFunction<V> bytesOf) {
+        int leastBytes = (int) Math.max(1, HeapShare.SMALL_CACHE.bytes() / maxEntries);
+        return new LruCache<>((long) leastBytes * maxEntries, value -> Math.max(leastBytes, bytesOf.applyAsInt(value)));
     }
 
     public synchronized Optional<V> get(K key) {

@@ -1,5 +1,6 @@
 package io.tidemark.delivery;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeliveryRetryPolicy.Decision;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.DeliveryRetryTimer;
@@ -54,6 +55,7 @@ final class PartitionDeliveryWorker {
     private final DeliveryRetryTimerStore retryTimers;
     private final DeadLetterTopics deadLetters;
     private final Reader reader;
+    private final DeliveryMemory memory = new DeliveryMemory(HeapShare.DELIVERED_BATCHES.bytes());
     private final RuntimeEnvironment environment;
 
     record Reader(TopicAndPartitionFinder partitions, PartitionFetcher fetch) {}
@@ -123,6 +125,7 @@ final class PartitionDeliveryWorker {
         private final RequestDeadline deadline;
         private final DeliveryRetryPolicy rules;
         private final long holder = environment.random().nextLong();
+        private final DeliveryMemory.Reservation reserved = memory.reservation();
         private Optional<FetchedBatches> ahead = Optional.empty();
 
         DeliveryRun(
@@ -141,8 +144,10 @@ final class PartitionDeliveryWorker {
 
         void from(Optional<SubscriptionCursor> first) {
             Optional<SubscriptionCursor> cursor = first;
-            while (cursor.isPresent()) {
-                cursor = deliverNext(cursor.get());
+            try (reserved) {
+                while (cursor.isPresent()) {
+                    cursor = deliverNext(cursor.get());
+                }
             }
         }
 
@@ -175,7 +180,14 @@ final class PartitionDeliveryWorker {
             TopicPartition name =
                     new TopicPartition(subscription.topic(), id.partition().partition());
             if (ahead.filter(fetched -> contains(fetched, cursor.next())).isEmpty()) {
+                ahead = Optional.empty();
+                reserved.renew(FETCH_BYTES);
+                if (deadline.hasPassed(environment.clock())) {
+                    // The wait for memory has taken too long. The next round stops the delivery.
+                    return Optional.of(cursor);
+                }
                 FetchResult fetched = fetch(name, cursor.next());
+                reserved.shrinkTo(fetched instanceof FetchedBatches batches ? batches.sizeBytes() : 0);
                 if (fetched instanceof FetchResult.OutOfRange outOfRange) {
                     return skipTo(outOfRange.logStartOffset(), cursor);
                 }

@@ -1,5 +1,6 @@
 package io.tidemark.log;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionHeadStore;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
 public final class FetchPrefetcher {
 
     /** Maximum number of prefetched responses in memory. At this limit, no more prefetches start. */
-    static final int MAX_ANSWERS = 32;
+    static final int MAX_ANSWERS =
+            (int) Math.min(32, HeapShare.PREFETCHED_BATCHES.bytes() / FetchPrefetcher.MAX_ANSWER_BYTES);
 
     /** Maximum size of a prefetched response. It is Kafka's default for {@code max.partition.fetch.bytes}. */
     public static final int MAX_ANSWER_BYTES = 1 << 20;

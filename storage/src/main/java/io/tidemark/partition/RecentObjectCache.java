@@ -26,7 +26,7 @@ public final class RecentObjectCache implements ObjectStore {
      */
     public RecentObjectCache(ObjectStore objects, long maxBytes) {
         this.objects = objects;
-        this.recent = new LruCache<>(maxBytes, Bytes::size);
+        this.recent = new LruCache<>(maxBytes, content -> content.size() + LruCache.SMALL_ENTRY_BYTES);
     }
 
     @Override

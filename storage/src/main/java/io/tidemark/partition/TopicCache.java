@@ -20,9 +20,18 @@ public final class TopicCache {
 
     private final ItemStore items;
     private final Clock clock;
-    private final LruCache<TopicName, CachedTopic> topics = new LruCache<>(MAX_TOPICS);
+    private final LruCache<TopicName, CachedTopic> topics =
+            LruCache.ofVaryingEntries(MAX_TOPICS, CachedTopic::heapBytes);
 
-    private record CachedTopic(Topic topic, Instant readAt) {}
+    private record CachedTopic(Topic topic, Instant readAt) {
+        /** A config value is in memory twice: as it was given, and in its normal form. */
+        int heapBytes() {
+            return 3 * LruCache.SMALL_ENTRY_BYTES
+                    + topic.config().overrides().values().stream()
+                            .mapToInt(value -> LruCache.SMALL_ENTRY_BYTES + 2 * value.length())
+                            .sum();
+        }
+    }
 
     public TopicCache(ItemStore items, Clock clock) {
         this.items = items;

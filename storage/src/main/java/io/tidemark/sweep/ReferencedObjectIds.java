@@ -1,5 +1,6 @@
 package io.tidemark.sweep;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.ObjectId;
 import java.util.Arrays;
 import java.util.function.LongPredicate;
@@ -14,8 +15,8 @@ import java.util.function.LongPredicate;
  * It then cannot tell whether objects with these prefixes are in use, so check {@link #covers} before deleting one.
  */
 public final class ReferencedObjectIds {
-    /** Maximum number of object ids in a set. Each id needs 8 bytes of memory. */
-    public static final int MAX_IDS = 4_000_000;
+    /** Maximum number of object ids in a set. Each id needs 8 bytes of memory, and twice that while the set grows. */
+    public static final int MAX_IDS = (int) Math.min(4_000_000, HeapShare.MAINTENANCE_TABLE.bytes() / (2 * Long.BYTES));
 
     private static final int FIRST_CAPACITY = 1_024;
 

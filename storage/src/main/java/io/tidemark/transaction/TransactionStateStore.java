@@ -3,6 +3,7 @@ package io.tidemark.transaction;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.TransactionItem;
+import io.tidemark.layout.TransactionState;
 import io.tidemark.producer.TransactionalId;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
@@ -38,7 +39,8 @@ final class TransactionStateStore {
 
     private final ItemStore items;
     private final RuntimeEnvironment environment;
-    private final LruCache<TransactionalId, TransactionItem> cache = new LruCache<>(MAX_CACHED);
+    private final LruCache<TransactionalId, TransactionItem> cache =
+            LruCache.ofVaryingEntries(MAX_CACHED, TransactionStateStore::heapBytes);
 
     TransactionStateStore(ItemStore items, RuntimeEnvironment environment) {
         this.items = items;
@@ -163,4 +165,14 @@ final class TransactionStateStore {
      * {@link #list} runs one query per key, and combines the results in sorted order.
      */
     private record QueryResults(ItemQueryResult.ItemWithKey next, ItemIterator rest) {}
+
+    private static int heapBytes(TransactionItem item) {
+        int partitions = 0;
+        if (item.state() instanceof TransactionState.Ongoing ongoing) {
+            partitions = ongoing.partitions().size();
+        } else if (item.state() instanceof TransactionState.Prepare prepare) {
+            partitions = prepare.partitions().size();
+        }
+        return item.id().value().length() + (2 + partitions) * LruCache.SMALL_ENTRY_BYTES;
+    }
 }

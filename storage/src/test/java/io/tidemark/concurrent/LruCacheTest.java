@@ -56,4 +56,16 @@ class LruCacheTest {
         cache.merge("c", 3, Integer::sum);
         assertThat(cache.get("a")).isEmpty();
     }
+
+    @Test
+    void cacheOfVaryingEntriesHoldsFewerLargeOnes() {
+        LruCache<Integer, Integer> sizes = LruCache.ofVaryingEntries(100, bytes -> bytes);
+        int large = (int) (HeapShare.SMALL_CACHE.bytes() * 2 / 5);
+        for (int key = 0; key < 3; key++) {
+            sizes.put(key, large);
+        }
+
+        assertThat(sizes.get(0)).isEmpty();
+        assertThat(sizes.get(1)).isPresent();
+    }
 }

@@ -2,6 +2,7 @@ package io.tidemark.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.concurrent.LruCache;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class RecentObjectCacheTest {
     private final ObjectStore objects = EmbeddedStore.inMemory().objects();
-    private final ObjectStore cache = new RecentObjectCache(objects, 10);
+    private final ObjectStore cache = new RecentObjectCache(objects, 2 * (LruCache.SMALL_ENTRY_BYTES + 5));
 
     @Test
     void fullCacheEvictsOldestObjectAndKeepsNewerObjects() {

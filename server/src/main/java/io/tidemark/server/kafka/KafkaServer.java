@@ -68,6 +68,8 @@ public final class KafkaServer implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final EmbeddedGroupCoordinator groups;
     private final List<Thread> threads;
+    private final MemoryBudget fetchMemory =
+            new MemoryBudget("kafka_fetched_records", HeapShare.KAFKA_FETCHED_RECORDS.bytes());
     private final MemoryBudget offsetMemory =
             new MemoryBudget("committed_offsets", HeapShare.COMMITTED_OFFSETS.bytes());
 
@@ -86,7 +88,7 @@ public final class KafkaServer implements AutoCloseable {
         this.groups = new EmbeddedGroupCoordinator(tidemark, servers, settings, workers, timer, offsetMemory);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(
                         tidemark, servers, settings, limits, groups, workers)
-                .served(timer, writer, Clock.systemUTC());
+                .served(timer, writer, fetchMemory, Clock.systemUTC());
         this.connections = new NetworkThread(served, limits, LISTENER, PlaintextChannels.create(LISTENER, limits));
         this.threads = List.of(daemon(connections, "kafka-network"), daemon(this::accept, "kafka-accept"));
     }
@@ -172,6 +174,7 @@ public final class KafkaServer implements AutoCloseable {
     /** Returns the memory of this port's queues and pools, for metrics. */
     public List<MemoryBudget> memory() {
         List<MemoryBudget> all = new ArrayList<>(connections.memory());
+        all.add(fetchMemory);
         all.add(offsetMemory);
         return all;
     }

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.kafka.admin.AbsentFeaturesApi;
 import io.tidemark.server.kafka.admin.AlterConfigsApi;
@@ -92,9 +93,10 @@ record RequestHandlerRegistryFactory(
      *
      * @param timer polls for records that other processes have appended, and wakes waiting fetches
      */
-    RequestHandlerRegistry served(ScheduledExecutorService timer, IntervalWriter writer, Clock clock) {
+    RequestHandlerRegistry served(
+            ScheduledExecutorService timer, IntervalWriter writer, MemoryBudget fetchMemory, Clock clock) {
         RequestHandlerRegistry served = new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue);
-        FetchApi fetch = new FetchApi(tidemark, workers, timer);
+        FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory);
         served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
         served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, writer)::handle);
         served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);

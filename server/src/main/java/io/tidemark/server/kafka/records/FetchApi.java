@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
@@ -29,9 +30,6 @@ public final class FetchApi {
     /** Maximum size of the records in one response. The client gets more records with its next request. */
     static final int MAX_ANSWER_BYTES = 16 << 20;
 
-    /** Maximum size of the records in all responses that are not sent yet. */
-    private static final long MAX_UNSENT_BYTES = 96L << 20;
-
     private static final Logger LOG = LoggerFactory.getLogger(FetchApi.class);
 
     private final Tidemark tidemark;
@@ -45,14 +43,15 @@ public final class FetchApi {
      * Creates the handler of Fetch requests.
      *
      * @param timer polls for records that other processes have appended, so that waiting fetches can return them
+     * @param unsent limits the records in all responses that are not sent yet
      */
-    public FetchApi(Tidemark tidemark, Executor workers, ScheduledExecutorService timer) {
+    public FetchApi(Tidemark tidemark, Executor workers, ScheduledExecutorService timer, MemoryBudget unsent) {
         this.tidemark = tidemark;
         this.workers = workers;
         this.topics = new TopicNameResolver(tidemark.topics());
         this.watcher = tidemark.newRecords();
         this.predictor = new NextFetchPredictor(tidemark.prefetcher(), workers);
-        this.services = new FetchServices(tidemark, new FetchMemoryLimiter(MAX_UNSENT_BYTES), predictor, workers);
+        this.services = new FetchServices(tidemark, new FetchMemoryLimiter(unsent), predictor, workers);
         long intervalMs = NewRecordsWatcher.POLL_TICK.toMillis();
         ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
                 () -> guarded(this::checkRegularly), intervalMs, intervalMs, TimeUnit.MILLISECONDS);

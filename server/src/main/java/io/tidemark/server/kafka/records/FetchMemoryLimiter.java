@@ -3,13 +3,13 @@ package io.tidemark.server.kafka.records;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.tidemark.concurrent.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Limits the memory for records in Fetch responses that are not sent yet. Thread-safe. */
 final class FetchMemoryLimiter {
@@ -32,10 +32,10 @@ final class FetchMemoryLimiter {
     private static final Queue<ByteBuffer> SPARE =
             new ConcurrentLinkedQueue<>(List.of(POOL.directBuffer(SPARE_BYTES).nioBuffer(0, SPARE_BYTES)));
 
-    private final AtomicLong freeBytes;
+    private final MemoryBudget budget;
 
-    FetchMemoryLimiter(long totalBytes) {
-        this.freeBytes = new AtomicLong(totalBytes);
+    FetchMemoryLimiter(MemoryBudget budget) {
+        this.budget = budget;
     }
 
     /**
@@ -45,8 +45,7 @@ final class FetchMemoryLimiter {
      * rule, many small responses could make a large one wait forever.
      */
     Optional<Reservation> reserve(long bytes) {
-        if (freeBytes.addAndGet(-bytes) + bytes <= 0 && bytes > 0) {
-            freeBytes.addAndGet(bytes);
+        if (bytes > 0 && !budget.tryReserve(bytes)) {
             return Optional.empty();
         }
         return Optional.of(new Reservation(bytes));
@@ -64,7 +63,7 @@ final class FetchMemoryLimiter {
 
         /** Grows or shrinks this reservation to the total size of the pooled buffers that it has allocated. */
         synchronized void fitToBuffers() {
-            freeBytes.addAndGet(reservedBytes - allocatedBytes);
+            budget.add(allocatedBytes - reservedBytes);
             reservedBytes = allocatedBytes;
         }
 

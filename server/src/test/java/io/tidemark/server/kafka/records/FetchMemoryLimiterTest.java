@@ -2,13 +2,14 @@ package io.tidemark.server.kafka.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.concurrent.MemoryBudget;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 final class FetchMemoryLimiterTest {
     private static final int ANSWER_BYTES = 8 << 20;
 
-    private final FetchMemoryLimiter memory = new FetchMemoryLimiter(2L * ANSWER_BYTES);
+    private final FetchMemoryLimiter memory = new FetchMemoryLimiter(new MemoryBudget("records", 2L * ANSWER_BYTES));
 
     @Test
     void smallBufferIsReusedOnlyAfterItsRelease() {
@@ -39,7 +40,7 @@ final class FetchMemoryLimiterTest {
 
     @Test
     void bufferLargerThanItsReservationCountsFullyTowardTheLimitUntilReleased() {
-        FetchMemoryLimiter small = new FetchMemoryLimiter(100);
+        FetchMemoryLimiter small = new FetchMemoryLimiter(new MemoryBudget("records", 100));
         FetchMemoryLimiter.Reservation reserved = small.reserve(1).orElseThrow();
         ByteBuffer unused = reserved.allocateForRead(100);
         reserved.fitToBuffers();

@@ -3,6 +3,7 @@ package io.tidemark.store.embedded.objects;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
@@ -70,7 +71,8 @@ final class SmallObjectDiskStore implements Closeable {
      * @param fileBytes size at which a file is full. The last write can make the file larger.
      */
     record CapacityLimits(int objects, int files, int fileBytes) {
-        static final CapacityLimits DEFAULT = new CapacityLimits(500_000, 500, 64 << 20);
+        static final CapacityLimits DEFAULT =
+                new CapacityLimits((int) Math.min(500_000, HeapShare.PACKED_OBJECT_INDEX.bytes() / 200), 500, 64 << 20);
     }
 
     private SmallObjectDiskStore(Path directory, Manifest manifest, FileOpener opener, CapacityLimits limits) {

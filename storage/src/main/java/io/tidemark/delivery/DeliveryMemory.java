@@ -1,0 +1,49 @@
+package io.tidemark.delivery;
+
+import java.util.concurrent.Semaphore;
+
+/**
+ * Limits the memory for the batches that deliveries have read. A server delivers up to 1,000 partitions at a time, and
+ * each of them can have a backlog. Deliveries get memory in the order in which they ask. Thread-safe.
+ */
+final class DeliveryMemory {
+    private final int limitBytes;
+    private final Semaphore freeBytes;
+
+    DeliveryMemory(long limitBytes) {
+        this.limitBytes = (int) Math.min(limitBytes, Integer.MAX_VALUE);
+        this.freeBytes = new Semaphore(this.limitBytes, /* fair= */ true);
+    }
+
+    /** The memory of one delivery. Used by one thread. */
+    final class Reservation implements AutoCloseable {
+        private int heldBytes;
+
+        /** Gives up what is held, and waits until this many bytes are free. */
+        void renew(int bytes) {
+            close();
+            heldBytes = Math.min(bytes, limitBytes);
+            freeBytes.acquireUninterruptibly(heldBytes);
+        }
+
+        /** Gives up what is not needed, so that a subscriber that hangs with a few records delays nobody. */
+        void shrinkTo(long bytes) {
+            int spare = (int) Math.max(0, heldBytes - bytes);
+            heldBytes -= spare;
+            freeBytes.release(spare);
+        }
+
+        @Override
+        public void close() {
+            shrinkTo(0);
+        }
+    }
+
+    Reservation reservation() {
+        return new Reservation();
+    }
+
+    int usedBytes() {
+        return limitBytes - freeBytes.availablePermits();
+    }
+}
