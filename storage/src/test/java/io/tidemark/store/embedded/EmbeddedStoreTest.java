@@ -9,6 +9,8 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.store.embedded.files.Manifest;
+import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +89,21 @@ class EmbeddedStoreTest {
                     .isInstanceOf(DataDirectoryException.class)
                     .hasMessageContaining("items.mv");
         }
+    }
+
+    @Test
+    void directoryOfANewerFormatIsRefusedUntouched() throws IOException {
+        try (Manifest manifest = Manifest.read(directory, UninterruptibleFile::new)) {
+            ItemFiles files = ItemFiles.read(directory, manifest, UninterruptibleFile::new, Journal.MAX_BYTES);
+            files.startWriting(ItemFiles.FORMAT + 1);
+            files.close();
+        }
+        DirectoryContent before = DirectoryContent.of(directory);
+
+        assertThatThrownBy(() -> EmbeddedStore.openAndUpgrade(directory, items -> {}))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("Run the release that wrote it");
+        assertThat(DirectoryContent.of(directory).without("lock")).isEqualTo(before);
     }
 
     @Test
