@@ -186,7 +186,10 @@ public final class NewRecordsWatcher {
         return heads.lastSeen(id)
                 .filter(seen -> Math.abs(partition.usedMs - seen.requestedAtMs()) <= MAX_HEAD_AGE.toMillis())
                 .map(SeenHead::head)
-                .filter(head -> partition.offsets.equals(Optional.of(PartitionOffsets.of(head))))
+                .filter(head -> partition
+                        .offsets
+                        .filter(known -> !known.isAheadOf(PartitionOffsets.of(head)))
+                        .isPresent())
                 .filter(head -> hasUnmergedRecord(head, request));
     }
 

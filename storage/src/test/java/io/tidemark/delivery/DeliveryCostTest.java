@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks how many requests, read units and write units a delivery needs. The table in docs/subscriptions.md contains
+ * Checks how many requests, read units and write units a delivery needs. The table in docs/cost.md contains
  * the same numbers.
  */
 final class DeliveryCostTest {
@@ -38,9 +38,8 @@ final class DeliveryCostTest {
                 .as("a retry timer, the lease, and the new offset")
                 .isEqualTo(new ItemWrites(3, 0, 0, 0, 3));
         assertThat(delivered.itemReads())
-                .as(
-                        "wake: head and cursors; run: cursor, subscription, head, aborted transactions, records, head again")
-                .isEqualTo(new ItemReads(6, 2, 7, 8));
+                .as("wake: head and cursors; run: cursor, subscription, head, records, head again")
+                .isEqualTo(new ItemReads(6, 1, 7, 7));
         assertThat(retryTimer.itemWrites()).isEqualTo(new ItemWrites(0, 0, 1, 0, 1));
         assertThat(retryTimer.itemReads())
                 .as("three idle minutes, the cursor and the head")

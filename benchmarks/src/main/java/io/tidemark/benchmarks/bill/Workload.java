@@ -29,7 +29,7 @@ record Workload(
             new Workload("2", Sender.STEADY, 10, 1_000, 24, ONE_GROUP, USUAL, 2),
             new Workload("3", Sender.STEADY, 10, 5_000, 100, new Readers(3, 2), USUAL, 4),
             new Workload("4", Sender.TRANSACTIONS, 10, 1_000, 24, ONE_GROUP, USUAL, 4),
-            new Workload("5", Sender.STEADY, 0, 0, 200, new Readers(10, 1), USUAL, 1),
+            new Workload("5", Sender.STEADY, 0, 0, 200, new Readers(10, 1), Duration.ofSeconds(60), 1),
             new Workload("get-1", Sender.WAITING, 1, 0, 6, NOBODY, SHORT, 4),
             new Workload("get-4", Sender.WAITING, 4, 0, 6, NOBODY, SHORT, 4),
             new Workload("bulk-5", Sender.BULK, 1, 0, 1, NOBODY, SHORT, 4),

@@ -3,6 +3,8 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.kafka.network.NetworkLimits;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
@@ -119,6 +121,32 @@ final class StoreCallsIT {
         }
         assertThat(calls.count(CallType.PUT_OBJECT)).isEqualTo(10);
         assertThat(calls.count(CallType.GET_OBJECT)).isZero();
+    }
+
+    @Test
+    void consumerThatKeepsUpReadsNoHeadAndOnlyAPageAfterASeal() throws Exception {
+        int seals = 2;
+        FaultInjector calls = new FaultInjector();
+        TopicPartition partition = new TopicPartition("tail", 0);
+        // On a clock that stands still, no cached head becomes too old on a slow machine.
+        try (TestServer server = new TestServer(ManualClock.atSystemTime(), calls);
+                KafkaProducer<String, String> producer = server.producer(Map.of("enable.idempotence", false));
+                KafkaConsumer<String, String> consumer = server.consumer(Map.of())) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            int before = 0;
+            for (int i = 0; i <= 16 * seals; i++) {
+                producer.send(new ProducerRecord<>("tail", 0, "key", "value")).get();
+                assertThat(consumer.poll(Duration.ofSeconds(TIMEOUT_SECONDS))).hasSize(1);
+                before = i == 0 ? calls.count() : before;
+            }
+
+            assertThat(calls.calls().stream().skip(before))
+                    .filteredOn(call -> !call.isWrite() && !call.key().startsWith("T "))
+                    .hasSizeLessThanOrEqualTo(seals)
+                    .allMatch(
+                            call -> call.kind() == CallType.QUERY && call.key().contains(" B#"));
+        }
     }
 
     @ParameterizedTest

@@ -104,6 +104,13 @@ public final class TestServer implements AutoCloseable {
                 commitInterval);
     }
 
+    /** @param clock the clock of the log; the timers of the server use real time */
+    TestServer(Clock clock, StoreInterceptor interceptor) {
+        this.commitInterval = Duration.ZERO;
+        this.settings = new BrokerSettings(true, Duration.ofMinutes(15), Map.of());
+        this.server = start(0, process(interceptor, clock), settings, NetworkLimits.DEFAULT);
+    }
+
     private TestServer(
             BrokerSettings settings, NetworkLimits limits, StoreInterceptor interceptor, Duration commitInterval) {
         this.commitInterval = commitInterval;
