@@ -19,7 +19,7 @@ final class TopicOptions {
             paramLabel = "COUNT",
             converter = PartitionCount.class,
             description = "number of partitions of a new topic, unless its creator chooses (default 1)")
-    int partitions = TopicDefaults.KAFKA.partitionCount();
+    int partitions = NewTopic.DEFAULT_PARTITIONS;
 
     @Option(
             names = "--default-retention",
