@@ -72,6 +72,13 @@ final class ConsumerGroupHttpIT {
             assertThat(lags.at("/data/0/lag").asInt()).isEqualTo(6);
             JsonNode summary = api.get("/consumer-groups/shop/lag-summary").json();
             assertThat(summary.path("total_lag").asInt()).isEqualTo(6);
+            String future = "{\"topic_name\":\"orders\",\"partition_id\":%d,\"timestamp\":\"2100-01-01T00:00:00Z\"}";
+            JsonNode atTheEnd = api.post("/consumer-groups/shop/offsets:reset", future.formatted(0))
+                    .json();
+            assertThat(atTheEnd.at("/data/0/offset").asInt()).isEqualTo(10);
+            assertThat(api.post("/consumer-groups/shop/offsets:reset", future.formatted(99))
+                            .status())
+                    .isEqualTo(404);
             assertThat(api.get("/consumer-groups/none").status()).isEqualTo(404);
             assertThat(api.post("/consumer-groups/shop/offsets:reset", "{\"topic_name\":\"orders\"}")
                             .status())

@@ -37,6 +37,7 @@ public final class ConsumerGroupHttpApi {
     private final String clusterId;
     private final RestResourcePathAndName cluster;
     private final Admin admin;
+    private final Tidemark tidemark;
     private final ConsumerGroupStateReader groups;
     private final GroupLagReader lagReader;
 
@@ -49,6 +50,7 @@ public final class ConsumerGroupHttpApi {
         this.clusterId = clusterId;
         this.cluster = RestResourcePathAndName.cluster(clusterId);
         this.admin = admin;
+        this.tidemark = tidemark;
         this.groups = new ConsumerGroupStateReader(admin);
         this.lagReader = new GroupLagReader(admin, tidemark);
     }
@@ -103,7 +105,7 @@ public final class ConsumerGroupHttpApi {
 
     private ObjectNode reset(ApiRequest request) throws ExecutionException, InterruptedException {
         return offsets(
-                id(request), GroupOffsetResetRequest.read(request.body().utf8()).apply(admin, id(request)));
+                id(request), GroupOffsetResetRequest.read(request.body().utf8()).apply(admin, tidemark, id(request)));
     }
 
     private RestResourcePathAndName resource(String groupId) {

@@ -8,9 +8,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.MemberDescription;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /** Reads consumer groups and their members. Thread-safe. */
@@ -40,21 +38,5 @@ final class ConsumerGroupStateReader {
                 .forEach(member ->
                         member.assignment().topicPartitions().forEach(partition -> members.put(partition, member)));
         return members;
-    }
-
-    /**
-     * Returns the offset that {@code spec} selects in each partition; -1 if {@code spec} is a time after the last
-     * record.
-     */
-    Map<TopicPartition, Long> offsets(List<TopicPartition> partitions, OffsetSpec spec)
-            throws ExecutionException, InterruptedException {
-        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-        partitions.forEach(partition -> asked.put(partition, spec));
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (Map.Entry<TopicPartition, ListOffsetsResultInfo> found :
-                admin.listOffsets(asked).all().get().entrySet()) {
-            offsets.put(found.getKey(), found.getValue().offset());
-        }
-        return offsets;
     }
 }

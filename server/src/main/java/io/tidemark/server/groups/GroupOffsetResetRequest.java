@@ -1,10 +1,18 @@
 package io.tidemark.server.groups;
 
+import io.tidemark.Tidemark;
 import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.TimestampParser;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.ListOffsetsRequest;
+import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.TopicName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -44,7 +51,8 @@ record GroupOffsetResetRequest(
     }
 
     /** Moves the committed offsets of the group, and returns the new offsets. Fails if the group has members. */
-    Map<TopicPartition, Long> apply(Admin admin, String groupId) throws ExecutionException, InterruptedException {
+    Map<TopicPartition, Long> apply(Admin admin, Tidemark tidemark, String groupId)
+            throws ExecutionException, InterruptedException {
         List<TopicPartition> partitions =
                 partition.map(only -> List.of(new TopicPartition(topic, only))).orElse(List.of());
         if (partitions.isEmpty()) {
@@ -59,16 +67,33 @@ record GroupOffsetResetRequest(
         if (offset.isPresent()) {
             partitions.forEach(each -> offsets.put(each, offset.get()));
         } else {
-            ConsumerGroupStateReader reader = new ConsumerGroupStateReader(admin);
-            offsets.putAll(reader.offsets(partitions, OffsetSpec.forTimestamp(timestampMs.orElseThrow())));
-            // The lookup by timestamp finds no offset if all records are older. Then move the group to the end of the
-            // partition.
-            Map<TopicPartition, Long> ends = reader.offsets(partitions, OffsetSpec.latest());
-            offsets.replaceAll((each, found) -> found < 0 ? ends.getOrDefault(each, 0L) : found);
+            offsets.putAll(offsetsAt(tidemark, partitions, timestampMs.orElseThrow()));
         }
         Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
         offsets.forEach((each, next) -> committed.put(each, new OffsetAndMetadata(next)));
         admin.alterConsumerGroupOffsets(groupId, committed).all().get();
+        return offsets;
+    }
+
+    /** Returns the offset of the first record at or after the time, or the end of a partition that has none. */
+    private Map<TopicPartition, Long> offsetsAt(Tidemark tidemark, List<TopicPartition> partitions, long timeMs) {
+        TopicName name = HttpErrorConverter.valueOf(TopicName.parse(topic));
+        List<OffsetQuery> queries = partitions.stream()
+                .map(each -> new OffsetQuery(
+                        new io.tidemark.topic.TopicPartition(name, each.partition()), timeMs, Optional.empty()))
+                .toList();
+        List<ResultOrError<Long>> found =
+                tidemark.findOffsetsOrEnd(new ListOffsetsRequest(IsolationLevel.READ_UNCOMMITTED, false, queries));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        for (int i = 0; i < partitions.size(); i++) {
+            if (found.get(i) instanceof ResultOrError.Failure<Long> failure
+                    && failure.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
+                // All routes of groups use this one code for things that do not exist.
+                throw new HttpErrorException(
+                        new HttpError(40400, failure.details().message()));
+            }
+            offsets.put(partitions.get(i), HttpErrorConverter.valueOf(found.get(i)));
+        }
         return offsets;
     }
 }
