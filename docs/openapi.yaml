@@ -386,6 +386,123 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
         "422": {$ref: "#/components/responses/Unprocessable"}
         default: {$ref: "#/components/responses/Error"}
+    get:
+      operationId: listRecords
+      tags: [fetch]
+      summary: Read the records between two times, from all partitions
+      description: |
+        Returns each record with `from <= timestamp < to` exactly once, whatever the order of the timestamps. Repeat
+        the request with `page_token` until an answer has no `next_page_token`. A page can be empty before the end. A
+        parameter with an empty value counts as absent. With more than about 200 partitions, the token is too long for
+        a URL: use `records:read`.
+
+        With `Accept: text/event-stream`, a server (but not AWS Lambda) sends all pages in one answer. Each record is
+        an event without a type. After each page comes an event of the type `checkpoint`, and after the last page one
+        of the type `end`. Their data has the fields `next_page_token`, `caught_up` and `lost` of the page. A client
+        that connects again with `Last-Event-ID` gets the records after its last checkpoint, so some can come twice.
+      parameters:
+        - $ref: "#/components/parameters/range_from"
+        - $ref: "#/components/parameters/range_to"
+        - $ref: "#/components/parameters/range_partition"
+        - $ref: "#/components/parameters/isolation_level"
+        - name: contains
+          in: query
+          description: only records whose key or value has the UTF-8 bytes of this text
+          schema: {type: string}
+        - name: order
+          in: query
+          schema:
+            $ref: "#/components/schemas/RangeOrder"
+        - name: follow
+          in: query
+          description: |
+            With `true`, the read goes on with new records, and every page has a token. The default is `false`, except
+            for an event stream without `to`.
+          schema: {type: boolean}
+        - name: limit
+          in: query
+          description: maximum number of records in one page; by default, as many as fit into an answer
+          schema: {type: integer, format: int32, minimum: 1}
+        - name: page_token
+          in: query
+          description: from the page before; only `limit` and the formats may differ from the first request
+          schema: {type: string}
+        - name: key_format
+          in: query
+          schema:
+            $ref: "#/components/schemas/Format"
+        - name: value_format
+          in: query
+          schema:
+            $ref: "#/components/schemas/Format"
+      responses:
+        "200":
+          description: one page
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RecordPage"
+            text/event-stream:
+              schema: {type: string}
+        "204":
+          description: "`Last-Event-ID` is the id of the event `end`, so nothing is left"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/records:read:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+    post:
+      operationId: readRecords
+      tags: [fetch]
+      summary: Read the records between two times, with the parameters in the body
+      description: Works like `GET …/records`, for any number of partitions. It changes nothing.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RangeQuery"
+      responses:
+        "200":
+          description: one page
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RecordPage"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/histogram:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+    get:
+      operationId: getHistogram
+      tags: [fetch]
+      summary: Count the records between two times in buckets
+      description: Without `from`, the buckets begin with the oldest record. Without `to`, they end after the newest.
+      parameters:
+        - $ref: "#/components/parameters/range_from"
+        - $ref: "#/components/parameters/range_to"
+        - $ref: "#/components/parameters/range_partition"
+        - $ref: "#/components/parameters/isolation_level"
+        - name: buckets
+          in: query
+          schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 40}
+      responses:
+        "200":
+          description: the buckets, from old to new, with the empty ones
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Histogram"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/topics/{topic_name}/records:batch:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -1152,6 +1269,25 @@ components:
       description: which records the reader can see
       schema:
         $ref: "#/components/schemas/IsolationLevel"
+    range_from:
+      name: from
+      in: query
+      description: |
+        The first time of the range. A number that looks like microseconds, nanoseconds or a date such as 20260520 is
+        an error.
+      schema:
+        $ref: "#/components/schemas/TimestampText"
+    range_to:
+      name: to
+      in: query
+      description: the first time after the range, written like `from`
+      schema:
+        $ref: "#/components/schemas/TimestampText"
+    range_partition:
+      name: partition
+      in: query
+      description: only these partitions, such as `0,2,5`
+      schema: {type: string}
     idempotency_key:
       name: Idempotency-Key
       in: header
@@ -1380,10 +1516,11 @@ components:
       minimum: -1
     TimestampText:
       description: |
-        Epoch milliseconds, or RFC 3339 with any offset; not before 1970. A number from 1000000000 to 99999999999 is an
-        error, because it looks like seconds.
+        Epoch milliseconds, a date (its start in UTC), or RFC 3339 with any offset; not before 1970. The seconds may be
+        left out, and the offset may be `+0200` or `+02`. A number from 1000000000 to 99999999999 is an error, because
+        it looks like seconds.
       type: string
-      pattern: "^([0-9]{1,19}|[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ][0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,30})?([Zz]|[+-][0-9]{2}:[0-9]{2}))$"
+      pattern: "^([0-9]{1,19}|[0-9]{4}-[0-9]{2}-[0-9]{2}([Tt ][0-9]{2}:[0-9]{2}(:[0-9]{2}(\\.[0-9]{1,30})?)? ?([Zz]|[+-][0-9]{2}(:?[0-9]{2})?))?)$"
     PartitionId:
       type: integer
       format: int32
@@ -1900,6 +2037,11 @@ components:
         value:
           description: a base64 string
           type: [string, "null"]
+        text:
+          description: |
+            The value as text. A written header can have it instead of `value`. A header that is read has it if the
+            value is UTF-8, unless the record would then be too large for an answer.
+          type: [string, "null"]
       additionalProperties: false
     RecordFields:
       type: object
@@ -2115,6 +2257,127 @@ components:
               value:
                 $ref: "#/components/schemas/Payload"
             additionalProperties: false
+      additionalProperties: false
+    RangeOrder:
+      description: |
+        The records of one partition always come in offset order.
+        * `time`: continue with the partition whose next record is the oldest.
+        * `partition`: one partition after the other. This reads less, and is best for exports.
+      enum: [time, partition]
+      default: time
+    RangeQuery:
+      description: the parameters of `GET …/records`
+      type: object
+      properties:
+        from:
+          $ref: "#/components/schemas/RangeTime"
+        to:
+          $ref: "#/components/schemas/RangeTime"
+        partition:
+          description: a text such as `0,2,5`, one number, or an array of numbers
+        isolation_level:
+          $ref: "#/components/schemas/IsolationLevel"
+        contains: {type: [string, "null"]}
+        order:
+          $ref: "#/components/schemas/RangeOrder"
+        follow: {type: [boolean, "null"]}
+        limit: {type: [integer, "null"], format: int32, minimum: 1}
+        page_token: {type: [string, "null"]}
+        key_format:
+          $ref: "#/components/schemas/Format"
+        value_format:
+          $ref: "#/components/schemas/Format"
+      additionalProperties: false
+    RangeTime:
+      anyOf:
+        - type: integer
+          format: int64
+          minimum: 0
+        - $ref: "#/components/schemas/TimestampText"
+        - type: "null"
+    RecordPage:
+      type: object
+      required: [kind, data]
+      properties:
+        kind: {const: KafkaRecordPage}
+        next_page_token:
+          description: absent only after the last page
+          type: string
+        caught_up:
+          description: true if a read with `follow` has nothing more for now; otherwise absent
+          type: boolean
+        lost:
+          description: offsets that were deleted before the read reached them, up to but not including `to_offset`
+          type: array
+          items:
+            $ref: "#/components/schemas/LostOffsets"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/RangeRecord"
+      additionalProperties: false
+    LostOffsets:
+      type: object
+      required: [partition_id, from_offset, to_offset]
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        from_offset:
+          $ref: "#/components/schemas/Offset"
+        to_offset:
+          $ref: "#/components/schemas/Offset"
+      additionalProperties: false
+    RangeRecord:
+      description: A record whose text is too large for an answer has its key and value as BINARY.
+      type: object
+      required: [partition_id, offset, timestamp, timestamp_type, headers, key, value]
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        offset:
+          $ref: "#/components/schemas/Offset"
+        timestamp: {type: integer, format: int64}
+        timestamp_type:
+          enum: [CreateTime, LogAppendTime]
+        headers:
+          type: array
+          items:
+            $ref: "#/components/schemas/Header"
+        key:
+          $ref: "#/components/schemas/Payload"
+        value:
+          $ref: "#/components/schemas/Payload"
+        aborted:
+          description: true if the record belongs to an aborted transaction; otherwise absent
+          type: boolean
+        too_large:
+          description: |
+            True if the record is too large for an answer; otherwise absent. It then comes without key, value and
+            headers. A Kafka client can read it.
+          type: boolean
+      additionalProperties: false
+    Histogram:
+      type: object
+      required: [kind, exact, data]
+      properties:
+        kind: {const: KafkaRecordHistogram}
+        exact:
+          description: whether `at_least` equals `at_most` in all buckets
+          type: boolean
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/HistogramBucket"
+      additionalProperties: false
+    HistogramBucket:
+      description: the number of records with `from <= timestamp < to`, in epoch milliseconds
+      type: object
+      required: [from, to, at_least, at_most]
+      properties:
+        from: {type: integer, format: int64}
+        to: {type: integer, format: int64}
+        at_least: {type: integer, format: int64, minimum: 0}
+        at_most: {type: integer, format: int64, minimum: 0}
       additionalProperties: false
     PartitionOffset:
       type: object

@@ -11,6 +11,7 @@ locals {
     Describe = ["GET${local.topic_arn_path}", "GET${local.topic_arn_path}/partitions"]
     Lookup   = ["GET${local.topic_arn_path}/partitions/*/offset"]
     Fetch    = ["GET${local.topic_arn_path}/partitions/*/records"]
+    Ranges   = ["GET${local.topic_arn_path}/records", "POST${local.topic_arn_path}/records:read", "GET${local.topic_arn_path}/histogram"]
   }
 }
 

@@ -26,7 +26,8 @@ public final class ApiFactory {
             HttpApi api, HttpLambdaFunction function, HandlerDependencies service, boolean isServer) {
         return switch (function) {
             case PRODUCE -> api.add(new ProduceRoutes(service).byId());
-            case FETCH -> api.add(new FetchRoutes(service, isServer).byId());
+            case FETCH ->
+                api.add(new FetchRoutes(service, isServer).byId()).add(new TimeRangeRoutes(service.tidemark()).byId());
             case LOOKUP -> api.add(new OffsetLookupRoutes(service).byId());
             case TRANSACTIONS -> api.add(new TransactionRoutes(service).byId());
             case ADMIN ->

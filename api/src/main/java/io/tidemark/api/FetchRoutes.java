@@ -13,7 +13,7 @@ import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.json.FetchedRecordsJson;
 import io.tidemark.api.json.ListOffsetsJson;
-import io.tidemark.api.json.RecordDataFormat;
+import io.tidemark.api.json.RecordJson;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.log.FetchRequest;
@@ -31,16 +31,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** HTTP operations that read records: as JSON, as server-sent events, or as batches in Kafka's binary format. */
 final class FetchRoutes {
     private static final long DEFAULT_MAX_BYTES = 1_048_576;
-    private static final Map<String, Optional<RecordDataFormat>> FORMATS = Map.of(
-            "auto", Optional.empty(),
-            "binary", Optional.of(RecordDataFormat.BINARY),
-            "json", Optional.of(RecordDataFormat.JSON),
-            "string", Optional.of(RecordDataFormat.STRING));
-
     private static final Map<String, Long> NAMED_OFFSETS =
             Map.of("earliest", OffsetLookupRoutes.EARLIEST, "latest", OffsetLookupRoutes.LATEST);
 
@@ -60,14 +55,14 @@ final class FetchRoutes {
     }
 
     private ApiReply fetch(ApiRequest request) {
-        FetchedRecordsJson.Formats formats = formats(request);
+        RecordJson form = form(request);
         long limit = request.query().number("limit", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE);
         if (request.answerType() == MediaType.EVENTS) {
             FetchRequest first = fetchRequest(request, Duration.ZERO);
             return reply(
                     request,
                     service.tidemark().fetch(first),
-                    new RecordEventStream(service.tidemark(), first, formats, limit)::send);
+                    new RecordEventStream(service.tidemark(), first, form, limit)::send);
         }
         Duration wait = request.invocation()
                 .capToTimeLeft(Duration.ofMillis(request.query()
@@ -76,7 +71,7 @@ final class FetchRoutes {
         FetchRequest fetch = fetchRequest(request, isServer ? Duration.ZERO : wait);
         Function<FetchedBatches, ApiReply> encode = fetched -> request.answerType() == MediaType.OCTETS
                 ? binary(fetch, fetched)
-                : json(fetched, FetchedRecordsJson.of(fetch, fetched, formats, limit));
+                : json(fetched, FetchedRecordsJson.of(fetch, fetched, form, limit));
         Instant end = service.clock().instant().plus(wait);
         FetchResult result = service.tidemark().fetch(fetch);
         return isServer ? poll(request, fetch, result, encode, end) : reply(request, result, encode);
@@ -190,16 +185,14 @@ final class FetchRoutes {
                 .get(0));
     }
 
-    private static FetchedRecordsJson.Formats formats(ApiRequest request) {
-        Optional<Optional<RecordDataFormat>> key = request.query().choice("key_format", FORMATS);
-        Optional<Optional<RecordDataFormat>> value = request.query().choice("value_format", FORMATS);
-        boolean isForJson = key.isPresent()
-                || value.isPresent()
-                || request.query().text("limit").isPresent();
+    private static RecordJson form(ApiRequest request) {
+        RecordJson form = RecordJson.of(request.query());
+        boolean isForJson = Stream.of("key_format", "value_format", "limit")
+                .anyMatch(name -> request.query().text(name).isPresent());
         if (request.answerType() == MediaType.OCTETS && isForJson) {
             throw HttpErrorException.badRequest("key_format, value_format and limit are only for JSON answers.");
         }
-        return new FetchedRecordsJson.Formats(key.orElse(Optional.empty()), value.orElse(Optional.empty()));
+        return form;
     }
 
     private static ApiReply outOfRange(FetchResult.OutOfRange answer) {

@@ -3,6 +3,7 @@ package io.tidemark.api;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.json.FetchedRecordsJson;
+import io.tidemark.api.json.RecordJson;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.StoredBatch;
@@ -31,7 +32,7 @@ final class FetchTooLargeError {
     /** Returns the error for a first batch that is too large for a binary reply. */
     static HttpError asBatch(FetchRequest request, FetchedBatches fetched) {
         StoredBatch batch = fetched.batches().get(0);
-        FetchedRecordsJson.Formats automatic = new FetchedRecordsJson.Formats(Optional.empty(), Optional.empty());
+        RecordJson automatic = new RecordJson(Optional.empty(), Optional.empty(), true);
         FetchedRecordsJson first = FetchedRecordsJson.of(request, fetched, automatic, 1);
         String reason = batch.sizeBytes() > HttpLimits.MAX_BINARY_BYTES
                 ? " is too large for one answer: it has " + batch.sizeBytes() + " bytes, and the limit is "

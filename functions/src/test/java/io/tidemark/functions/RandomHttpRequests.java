@@ -168,6 +168,9 @@ final class RandomHttpRequests {
                 ("{\"isolation_level\":\"read_committed\",\"partitions\":[{\"topic_name\":\"%s\","
                                 + "\"partition_id\":%d,\"timestamp\":%d}]}")
                         .formatted(topic(), random.nextInt(3), random.nextInt(12) - 8);
+            case "readRecords" ->
+                "{\"from\":%d,\"to\":%d,\"limit\":%d}"
+                        .formatted(random.nextInt(5), random.nextInt(20), random.nextInt(4));
             case "deleteRecords" ->
                 "{\"partitions\":[{\"partition_id\":%d,\"before_offset\":%d}]}"
                         .formatted(random.nextInt(3), random.nextInt(5) - 1);

@@ -4,12 +4,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Parses integers in paths, query parameters and headers. */
-final class NumberParser {
+public final class NumberParser {
     private static final Pattern WHOLE = Pattern.compile("-?[0-9]{1,19}");
 
     private NumberParser() {}
 
-    static Optional<Long> parse(String text, long min, long max) {
+    public static Optional<Long> parse(String text, long min, long max) {
         if (!WHOLE.matcher(text).matches()) {
             return Optional.empty();
         }

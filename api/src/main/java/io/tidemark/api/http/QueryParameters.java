@@ -1,6 +1,7 @@
 package io.tidemark.api.http;
 
 import io.tidemark.api.route.PercentEncoding;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,7 +11,11 @@ import java.util.TreeMap;
 public final class QueryParameters {
     private final Map<String, String> values;
 
-    private QueryParameters(Map<String, String> values) {
+    /** What error messages call a parameter. */
+    private final String noun;
+
+    private QueryParameters(String noun, Map<String, String> values) {
+        this.noun = noun;
         this.values = values;
     }
 
@@ -40,7 +45,24 @@ public final class QueryParameters {
                 throw HttpErrorException.badRequest("The query parameter " + name + " is given more than once.");
             }
         }
-        return new QueryParameters(values);
+        return new QueryParameters("query parameter", values);
+    }
+
+    /** Returns parameters that came as the fields of a JSON body. */
+    public static QueryParameters ofFields(Map<String, String> fields) {
+        return new QueryParameters("field", fields);
+    }
+
+    /** Returns the parameters that have a value. A form sends {@code to=} for an input that was left empty. */
+    public QueryParameters withoutEmptyValues() {
+        Map<String, String> filled = new TreeMap<>(values);
+        filled.values().removeIf(String::isEmpty);
+        return new QueryParameters(noun, filled);
+    }
+
+    /** Returns the error for a parameter; {@code reason} is the rest of the sentence after its name. */
+    public HttpErrorException invalid(String name, String reason) {
+        return HttpErrorException.badRequest("The " + noun + " " + name + " " + reason + ".");
     }
 
     public Optional<String> text(String name) {
@@ -48,8 +70,7 @@ public final class QueryParameters {
     }
 
     public String required(String name) {
-        return text(name)
-                .orElseThrow(() -> HttpErrorException.badRequest("The query parameter " + name + " is missing."));
+        return text(name).orElseThrow(() -> invalid(name, "is missing"));
     }
 
     /**
@@ -60,21 +81,27 @@ public final class QueryParameters {
     public Optional<Long> number(String name, long min, long max) {
         return text(name)
                 .map(value -> NumberParser.parse(value, min, max)
-                        .orElseThrow(() -> HttpErrorException.badRequest(
-                                "The query parameter " + name + " is \"" + ErrorTextShortener.text(value)
-                                        + "\": give a whole number from " + min + " to " + max + ".")));
+                        .orElseThrow(() -> wrong(name, value, "give a whole number from " + min + " to " + max)));
+    }
+
+    /** Returns the numbers of a list with commas, none of them negative; an empty list if the parameter is missing. */
+    public List<Integer> numbers(String name) {
+        return text(name).stream()
+                .flatMap(list -> Arrays.stream(list.split(",", -1))
+                        .map(value -> NumberParser.parse(value.strip(), 0, Integer.MAX_VALUE)
+                                .orElseThrow(() -> wrong(name, list, "give numbers with commas, such as 0,2,5"))))
+                .map(Long::intValue)
+                .toList();
     }
 
     /**
-     * Looks up the parameter's value in {@code choices} and returns the result; absent if the parameter is missing.
+     * Looks up the parameter's value in {@code choices}, in any letter case; absent if the parameter is missing.
      *
      * @throws HttpErrorException 400 if {@code choices} has no such key
      */
     public <T> Optional<T> choice(String name, Map<String, T> choices) {
         return text(name)
-                .map(value -> Optional.ofNullable(choices.get(value))
-                        .orElseThrow(() -> HttpErrorException.badRequest("The query parameter " + name + " is \""
-                                + ErrorTextShortener.text(value) + "\": " + giveOneOf(choices))));
+                .map(value -> Words.find(choices, value).orElseThrow(() -> wrong(name, value, giveOneOf(choices))));
     }
 
     /**
@@ -83,9 +110,11 @@ public final class QueryParameters {
      * @throws HttpErrorException 400 if the parameter is missing, or if {@code choices} has no such key
      */
     public <T> T requiredChoice(String name, Map<String, T> choices) {
-        return choice(name, choices)
-                .orElseThrow(() -> HttpErrorException.badRequest(
-                        "The query parameter " + name + " is missing: " + giveOneOf(choices)));
+        return choice(name, choices).orElseThrow(() -> invalid(name, "is missing: " + giveOneOf(choices)));
+    }
+
+    private HttpErrorException wrong(String name, String value, String advice) {
+        return invalid(name, "is \"" + ErrorTextShortener.text(value) + "\": " + advice);
     }
 
     /**
@@ -98,7 +127,7 @@ public final class QueryParameters {
     }
 
     private static String giveOneOf(Map<String, ?> choices) {
-        return "give one of " + String.join(", ", new TreeMap<>(choices).keySet()) + ".";
+        return "give one of " + String.join(", ", new TreeMap<>(choices).keySet());
     }
 
     private static String decode(String encoded) {

@@ -1,11 +1,13 @@
 package io.tidemark.api.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -79,6 +81,23 @@ public final class StrictJsonMapper {
     /** Returns a JSON value as text in UTF-8. An unpaired surrogate becomes a question mark. */
     public static byte[] bytes(JsonNode node) {
         return text(node).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Writes one JSON value. */
+    @FunctionalInterface
+    public interface ValueWriter {
+        void write(JsonGenerator json) throws IOException;
+    }
+
+    /** Returns a JSON value as text in UTF-8, without building a tree. */
+    public static byte[] write(ValueWriter value) {
+        ByteArrayBuilder out = new ByteArrayBuilder();
+        try (JsonGenerator json = MAPPER.getFactory().createGenerator(out)) {
+            value.write(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return out.toByteArray();
     }
 
     /** Returns the text of a JSON object with these fields. */

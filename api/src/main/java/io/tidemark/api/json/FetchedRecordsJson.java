@@ -1,17 +1,15 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.JsonStringSizeEstimator;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
+import io.tidemark.range.RangeRecord;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +26,7 @@ public final class FetchedRecordsJson {
 
     private final FetchRequest request;
     private final FetchedBatches fetched;
-    private final Formats formats;
+    private final RecordJson form;
     private final long limit;
     private final List<Entry> entries = new ArrayList<>();
     private long carriedBytes = RESERVED_FOR_HEAD_BYTES;
@@ -39,16 +37,10 @@ public final class FetchedRecordsJson {
     /** One record as a JSON object. */
     public record Entry(long offset, Bytes json) {}
 
-    /**
-     * The formats in which the client wants to get keys and values. If a format is absent, the server chooses the most
-     * readable format for each record.
-     */
-    public record Formats(Optional<RecordDataFormat> key, Optional<RecordDataFormat> value) {}
-
-    private FetchedRecordsJson(FetchRequest request, FetchedBatches fetched, Formats formats, long limit) {
+    private FetchedRecordsJson(FetchRequest request, FetchedBatches fetched, RecordJson form, long limit) {
         this.request = request;
         this.fetched = fetched;
-        this.formats = formats;
+        this.form = form;
         this.limit = limit;
     }
 
@@ -57,8 +49,8 @@ public final class FetchedRecordsJson {
      *
      * @param limit maximum number of records; at least 1
      */
-    public static FetchedRecordsJson of(FetchRequest request, FetchedBatches fetched, Formats formats, long limit) {
-        FetchedRecordsJson records = new FetchedRecordsJson(request, fetched, formats, limit);
+    public static FetchedRecordsJson of(FetchRequest request, FetchedBatches fetched, RecordJson form, long limit) {
+        FetchedRecordsJson records = new FetchedRecordsJson(request, fetched, form, limit);
         for (StoredBatch batch : fetched.visibleBatches(request.isolation())) {
             batch.read(HttpLimits.MAX_CARRIED_BYTES, records.new RecordJsonWriter(batch));
             if (records.cutAt.isPresent()) {
@@ -115,7 +107,7 @@ public final class FetchedRecordsJson {
             if (entries.size() == limit) {
                 return cut(record.offset());
             }
-            byte[] json = StrictJsonMapper.bytes(toJson(batch, record));
+            byte[] json = toJson(batch, record);
             carriedBytes += JsonStringSizeEstimator.sizeOf(json) + 1;
             if (carriedBytes > HttpLimits.MAX_CARRIED_BYTES) {
                 return cut(record.offset());
@@ -135,29 +127,12 @@ public final class FetchedRecordsJson {
         }
     }
 
-    private ObjectNode toJson(StoredBatch batch, StoredRecord record) {
-        ObjectNode json = StrictJsonMapper.object()
-                .put("partition_id", request.partition().partition())
-                .put("offset", record.offset())
-                .put("timestamp", record.timestampMs())
-                .put("timestamp_type", batch.timestampType().configValue());
-        ArrayNode headers = json.putArray("headers");
-        record.headers()
-                .forEach(header -> headers.addObject()
-                        .put("name", header.name())
-                        .put(
-                                "value",
-                                header.value().map(FetchedRecordsJson::base64).orElse(null)));
-        putPayload(json.putObject("key"), formats.key(), record.key());
-        putPayload(json.putObject("value"), formats.value(), record.value());
-        return json;
-    }
-
-    private static void putPayload(ObjectNode into, Optional<RecordDataFormat> format, Optional<Bytes> payload) {
-        format.orElseGet(() -> RecordDataFormat.readable(payload)).put(into, payload);
-    }
-
-    private static String base64(Bytes bytes) {
-        return Base64.getEncoder().encodeToString(bytes.toByteArray());
+    /** The text of a header repeats its value. A record that has no room for both comes without the text. */
+    private byte[] toJson(StoredBatch batch, StoredRecord record) {
+        RangeRecord found =
+                new RangeRecord(request.partition().partition(), record, batch.timestampType(), false, false);
+        long room = HttpLimits.MAX_CARRIED_BYTES - RESERVED_FOR_HEAD_BYTES;
+        boolean fits = RecordJson.surelyFits(record, room) || form.carriedSize(record) <= room;
+        return (fits ? form : form.withoutHeaderText()).bytes(found);
     }
 }

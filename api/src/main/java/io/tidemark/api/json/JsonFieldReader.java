@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.Words;
 import io.tidemark.api.route.StrictUtf8Codec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Reads the fields of one JSON object in a request body. Unknown fields are errors. A field with the value null counts
@@ -82,7 +84,7 @@ public final class JsonFieldReader {
 
     public <T> Optional<T> choice(String name, Map<String, T> choices) {
         return text(name)
-                .map(value -> Optional.ofNullable(choices.get(value))
+                .map(value -> Words.find(choices, value)
                         .orElseThrow(() -> invalid(
                                 name,
                                 "is \"" + ErrorTextShortener.text(value) + "\", but must be one of "
@@ -105,6 +107,30 @@ public final class JsonFieldReader {
             value.forEach(values::add);
         });
         return values;
+    }
+
+    /**
+     * Returns all fields as the texts that a query string would have.
+     *
+     * @param list the one field that may be an array; its elements are joined with commas
+     */
+    public Map<String, String> texts(String list) {
+        Map<String, String> texts = new TreeMap<>();
+        node.fieldNames()
+                .forEachRemaining(name -> value(name).ifPresent(value -> {
+                    if (value.isArray() && name.equals(list)) {
+                        texts.put(
+                                name,
+                                value.valueStream().map(JsonNode::toString).collect(Collectors.joining(",")));
+                    } else {
+                        texts.put(
+                                name,
+                                value.isNumber() || value.isBoolean()
+                                        ? value.asText()
+                                        : text(name).orElseThrow());
+                    }
+                }));
+        return texts;
     }
 
     public <T> T required(String name, Optional<T> value) {

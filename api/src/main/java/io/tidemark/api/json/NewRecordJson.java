@@ -84,12 +84,22 @@ public record NewRecordJson(
         List<RecordHeader> headers = new ArrayList<>();
         for (JsonNode node : record.list("headers", MAX_HEADERS)) {
             String where = record.at("headers[" + headers.size() + "]");
-            JsonFieldReader fields = JsonFieldReader.of(where, node, List.of("name", "value"));
-            String name = fields.required("name", fields.text("name"));
-            fields.text("value");
-            headers.add(new RecordHeader(
-                    name, fields.value("value").map(text -> RecordDataFormat.base64(text, where + ": value"))));
+            JsonFieldReader fields = JsonFieldReader.of(where, node, List.of("name", "value", "text"));
+            headers.add(new RecordHeader(fields.required("name", fields.text("name")), headerValue(fields, where)));
         }
         return headers;
+    }
+
+    /** A header that was read has both fields. It can be written again as it is. */
+    private static Optional<Bytes> headerValue(JsonFieldReader header, String where) {
+        Optional<Bytes> text = header.text("text").map(Bytes::utf8);
+        Optional<Bytes> value = header.text("value")
+                .map(base64 -> RecordDataFormat.base64(base64)
+                        .orElseThrow(() -> HttpErrorException.badRequest(
+                                where + ": value is not valid base64. Give text in the field text.")));
+        if (text.isPresent() && value.isPresent() && !text.equals(value)) {
+            throw header.invalid("text", "differs from value, which is base64: give only one of them");
+        }
+        return text.or(() -> value);
     }
 }

@@ -1,12 +1,12 @@
 package io.tidemark.api.json;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.record.Bytes;
+import java.io.IOException;
 import java.util.Base64;
 import java.util.Optional;
 
@@ -37,7 +37,8 @@ public enum RecordDataFormat {
             throw HttpErrorException.badRequest(where + ": data of type " + this + " is not a string.");
         }
         if (this == BINARY) {
-            return base64(data, where);
+            return base64(data.textValue())
+                    .orElseThrow(() -> HttpErrorException.badRequest(where + " is not valid base64."));
         }
         return utf8(data.textValue(), where);
     }
@@ -47,47 +48,66 @@ public enum RecordDataFormat {
                 .orElseThrow(() -> HttpErrorException.badRequest(where + ": data has an unpaired surrogate.")));
     }
 
-    static Bytes base64(JsonNode text, String where) {
+    static Optional<Bytes> base64(String text) {
         try {
-            return Bytes.wrap(Base64.getDecoder().decode(text.textValue()));
+            return Optional.of(Bytes.wrap(Base64.getDecoder().decode(text)));
         } catch (IllegalArgumentException e) {
-            throw HttpErrorException.badRequest(where + " is not valid base64.");
+            return Optional.empty();
         }
     }
 
     /**
-     * Writes a record's key or value as the JSON fields {@code type} and {@code data}. Falls back to {@link #BINARY} if
-     * the bytes are invalid for this format. A missing payload is written as null.
+     * Writes a record's key or value as an object with the fields {@code type} and {@code data}. Falls back to
+     * {@link #BINARY} if the bytes are invalid for the format. A missing payload is written as null.
+     *
+     * @param wanted empty for the most readable format
      */
-    void put(ObjectNode into, Optional<Bytes> payload) {
+    static void write(JsonGenerator json, Optional<RecordDataFormat> wanted, Optional<Bytes> payload)
+            throws IOException {
+        json.writeStartObject();
         if (payload.isEmpty()) {
-            into.put("type", name()).putNull("data");
-            return;
-        }
-        byte[] bytes = payload.get().toByteArray();
-        Optional<String> text = this == BINARY ? Optional.empty() : StrictUtf8Codec.decode(bytes);
-        if (this == JSON && text.filter(RecordDataFormat::isJson).isPresent()) {
-            into.put("type", name()).putRawValue("data", new RawValue(text.get()));
-        } else if (this == STRING && text.isPresent()) {
-            into.put("type", name()).put("data", text.get());
+            json.writeStringField("type", wanted.orElse(BINARY).name());
+            json.writeNullField("data");
         } else {
-            into.put("type", BINARY.name()).put("data", Base64.getEncoder().encodeToString(bytes));
+            writeFields(json, wanted, payload.get().toByteArray());
         }
+        json.writeEndObject();
+    }
+
+    private static void writeFields(JsonGenerator json, Optional<RecordDataFormat> wanted, byte[] bytes)
+            throws IOException {
+        Optional<String> text = wanted.equals(Optional.of(BINARY)) ? Optional.empty() : StrictUtf8Codec.decode(bytes);
+        RecordDataFormat format = text.map(utf8 -> forText(wanted, utf8)).orElse(BINARY);
+        json.writeStringField("type", format.name());
+        json.writeFieldName("data");
+        switch (format) {
+            case JSON -> json.writeRawValue(text.orElseThrow());
+            case STRING -> json.writeUTF8String(bytes, 0, bytes.length);
+            case BINARY -> json.writeBinary(bytes);
+        }
+    }
+
+    private static RecordDataFormat forText(Optional<RecordDataFormat> wanted, String text) {
+        if (wanted.isEmpty()) {
+            return readable(text);
+        }
+        return wanted.get() == JSON && !isJson(text) ? BINARY : wanted.get();
     }
 
     /**
      * Returns the most readable format: JSON for objects and arrays, STRING for other text, and BINARY for non-text.
      */
-    static RecordDataFormat readable(Optional<Bytes> payload) {
-        Optional<String> text = payload.flatMap(bytes -> StrictUtf8Codec.decode(bytes.toByteArray()));
-        if (text.isEmpty()) {
-            return BINARY;
-        }
-        String begin = text.get().stripLeading();
-        if ((begin.startsWith("{") || begin.startsWith("[")) && isJson(text.get())) {
+    private static RecordDataFormat readable(String text) {
+        String begin = text.stripLeading();
+        if ((begin.startsWith("{") || begin.startsWith("[")) && isJson(text)) {
             return JSON;
         }
-        return text.get().chars().anyMatch(RecordDataFormat::isUnreadable) ? BINARY : STRING;
+        for (int i = 0; i < text.length(); i++) {
+            if (isUnreadable(text.charAt(i))) {
+                return BINARY;
+            }
+        }
+        return STRING;
     }
 
     /** A value that a reader's parser rejects would hide all other records of the answer, so it does not count as JSON. */

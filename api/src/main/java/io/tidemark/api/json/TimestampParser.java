@@ -1,21 +1,38 @@
 package io.tidemark.api.json;
 
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.NumberParser;
 import io.tidemark.api.http.QueryParameters;
 import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses timestamps in requests. Both epoch milliseconds and RFC 3339 texts are allowed, but no time before 1970. */
+/** Parses timestamps in requests: epoch milliseconds, dates, and times with a UTC offset. No time is before 1970. */
 public final class TimestampParser {
-    public static final String EXPECTED = "give epoch milliseconds (0 or more), or an RFC 3339 time with a UTC offset,"
-            + " such as 2026-01-31T12:00:00.250Z. The time must not be before 1970";
+    public static final String EXPECTED =
+            "give epoch milliseconds (0 or more), a date in UTC such as 2026-01-31, or an RFC 3339 time with a UTC offset,"
+                    + " such as 2026-01-31T12:00:00.250Z. The time must not be before 1970";
 
-    private static final Pattern RFC_3339 = Pattern.compile("(\\d{4}-\\d{2}-\\d{2})[Tt ](\\d{2}:\\d{2}:\\d{2})"
-            + "(?:(\\.\\d{1,9})\\d{0,21})?([Zz]|[+-]\\d{2}:\\d{2})");
+    private static final Pattern TIME = Pattern.compile("(?<date>\\d{4}-\\d{2}-\\d{2})(?:[Tt ]"
+            + "(?<time>\\d{2}:\\d{2}(?::\\d{2}(?:\\.\\d{1,9})?)?)(?:(?<=\\.\\d{9})\\d{1,21})?"
+            + " ?(?<offset>[Zz]|[+-]\\d{2}(?::?\\d{2})?))?");
+
+    /** A date without its separators, perhaps with a time of day. */
+    private static final Pattern DIGITS_OF_DATE = Pattern.compile(
+            "((?:19[7-9]|20\\d)\\d)(0[1-9]|1[0-2])(0[1-9]|[12]\\d|3[01])(?:(?:[01]\\d|2[0-3])(?:[0-5]\\d){1,2})?");
+
+    /** The years 1979 to 2128 in microseconds. Usual numbers for "no limit", such as the year 9999, are outside. */
+    private static final long FIRST_MICROS = 300_000_000_000_000L;
+
+    private static final long END_OF_MICROS = 5_000_000_000_000_000L;
+
     /**
      * Timestamps from this value up to {@link #END_OF_SECONDS} are rejected, because the client probably sent epoch
      * seconds by mistake. In milliseconds, they would mean a date between 1970 and 1973.
@@ -47,9 +64,38 @@ public final class TimestampParser {
      * @throws HttpErrorException 400 if it is missing or not valid
      */
     public static long required(QueryParameters query, String name) {
-        return parse(query.required(name))
-                .orElseThrow(() -> HttpErrorException.badRequest(
-                        "The query parameter " + name + " is not a time: " + EXPECTED + "."));
+        return parse(query.required(name)).orElseThrow(() -> query.invalid(name, "is not a time: " + EXPECTED));
+    }
+
+    /**
+     * Returns the time in an optional parameter, in epoch milliseconds.
+     *
+     * @throws HttpErrorException 400 if it is not valid, or if there is a {@link #doubt}
+     */
+    public static Optional<Long> unambiguous(QueryParameters query, String name) {
+        query.text(name).flatMap(TimestampParser::doubt).ifPresent(doubt -> {
+            throw HttpErrorException.badRequest(doubt);
+        });
+        return query.text(name).map(text -> required(query, name));
+    }
+
+    /** Returns a message if the text is a number that the client has probably not meant as epoch milliseconds. */
+    public static Optional<String> doubt(String text) {
+        Matcher date = DIGITS_OF_DATE.matcher(text);
+        if (date.matches()) {
+            String day = date.group(1) + "-" + date.group(2) + "-" + date.group(3);
+            return Optional.of("The time " + text + " looks like a date, but as epoch milliseconds it is "
+                    + Instant.ofEpochMilli(Long.parseLong(text)) + ". Write a date as " + day + ", and a time as " + day
+                    + "T16:00:00Z.");
+        }
+        return NumberParser.parse(text, FIRST_MICROS, Long.MAX_VALUE).flatMap(number -> {
+            boolean isNanos = number >= END_OF_MICROS;
+            long micros = isNanos ? number / 1_000 : number;
+            return micros < FIRST_MICROS || micros >= END_OF_MICROS
+                    ? Optional.empty()
+                    : Optional.of("The time " + text + " looks like " + (isNanos ? "nanoseconds" : "microseconds")
+                            + ": give milliseconds, such as " + micros / 1_000 + ".");
+        });
     }
 
     /**
@@ -62,13 +108,16 @@ public final class TimestampParser {
             if (MILLIS.matcher(text).matches()) {
                 return Optional.of(requireMillis(Long.parseLong(text)));
             }
-            Matcher parts = RFC_3339.matcher(text);
+            Matcher parts = TIME.matcher(text);
             if (!parts.matches()) {
                 return Optional.empty();
             }
-            String fraction = Optional.ofNullable(parts.group(3)).orElse("");
-            String iso = parts.group(1) + "T" + parts.group(2) + fraction + parts.group(4);
-            return Optional.of(OffsetDateTime.parse(iso.toUpperCase(Locale.ROOT))
+            LocalTime time = Optional.ofNullable(parts.group("time"))
+                    .map(LocalTime::parse)
+                    .orElse(LocalTime.MIDNIGHT);
+            String offset =
+                    Optional.ofNullable(parts.group("offset")).orElse("Z").toUpperCase(Locale.ROOT);
+            return Optional.of(OffsetDateTime.of(LocalDate.parse(parts.group("date")), time, ZoneOffset.of(offset))
                             .toInstant()
                             .toEpochMilli())
                     .filter(millis -> millis >= 0);

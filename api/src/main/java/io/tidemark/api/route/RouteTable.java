@@ -36,6 +36,20 @@ public final class RouteTable {
      */
     public static final String ID_IN_QUERY_PLACEHOLDER = "-";
 
+    /** The parameters for reading a time range, in a query or in a body. */
+    public static final List<String> RANGE_PARAMETERS = List.of(
+            "from",
+            "to",
+            "limit",
+            "contains",
+            "order",
+            "isolation_level",
+            "page_token",
+            "partition",
+            "follow",
+            "key_format",
+            "value_format");
+
     /** The routes of a server. */
     public static final List<Route> ALL = List.of(
             onBothHosts("POST", TOPIC + "/records", PRODUCE, "produceRecords").body(JSON),
@@ -55,6 +69,16 @@ public final class RouteTable {
                             "key_format",
                             "value_format")
                     .answers(JSON, OCTETS, EVENTS)
+                    .with(LARGE),
+            onBothHosts("GET", TOPIC + "/records", FETCH, "listRecords")
+                    .query(RANGE_PARAMETERS.toArray(String[]::new))
+                    .answers(JSON, EVENTS)
+                    .with(LARGE),
+            onBothHosts("POST", TOPIC + "/records:read", FETCH, "readRecords")
+                    .body(JSON)
+                    .with(LARGE),
+            onBothHosts("GET", TOPIC + "/histogram", FETCH, "getHistogram")
+                    .query("from", "to", "buckets", "isolation_level", "partition")
                     .with(LARGE),
             onBothHosts("GET", PARTITION + "/offset", LOOKUP, "getPartitionOffset")
                     .query("offset_type", "timestamp", "isolation_level", "include_timestamps"),

@@ -12,6 +12,11 @@ public final class StrictUtf8Codec {
 
     /** Returns the text for these bytes; absent if they are not valid UTF-8. */
     public static Optional<String> decode(byte[] bytes) {
+        // The constructor is much faster than a decoder. It replaces each invalid sequence with U+FFFD.
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (text.indexOf('\ufffd') < 0) {
+            return Optional.of(text);
+        }
         try {
             return Optional.of(StandardCharsets.UTF_8
                     .newDecoder()

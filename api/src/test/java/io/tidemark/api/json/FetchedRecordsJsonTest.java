@@ -25,9 +25,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.Test;
 
 class FetchedRecordsJsonTest {
-    private static final FetchedRecordsJson.Formats BINARY =
-            new FetchedRecordsJson.Formats(Optional.of(RecordDataFormat.BINARY), Optional.of(RecordDataFormat.BINARY));
-
     /**
      * Nine batches at offsets 0 to 8, each with one record or one marker.
      *
@@ -82,7 +79,7 @@ class FetchedRecordsJsonTest {
                 Bytes.concat(batches.stream().map(StoredBatch::bytesWithOffset).toList());
         FetchedBatches fetched = new FetchedBatches(9, 9, 0, 9, batches, bytes.asByteBuffer(), aborted);
         List<Long> offsets = new ArrayList<>();
-        StrictJsonMapper.read(FetchedRecordsJson.of(request, fetched, BINARY, Long.MAX_VALUE)
+        StrictJsonMapper.read(FetchedRecordsJson.of(request, fetched, RecordJson.BASE64, Long.MAX_VALUE)
                         .toResponse()
                         .utf8())
                 .path("data")

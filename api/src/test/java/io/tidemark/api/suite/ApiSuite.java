@@ -32,6 +32,9 @@ public abstract class ApiSuite {
     class SubscriptionRoutes extends SubscriptionRoutesTest {}
 
     @Nested
+    class TimeRanges extends TimeRangeRoutesTest {}
+
+    @Nested
     class Transactions extends TransactionsHandlerTest {}
 
     @Nested

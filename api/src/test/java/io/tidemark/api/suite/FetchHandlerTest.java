@@ -55,7 +55,7 @@ abstract class FetchHandlerTest {
                 .isEqualTo("{\"kind\":\"KafkaRecordList\",\"high_watermark\":1,\"last_stable_offset\":1,"
                         + "\"log_start_offset\":0,\"next_offset\":1,\"data\":[{\"partition_id\":0,\"offset\":0,"
                         + "\"timestamp\":12,\"timestamp_type\":\"CreateTime\",\"headers\":[{\"name\":\"h\","
-                        + "\"value\":\"AQ==\"},{\"name\":\"n\",\"value\":null}],\"key\":{\"type\":\"STRING\","
+                        + "\"value\":\"AQ==\",\"text\":\"\\u0001\"},{\"name\":\"n\",\"value\":null}],\"key\":{\"type\":\"STRING\","
                         + "\"data\":\"k\"},\"value\":{\"type\":\"STRING\",\"data\":\"v\"}}]}");
     }
 

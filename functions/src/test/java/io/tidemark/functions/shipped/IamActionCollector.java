@@ -212,6 +212,9 @@ final class IamActionCollector {
             String records =
                     partition + "/records?offset=" + earliest.path("offset").asLong();
             call("GET", records + "&isolation_level=read_committed", "");
+            call("GET", TOPICS + "/" + topic + "/records?from=1&isolation_level=read_committed", "");
+            call("POST", TOPICS + "/" + topic + "/records:read", "{\"from\":1}");
+            call("GET", TOPICS + "/" + topic + "/histogram?isolation_level=read_committed", "");
             String query = "{\"topic_name\":\"" + topic + "\",\"partition_id\":0,\"timestamp\":2}";
             call("POST", "/v3/clusters/roles/offsets:list", "{\"partitions\":[" + query + "]}");
         }

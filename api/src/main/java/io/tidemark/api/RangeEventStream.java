@@ -1,0 +1,86 @@
+package io.tidemark.api;
+
+import io.tidemark.Tidemark;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.json.RangePageJson;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.PartitionOffsets;
+import io.tidemark.range.PageLimits;
+import io.tidemark.range.RangePage;
+import io.tidemark.range.RangeQuery;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.TopicPartition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Sends the pages of a time range as server-sent events. Each page ends with a checkpoint, whose id is the token. */
+final class RangeEventStream {
+    /** The id of the last event. A browser connects again after every end of a stream, until it gets status 204. */
+    private static final String END = "end";
+
+    /** A page reads the head of each partition. So a stream that has caught up lets new records gather this long. */
+    private static final Duration GATHER_TIME = Duration.ofMillis(200);
+
+    private final Tidemark tidemark;
+    private final RangeQuery query;
+    private final PageLimits limits;
+    private final RangePageJson json;
+
+    RangeEventStream(Tidemark tidemark, RangeQuery query, PageLimits limits, RangePageJson json) {
+        this.tidemark = tidemark;
+        this.query = query;
+        this.limits = limits;
+        this.json = json;
+    }
+
+    ApiReply start(Optional<String> token) {
+        return token.equals(Optional.of(END))
+                ? ApiReply.noContent()
+                : send(HttpErrorConverter.valueOf(tidemark.readRange(query, token, limits)));
+    }
+
+    private ApiReply next(String token) {
+        ResultOrError<RangePage> result = tidemark.readRange(query, Optional.of(token), limits);
+        return result instanceof ResultOrError.Failure<RangePage> failure
+                ? EventStreamPart.after(failure.details(), () -> next(token))
+                : send(HttpErrorConverter.valueOf(result));
+    }
+
+    private ApiReply send(RangePage page) {
+        EventStreamPart part = new EventStreamPart();
+        page.records().forEach(record -> part.event("", json.record(record)));
+        if (page.nextToken().isEmpty()) {
+            return part.event("event: end\nid: " + END + "\n", RangePageJson.progress(page))
+                    .reply();
+        }
+        String token = page.nextToken().get();
+        Map<Integer, Long> ends = page.caughtUp();
+        part.event("event: checkpoint\nid: " + token + "\n", RangePageJson.progress(page));
+        return ends.isEmpty()
+                ? part.thenAfter(Duration.ZERO, () -> next(token))
+                : part.thenAfter(
+                        GATHER_TIME, () -> new EventStreamPart().reply().followedBy(growth(ends), () -> next(token)));
+    }
+
+    /** Completes when a partition grows, or after a silence. The page after a silence finds new partitions. */
+    private CompletableFuture<Boolean> growth(Map<Integer, Long> ends) {
+        Map<TopicPartition, PartitionOffsets> seen = new HashMap<>();
+        ends.forEach((partition, end) ->
+                seen.put(new TopicPartition(query.selection().topic(), partition), seen(end)));
+        return tidemark.newRecords()
+                .nextChange(seen)
+                .completeOnTimeout(false, EventStreamPart.MAX_SILENCE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns offsets that only the end for this reader's isolation level can overtake. */
+    private PartitionOffsets seen(long end) {
+        return query.selection().isolation() == IsolationLevel.READ_COMMITTED
+                ? new PartitionOffsets(Long.MAX_VALUE, end, Long.MAX_VALUE)
+                : new PartitionOffsets(Long.MAX_VALUE, Long.MAX_VALUE, end);
+    }
+}

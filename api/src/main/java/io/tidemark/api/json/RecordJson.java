@@ -1,0 +1,133 @@
+package io.tidemark.api.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tidemark.api.http.JsonStringSizeEstimator;
+import io.tidemark.api.http.QueryParameters;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.range.RangeRecord;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.record.TimestampType;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Writes stored records as JSON. Exports pass gigabytes through here, so it builds no tree.
+ *
+ * @param keyFormat empty to choose the most readable format for each record; the same holds for {@code valueFormat}
+ * @param hasHeaderText whether a header that is UTF-8 also gets the field {@code text}
+ */
+public record RecordJson(
+        Optional<RecordDataFormat> keyFormat, Optional<RecordDataFormat> valueFormat, boolean hasHeaderText) {
+    /** The form whose size does not depend on the content. */
+    static final RecordJson BASE64 =
+            new RecordJson(Optional.of(RecordDataFormat.BINARY), Optional.of(RecordDataFormat.BINARY), false);
+
+    private static final Map<String, Optional<RecordDataFormat>> FORMATS = Map.of(
+            "auto", Optional.empty(),
+            "binary", Optional.of(RecordDataFormat.BINARY),
+            "json", Optional.of(RecordDataFormat.JSON),
+            "string", Optional.of(RecordDataFormat.STRING));
+
+    /** The most that the names, numbers and punctuation of a record need in a Lambda response. */
+    private static final int RECORD_FRAME_BYTES = 288;
+
+    private static final int HEADER_FRAME_BYTES = 52;
+
+    /** Reads the parameters {@code key_format} and {@code value_format}. */
+    public static RecordJson of(QueryParameters query) {
+        return new RecordJson(
+                query.choice("key_format", FORMATS).orElse(Optional.empty()),
+                query.choice("value_format", FORMATS).orElse(Optional.empty()),
+                true);
+    }
+
+    RecordJson withoutHeaderText() {
+        return new RecordJson(keyFormat, valueFormat, false);
+    }
+
+    byte[] bytes(RangeRecord found) {
+        return StrictJsonMapper.write(json -> write(json, found));
+    }
+
+    void write(JsonGenerator json, RangeRecord found) throws IOException {
+        StoredRecord record = found.record();
+        json.writeStartObject();
+        json.writeNumberField("partition_id", found.partition());
+        json.writeNumberField("offset", record.offset());
+        json.writeNumberField("timestamp", record.timestampMs());
+        json.writeStringField("timestamp_type", found.timestampType().configValue());
+        json.writeArrayFieldStart("headers");
+        for (RecordHeader header : record.headers()) {
+            write(json, header);
+        }
+        json.writeEndArray();
+        json.writeFieldName("key");
+        RecordDataFormat.write(json, keyFormat, record.key());
+        json.writeFieldName("value");
+        RecordDataFormat.write(json, valueFormat, record.value());
+        if (found.isAborted()) {
+            json.writeBooleanField("aborted", true);
+        }
+        if (found.isTooLarge()) {
+            json.writeBooleanField("too_large", true);
+        }
+        json.writeEndObject();
+    }
+
+    private void write(JsonGenerator json, RecordHeader header) throws IOException {
+        json.writeStartObject();
+        json.writeFieldName("name");
+        byte[] name = Bytes.utf8(header.name()).toByteArray();
+        json.writeUTF8String(name, 0, name.length);
+        if (header.value().isEmpty()) {
+            json.writeNullField("value");
+        } else {
+            byte[] value = header.value().get().toByteArray();
+            json.writeBinaryField("value", value);
+            if (hasHeaderText && StrictUtf8Codec.decode(value).isPresent()) {
+                json.writeFieldName("text");
+                json.writeUTF8String(value, 0, value.length);
+            }
+        }
+        json.writeEndObject();
+    }
+
+    /** Returns how many bytes a record needs in a Lambda response, in any partition, and with the comma after it. */
+    long carriedSize(StoredRecord record) {
+        RangeRecord longest = new RangeRecord(Integer.MAX_VALUE, record, TimestampType.LOG_APPEND_TIME, true, false);
+        return JsonStringSizeEstimator.sizeOf(bytes(longest)) + 1;
+    }
+
+    /** Returns an upper limit of {@link #carriedSize} for all formats, without writing the record. */
+    static long maxCarriedSize(StoredRecord record) {
+        long size = RECORD_FRAME_BYTES + maxCarriedSize(record.key()) + maxCarriedSize(record.value());
+        for (RecordHeader header : record.headers()) {
+            size += HEADER_FRAME_BYTES
+                    + JsonStringSizeEstimator.sizeEscapedTwice(Bytes.utf8(header.name()))
+                    + 2 * maxCarriedSize(header.value());
+        }
+        return size;
+    }
+
+    /** Returns whether a record is so short that it fits in any form. Does not look at the content. */
+    static boolean surelyFits(StoredRecord record, long maxBytes) {
+        long size = sizeOf(record.key()) + sizeOf(record.value());
+        for (RecordHeader header : record.headers()) {
+            size += HEADER_FRAME_BYTES + header.name().length() + 2 * sizeOf(header.value());
+        }
+        return (RECORD_FRAME_BYTES + size) * JsonStringSizeEstimator.LONGEST_DOUBLE_ESCAPE <= maxBytes;
+    }
+
+    private static long sizeOf(Optional<Bytes> data) {
+        return data.orElse(Bytes.EMPTY).size();
+    }
+
+    private static long maxCarriedSize(Optional<Bytes> data) {
+        Bytes bytes = data.orElse(Bytes.EMPTY);
+        return Math.max((bytes.size() + 2L) / 3 * 4, JsonStringSizeEstimator.sizeEscapedTwice(bytes));
+    }
+}
