@@ -29,7 +29,7 @@ def main() -> None:
 
     def report(event: str, real_seconds: float) -> None:
         with output:
-            print(event, round(real_seconds * 1e9 / options.slow_motion), flush=True)
+            print(event, round(real_seconds * 1e9 / options.slow_motion))
 
     def delivered(error: Any, message: Any) -> None:
         report(f"failed: {error}" if error else "acknowledged", message.latency() or 0)
@@ -57,7 +57,9 @@ def main() -> None:
     arrival = time.monotonic()
     while not stopped.is_set():
         arrival += chance.expovariate(options.rate / options.slow_motion)
-        time.sleep(max(0.0, arrival - time.monotonic()))
+        if (early := arrival - time.monotonic()) > 0:
+            sys.stdout.flush()
+            time.sleep(early)
         report("sent", time.monotonic() - arrival)
         chance.choice(producers).produce(options.topic, value, chance.randbytes(8), on_delivery=delivered)
     for thread in threads:
