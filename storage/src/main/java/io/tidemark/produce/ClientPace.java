@@ -33,7 +33,6 @@ final class ClientPace {
 
     private final Deque<QueuedRequest> held = new ArrayDeque<>();
     private final Map<PartitionId, Integer> heldBytes = new LinkedHashMap<>();
-    private int expectedRequests;
     private int unanswered;
     private int unansweredAtLastArrival;
     private int promptInARow;
@@ -78,11 +77,8 @@ final class ClientPace {
     }
 
     /** Notes that a request has joined the queue. */
-    void hold(QueuedRequest request, Arrival arrival) {
+    void hold(QueuedRequest request) {
         forgetFlushed();
-        if (held.isEmpty()) {
-            expectedRequests = arrival.window();
-        }
         held.add(request);
         request.batches().forEach(batch -> heldBytes.merge(batch.partition(), batch.sizeBytes(), Integer::sum));
     }
@@ -105,12 +101,6 @@ final class ClientPace {
         return held.size() >= MAX_HELD_REQUESTS
                 || newest.batches().stream()
                         .anyMatch(batch -> heldBytes.getOrDefault(batch.partition(), 0) >= BULK_BYTES);
-    }
-
-    /** Returns whether the client has sent all that it usually sends at once, or enough for a flush of its own. */
-    boolean hasSentAll() {
-        return held.size() >= expectedRequests
-                || heldBytes.values().stream().mapToLong(bytes -> bytes).sum() >= BULK_BYTES;
     }
 
     /** Forgets the held requests, and returns their partitions. */

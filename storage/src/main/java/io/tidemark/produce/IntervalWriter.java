@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * {@link ClientPace} chooses the clients that do not wait. A waiting request holds no thread. Thread-safe.
  */
 public final class IntervalWriter {
-    /** Without an interval, a client's requests wait about this long for the others that it usually sends with them. */
+    /** Without an interval, a client's requests wait at most this long for the others that it usually sends with them. */
     static final Duration GATHER_TIME = Duration.ofMillis(3);
 
     private static final int MAX_IDLE_CONNECTIONS = 2_000;
@@ -74,6 +74,8 @@ public final class IntervalWriter {
     private static final class Connection {
         private final ClientPace pace = new ClientPace();
         private final List<Received> unread = new ArrayList<>();
+        private long unreadBytes;
+        private long gatheredGroups;
 
         /** Whether a thread validates and queues the requests. Only one does, so they keep their order. */
         private boolean hasReader;
@@ -97,19 +99,21 @@ public final class IntervalWriter {
     /**
      * Appends the batches of a request. Does not block. Call this in the order in which the requests have arrived.
      *
+     * @param sizeBytes the size of its batches
      * @param request builds the request. It runs on another thread, so it may read from the stores.
      * @return one result for each batch, in the order of the request
      */
     public CompletableFuture<List<ResultOrError<BatchAppendResult>>> produce(
-            Sender sender, Supplier<ProduceRequest> request) {
+            Sender sender, int sizeBytes, Supplier<ProduceRequest> request) {
         CompletableFuture<List<ResultOrError<BatchAppendResult>>> answer = new CompletableFuture<>();
         Connection connection;
         synchronized (this) {
             connection = busy.computeIfAbsent(sender.connectionId(), id -> idle.getOrPut(id, Connection::new));
             Received received = new Received(sender, arrived(connection, sender), request, answer);
             connection.unread.add(received);
+            connection.unreadBytes += sizeBytes;
             unanswered.add(received);
-            if (connection.hasReader) {
+            if (connection.hasReader || gathers(connection)) {
                 return answer;
             }
             connection.hasReader = true;
@@ -122,6 +126,34 @@ public final class IntervalWriter {
             }
         }
         return answer;
+    }
+
+    /**
+     * Without an interval, lets requests wait for the others that their client usually sends with them. They then share
+     * one thread and one flush, and the client gets their answers together. So its next requests come together too.
+     */
+    private boolean gathers(Connection connection) {
+        Received first = connection.unread.get(0);
+        if (hasInterval()
+                || connection.unread.size() >= first.arrival().window()
+                || connection.unreadBytes >= ClientPace.BULK_BYTES) {
+            return false;
+        }
+        if (connection.unread.size() == 1) {
+            long group = ++connection.gatheredGroups;
+            scheduler.schedule(GATHER_TIME, () -> stopGathering(connection, group));
+        }
+        return true;
+    }
+
+    private void stopGathering(Connection connection, long group) {
+        synchronized (this) {
+            if (connection.hasReader || connection.gatheredGroups != group) {
+                return;
+            }
+            connection.hasReader = true;
+        }
+        read(connection);
     }
 
     private ClientPace.Arrival arrived(Connection connection, Sender sender) {
@@ -157,6 +189,7 @@ public final class IntervalWriter {
     private synchronized List<Received> takeUnread(Connection connection) {
         List<Received> taken = List.copyOf(connection.unread);
         connection.unread.clear();
+        connection.unreadBytes = 0;
         connection.hasReader = !taken.isEmpty();
         return taken;
     }
@@ -166,20 +199,21 @@ public final class IntervalWriter {
         boolean mayWait;
         try {
             request = new QueuedRequest(append.validate(received.request().get()));
-            mayWait = !hasInterval() || (!received.arrival().isExempt() && binder.bind(request.batches()));
+            mayWait = hasInterval() && !received.arrival().isExempt() && binder.bind(request.batches());
         } catch (RuntimeException | Error e) {
             fail(connection, received, e);
             return;
         }
         synchronized (this) {
             queue.add(request, Optional.of(received.sender().connectionId()));
-            connection.pace.hold(request, received.arrival());
+            connection.pace.hold(request);
             if (!mayWait || isStopping) {
                 connection.pace.release().forEach(queue::makeDue);
-            } else if (hasInterval() ? connection.pace.isBulk(request) : connection.pace.hasSentAll()) {
+            } else if (connection.pace.isBulk(request)) {
                 flushEarly(connection.pace.release());
             } else if (!isIntervalRunning) {
-                beginFirstInterval();
+                queue.makeAllDueExcept(Set.of());
+                beginInterval();
             }
         }
         CompletableFuture<?> unused = request.results().whenComplete((results, failure) -> {
@@ -199,16 +233,9 @@ public final class IntervalWriter {
         }
     }
 
-    private void beginFirstInterval() {
-        if (hasInterval()) {
-            queue.makeAllDueExcept(Set.of());
-        }
-        beginInterval();
-    }
-
     private void beginInterval() {
         isIntervalRunning = true;
-        scheduler.schedule(hasInterval() ? timing.interval() : GATHER_TIME, this::endInterval);
+        scheduler.schedule(timing.interval(), this::endInterval);
     }
 
     private void endInterval() {

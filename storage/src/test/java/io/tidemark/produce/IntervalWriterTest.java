@@ -183,7 +183,7 @@ final class IntervalWriterTest {
     void requestWithoutAcknowledgementIsNeverPrompt() throws InterruptedException {
         IntervalWriter.Sender sender = new IntervalWriter.Sender("a", Optional.empty(), /* wantsAnswer= */ false);
         server.run(() -> IntStream.range(0, 8)
-                .forEach(i -> server.await(server.writer.produce(sender, () -> toPartitions(plain("v", 1), 0)))));
+                .forEach(i -> server.await(server.writer.produce(sender, 0, () -> toPartitions(plain("v", 1), 0)))));
 
         assertThat(server.writer.promptRequests()).isZero();
         assertThat(server.values(0)).hasSize(8);
@@ -259,7 +259,7 @@ final class IntervalWriterTest {
 
     @Test
     void requestThatCannotBeBuiltDoesNotBlockItsConnection() throws InterruptedException {
-        var failed = server.writer.produce(new IntervalWriter.Sender("a", Optional.empty(), true), () -> {
+        var failed = server.writer.produce(new IntervalWriter.Sender("a", Optional.empty(), true), 0, () -> {
             throw new IllegalStateException("the topic cannot be read");
         });
 
@@ -282,9 +282,18 @@ final class IntervalWriterTest {
             sendWindow(laptop, 5);
             assertThat(laptop.uploads()).isEqualTo(uploads + 1);
 
+            Instant sent = laptop.env.now();
             sendWindow(laptop, 1);
+            assertThat(Duration.between(sent, laptop.env.now())).isEqualTo(UPLOAD.plus(IntervalWriter.GATHER_TIME));
+
+            sendWindow(laptop, 5);
+            sent = laptop.env.now();
+            value(laptop.await(laptop.send("a", 0, kibibytes(512))));
+            assertThat(Duration.between(sent, laptop.env.now()))
+                    .as("a large request")
+                    .isEqualTo(UPLOAD);
         });
-        assertThat(laptop.values(0)).hasSize(3 + 5 + 5 + 1);
+        assertThat(laptop.values(0)).hasSize(3 + 5 + 5 + 1 + 5 + 1);
         assertThat(laptop.writer.promptRequests()).isZero();
     }
 

@@ -52,7 +52,11 @@ final class SimulatedServer {
     }
 
     CompletableFuture<List<ResultOrError<BatchAppendResult>>> send(String connection, ProduceRequest request) {
-        return writer.produce(new IntervalWriter.Sender(connection, request.transactionalId(), true), () -> request);
+        int sizeBytes = request.batches().stream()
+                .mapToInt(batch -> batch.batch().size())
+                .sum();
+        return writer.produce(
+                new IntervalWriter.Sender(connection, request.transactionalId(), true), sizeBytes, () -> request);
     }
 
     CompletableFuture<ResultOrError<BatchAppendResult>> send(String connection, int partition, Bytes batch) {

@@ -89,7 +89,10 @@ public final class SimulatedProcess {
         return run(running -> {
             var answers = requests.stream()
                     .map(request -> running.writer()
-                            .produce(new IntervalWriter.Sender(client, request.transactionalId(), true), () -> request))
+                            .produce(
+                                    new IntervalWriter.Sender(client, request.transactionalId(), true),
+                                    /* sizeBytes= */ 0,
+                                    () -> request))
                     .toList();
             running.background().await(CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)));
             return answers.stream().map(CompletableFuture::join).toList();

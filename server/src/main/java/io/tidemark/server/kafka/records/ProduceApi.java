@@ -56,7 +56,7 @@ public final class ProduceApi {
         List<ResultOrError<PartitionBatch>> checked = new ArrayList<>();
         IntervalWriter.Sender sender = new IntervalWriter.Sender(
                 source.connectionId(), Optional.ofNullable(request.transactionalId()), request.acks() != ACKS_NONE);
-        return writer.produce(sender, () -> {
+        return writer.produce(sender, sizeBytes(request), () -> {
                     checked.addAll(check(request));
                     return toLog(request, checked, source);
                 })
@@ -71,6 +71,16 @@ public final class ProduceApi {
         boolean addsPartitions = ProduceRequest.isTransactionV2Requested(request.version());
         RequestDeadline deadline = transactionalId.isPresent() ? source.transactionDeadline() : RequestDeadline.NONE;
         return new io.tidemark.produce.ProduceRequest(transactionalId, batches, addsPartitions, deadline);
+    }
+
+    private static int sizeBytes(ProduceRequest request) {
+        int sizeBytes = 0;
+        for (TopicProduceData topic : request.data().topicData()) {
+            for (PartitionProduceData data : topic.partitionData()) {
+                sizeBytes += data.records() instanceof MemoryRecords records ? records.sizeInBytes() : 0;
+            }
+        }
+        return sizeBytes;
     }
 
     /** Returns the batch of each partition, or the reason why it cannot be appended. */
