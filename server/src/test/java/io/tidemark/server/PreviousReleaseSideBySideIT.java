@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
-import io.tidemark.layout.StoreLayout;
+import io.tidemark.cli.CommandResult;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
@@ -58,8 +58,7 @@ class PreviousReleaseSideBySideIT {
                 bothWork(old, new HttpApiClient(server.url()));
             }
 
-            assertThat(new StoreLayout(opened.items(), Clock.systemUTC()).raise())
-                    .isTrue();
+            migrate();
 
             // A running server would notice the new layout only after a minute.
             try (ServerProcess server = ServerProcess.start(options().toArray(String[]::new))) {
@@ -128,6 +127,13 @@ class PreviousReleaseSideBySideIT {
                 stores.table(),
                 "--bucket",
                 stores.bucket());
+    }
+
+    private void migrate() {
+        String endpoint = stores.endpoint().orElseThrow().toString();
+        CommandResult result = CommandResult.of(
+                "migrate", "--endpoint", endpoint, "--table", stores.table(), "--bucket", stores.bucket());
+        assertThat(result.out()).as(result.err()).startsWith("Migrated from layout 2 to layout 3");
     }
 
     private static void create(HttpApiClient api, String topic) throws IOException, InterruptedException {
