@@ -1,5 +1,8 @@
 package io.tidemark.cli;
 
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.load.LoadCommand;
 import io.tidemark.server.StartupException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -19,7 +22,7 @@ import picocli.CommandLine.ScopeType;
  * The command {@code tidemark}. It runs the command that the first argument names.
  *
  * <p>A command is a {@code Callable} that returns its exit status. It throws {@link ParameterException} for wrong
- * arguments (status 2, with the usage), and {@link StartupException} for other problems that the user can fix (status
+ * arguments (status 2, with the usage), and {@link StartupException} or {@link CommandFailure} for other problems that the user can fix (status
  * 1, one line).
  */
 @Command(
@@ -37,7 +40,7 @@ import picocli.CommandLine.ScopeType;
 public final class Main {
     private static final List<Class<?>> COMMANDS = List.of(
             // in the order of the help
-            LocalCommand.class, AuditCommand.class, MigrateCommand.class, CompletionCommand.class);
+            LocalCommand.class, LoadCommand.class, AuditCommand.class, MigrateCommand.class, CompletionCommand.class);
 
     private static final int HELP_WIDTH = 100;
 
@@ -109,6 +112,7 @@ public final class Main {
                 .setAllowOptionsAsOptionParameters(true)
                 .setAllowSubcommandsAsOptionParameters(true)
                 .setOverwrittenOptionsAllowed(true)
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionStrategy(Main::execute)
                 .setParameterExceptionHandler((problem, arguments) -> UsageErrors.report(problem))
                 .setExecutionExceptionHandler(Main::reportFailure);
@@ -162,10 +166,14 @@ public final class Main {
     }
 
     private static int reportFailure(Exception failure, CommandLine command, ParseResult parsed) throws Exception {
-        if (!(failure instanceof StartupException)) {
+        if (!(failure instanceof StartupException || failure instanceof CommandFailure)) {
             throw failure;
         }
-        command.getErr().println("tidemark: " + failure.getMessage());
+        command.getErr()
+                .println("tidemark: "
+                        + (failure instanceof CommandFailure
+                                ? Terminal.safe(String.valueOf(failure.getMessage()))
+                                : failure.getMessage()));
         return ExitCode.SOFTWARE;
     }
 }

@@ -24,7 +24,13 @@ public final class InputFile {
     private final boolean isDayFirst;
     private final InputSummary summary;
 
-    private record Source(Path file, InputOptions options, Clock clock, InputFormat format, String beginning) {}
+    private record Source(
+            Path file,
+            InputOptions options,
+            Clock clock,
+            InputFormat format,
+            String beginning,
+            Consumer<InputRecord> progress) {}
 
     private InputFile(Source source, boolean isDayFirst, InputSummary summary) {
         this.source = source;
@@ -32,12 +38,17 @@ public final class InputFile {
         this.summary = summary;
     }
 
-    /** Reads the whole file once. The clock gives the time of day and the zone of this machine. */
-    public static InputFile check(Path file, InputOptions options, Clock clock) {
+    /**
+     * Reads the whole file.
+     *
+     * @param clock gives the time of day and the zone of this machine
+     * @param progress gets each record, perhaps more than once
+     */
+    public static InputFile check(Path file, InputOptions options, Clock clock, Consumer<InputRecord> progress) {
         String beginning = beginning(file, options);
         TimeParser dayFirst = new TimeParser(options, clock, true);
         InputFormat format = FormatDetector.detect(file, beginning, options, dayFirst);
-        Source source = new Source(file, options, clock, format, beginning);
+        Source source = new Source(file, options, clock, format, beginning, progress);
         InputFile checked;
         try {
             checked = new InputFile(source, true, summarize(source, dayFirst, "day before month"));
@@ -96,7 +107,7 @@ public final class InputFile {
     private static InputSummary summarize(Source source, TimeParser times, String order) {
         InputSummary.Builder builder = new InputSummary.Builder();
         RecordParser parser = parser(source, times, true);
-        parse(source, parser, builder);
+        parse(source, parser, builder.andThen(source.progress()));
         List<String> notes = new ArrayList<>(parser.notes());
         times.firstTime().ifPresent(time -> notes.add("times like " + InputException.quote(time)));
         times.unit().ifPresent(unit -> notes.add(unit + " since 1970"));

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
  * What a file contains.
  *
  * @param notes how the file was read, such as its time field, the zone, and the lines that were skipped
+ * @param bytes the size of all keys, values and headers
  * @param largestRecordLine the line of the record with the most bytes
  * @param largestRecordBytes the size of its key, value and headers
  * @param fingerprint a hash of all records. It is the same for two files, or options, that give the same records.
@@ -25,7 +26,7 @@ public record InputSummary(
         long records,
         long minTimestampMs,
         long maxTimestampMs,
-        long recordsWithoutKey,
+        long bytes,
         long largestRecordLine,
         long largestRecordBytes,
         String fingerprint) {
@@ -38,7 +39,7 @@ public record InputSummary(
         private final LongSummaryStatistics timestamps = new LongSummaryStatistics();
         private final MessageDigest hash;
         private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
-        private long withoutKey;
+        private long bytes;
         private long largestLine;
         private long largestBytes;
 
@@ -54,7 +55,7 @@ public record InputSummary(
         public void accept(InputRecord input) {
             NewRecord record = input.record();
             timestamps.accept(record.timestampMs());
-            withoutKey += record.key().isEmpty() ? 1 : 0;
+            bytes += record.payloadBytes();
             if (record.payloadBytes() > largestBytes) {
                 largestBytes = record.payloadBytes();
                 largestLine = input.line();
@@ -71,7 +72,7 @@ public record InputSummary(
 
         private void add(Optional<Bytes> data) {
             add(data.map(Bytes::size).orElse(-1));
-            data.ifPresent(bytes -> hash.update(bytes.asByteBuffer()));
+            data.ifPresent(content -> hash.update(content.asByteBuffer()));
         }
 
         private void add(long value) {
@@ -85,7 +86,7 @@ public record InputSummary(
                     timestamps.getCount(),
                     timestamps.getMin(),
                     timestamps.getMax(),
-                    withoutKey,
+                    bytes,
                     largestLine,
                     largestBytes,
                     HexFormat.of().formatHex(hash.digest()));

@@ -25,6 +25,7 @@ final class JsonRecordParser implements RecordParser {
     private final InputFormat format;
     private final Optional<String> arrayField;
     private final TimeAndKeyFields fields;
+    private boolean hasExports;
 
     JsonRecordParser(InputFormat format, Optional<String> arrayField, TimeAndKeyFields fields) {
         this.format = format;
@@ -138,12 +139,23 @@ final class JsonRecordParser implements RecordParser {
             throw invalid(line, e);
         }
         try {
-            return fields.record(line, json, values);
+            return fields.acceptsExports() && ExportedRecord.isOne(values)
+                    ? exported(line, json)
+                    : fields.record(line, json, values);
         } catch (InputException e) {
             throw arrays.isEmpty() || !fields.notes().isEmpty()
                     ? e
                     : new InputException(e.getMessage() + " If the records are in "
                             + InputException.quote(arrays.get(0)) + ", name it with --records.");
+        }
+    }
+
+    private InputRecord exported(long line, String json) throws IOException {
+        hasExports = true;
+        try (JsonParser parser = JSON.createParser(json)) {
+            return ExportedRecord.read(line, json, parser);
+        } catch (JsonProcessingException e) {
+            throw invalid(line, e);
         }
     }
 
@@ -175,6 +187,6 @@ final class JsonRecordParser implements RecordParser {
 
     @Override
     public List<String> notes() {
-        return fields.notes();
+        return hasExports ? List.of("output of tidemark read, with keys, headers and times") : fields.notes();
     }
 }

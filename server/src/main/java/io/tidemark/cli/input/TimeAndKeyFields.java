@@ -44,6 +44,11 @@ final class TimeAndKeyFields {
                         List.of()));
     }
 
+    /** Returns whether the user leaves time and key to the file. */
+    boolean acceptsExports() {
+        return options.time.isEmpty() && options.key.isEmpty();
+    }
+
     /** Call this after the last record. A key may be missing in some records, but not in all. */
     void finish() {
         if (timeField.isPresent() && options.key.isPresent() && !hasSeenKey) {

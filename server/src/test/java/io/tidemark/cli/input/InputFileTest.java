@@ -240,7 +240,7 @@ class InputFileTest {
     private static InputFile check(Path file, String... arguments) {
         InputOptions options = new InputOptions();
         new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments);
-        return InputFile.check(file, options, CLOCK);
+        return InputFile.check(file, options, CLOCK, record -> {});
     }
 
     private static List<String> records(InputFile file) {

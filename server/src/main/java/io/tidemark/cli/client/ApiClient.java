@@ -1,0 +1,178 @@
+package io.tidemark.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLException;
+
+/** Calls the HTTP API of a server or an API Gateway. Methods throw {@link CommandFailure}. Thread-safe. */
+public final class ApiClient {
+    private static final String CLUSTERS = "/v3/clusters";
+    private static final int MAX_ATTEMPTS = 8;
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** With these, nothing was stored, or the request was idempotent. */
+    private static final Set<Integer> TRY_AGAIN = Set.of(429, 503);
+
+    private static final Set<Integer> OUTCOME_UNKNOWN = Set.of(502, 504);
+
+    private final ObjectMapper mapper = new ObjectMapper();
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(Duration.ofSeconds(10))
+            .build();
+    private final URI base;
+    private final Credentials credentials;
+    private final String cluster;
+    private volatile boolean hasAnswered;
+
+    /** Asks for the id of the cluster, unless the URL ends with it. */
+    ApiClient(URI base, Credentials credentials) {
+        this.base = base;
+        this.credentials = credentials;
+        this.cluster = base.getPath().matches(".*" + CLUSTERS + "/[^/]+") ? base.toString() : findCluster();
+    }
+
+    private String findCluster() {
+        try {
+            String id = parse(send(base + CLUSTERS, ApiCall.get("")))
+                    .at("/data/0/cluster_id")
+                    .asText();
+            if (id.isEmpty()) {
+                throw notTidemark();
+            }
+            return base + CLUSTERS + "/" + ApiCall.encode(id);
+        } catch (ApiRefusal e) {
+            throw e.status() == 404
+                    ? notTidemark()
+                    : new CommandFailure(e.getMessage()
+                            + (e.status() == 403
+                                    ? " If you may not list clusters, end the URL with " + CLUSTERS + "/CLUSTER_ID."
+                                    : ""));
+        }
+    }
+
+    /** Returns the answer as JSON. An answer without a body gives a missing node. */
+    public JsonNode json(ApiCall call) {
+        return parse(bytes(call));
+    }
+
+    /** Returns the body of the answer. */
+    public byte[] bytes(ApiCall call) {
+        return send(cluster, call);
+    }
+
+    /** Returns the answer, or empty if its status is 404. */
+    public Optional<JsonNode> find(String path) {
+        try {
+            return Optional.of(json(ApiCall.get(path)));
+        } catch (ApiRefusal e) {
+            if (e.status() == 404) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    public JsonNode parse(byte[] json) {
+        try {
+            return mapper.readTree(json);
+        } catch (IOException e) {
+            throw notTidemark();
+        }
+    }
+
+    private byte[] send(String prefix, ApiCall call) {
+        for (int attempt = 1; ; attempt++) {
+            boolean isLast = attempt == MAX_ATTEMPTS;
+            try {
+                HttpResponse<byte[]> answer = http.send(request(prefix, call), HttpResponse.BodyHandlers.ofByteArray());
+                hasAnswered = true;
+                int status = answer.statusCode();
+                if (status / 100 == 2) {
+                    return answer.body();
+                }
+                if (isLast
+                        || !(TRY_AGAIN.contains(status) || (call.isRepeatable() && OUTCOME_UNKNOWN.contains(status)))) {
+                    throw refusal(answer);
+                }
+            } catch (IOException e) {
+                if (isLast || !hasAnswered || !call.isRepeatable()) {
+                    throw unreachable(e);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CommandFailure("Interrupted.");
+            }
+            LockSupport.parkNanos(FIRST_PAUSE.toNanos() << (attempt - 1));
+        }
+    }
+
+    private HttpRequest request(String prefix, ApiCall call) {
+        URI uri = URI.create(prefix + call.path());
+        byte[] body = call.body().toByteArray();
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
+                .timeout(TIMEOUT)
+                .method(
+                        call.method(),
+                        body.length == 0
+                                ? HttpRequest.BodyPublishers.noBody()
+                                : HttpRequest.BodyPublishers.ofByteArray(body));
+        call.headers().forEach(request::header);
+        credentials.headersFor(call.method(), uri, body).forEach(request::header);
+        return request.build();
+    }
+
+    private ApiRefusal refusal(HttpResponse<byte[]> answer) {
+        int status = answer.statusCode();
+        JsonNode error = errorIn(answer.body());
+        String message = error.path("message").asText("");
+        if (!error.has("error_code")) {
+            message = base + " answered with status " + status
+                    + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".")
+                    + (status == 401 || status == 403
+                            ? " Check the rights of your AWS credentials, or the token in TIDEMARK_TOKEN. A custom domain needs --sign."
+                            : "");
+        }
+        return new ApiRefusal(status, error.path("kafka_error").asText(""), message);
+    }
+
+    private JsonNode errorIn(byte[] body) {
+        try {
+            return mapper.readTree(body);
+        } catch (IOException e) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    private CommandFailure unreachable(IOException problem) {
+        if (problem instanceof ConnectException || problem instanceof HttpConnectTimeoutException) {
+            return new CommandFailure("No server answers at " + base + ". Start one with \"tidemark local\" in another"
+                    + " terminal, or name one with --url or TIDEMARK_URL.");
+        }
+        if (problem instanceof SSLException) {
+            return new CommandFailure("No secure connection to " + base + " is possible: " + problem.getMessage());
+        }
+        return hasAnswered
+                ? new CommandFailure("The connection to " + base + " broke (" + problem
+                        + "). The last request may have taken effect.")
+                : notTidemark();
+    }
+
+    private CommandFailure notTidemark() {
+        return new CommandFailure(
+                base + " does not answer like Tidemark's HTTP API. Check the port in --url or TIDEMARK_URL.");
+    }
+}

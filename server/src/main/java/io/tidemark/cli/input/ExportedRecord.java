@@ -1,0 +1,100 @@
+package io.tidemark.cli.input;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads a record as {@code tidemark read} and the HTTP API write it, with its key, headers and timestamp. */
+final class ExportedRecord {
+    private static final List<String> FIELDS = List.of("partition_id", "offset", "timestamp", "timestamp_type");
+
+    private ExportedRecord() {}
+
+    static boolean isOne(Map<String, String> fields) {
+        return fields.keySet().containsAll(FIELDS)
+                && (fields.containsKey("value.type") || fields.containsKey("too_large"));
+    }
+
+    /** The parser is at the start of {@code json}. */
+    static InputRecord read(long line, String json, JsonParser parser) throws IOException {
+        long timestampMs = -1;
+        Optional<Bytes> key = Optional.empty();
+        Optional<Bytes> value = Optional.empty();
+        List<RecordHeader> headers = new ArrayList<>();
+        parser.nextToken();
+        try {
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                parser.nextToken();
+                switch (parser.currentName()) {
+                    case "timestamp" -> timestampMs = parser.getLongValue();
+                    case "key" -> key = payload(json, parser);
+                    case "value" -> value = payload(json, parser);
+                    case "headers" -> {
+                        while (parser.getParsingContext().inArray() && parser.nextToken() == JsonToken.START_OBJECT) {
+                            headers.add(header(parser));
+                        }
+                    }
+                    case "too_large" ->
+                        throw new InputException(
+                                line,
+                                "this record was too large to read, so the file lacks its content. Remove the line.");
+                    default -> parser.skipChildren();
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            throw new InputException(line, "a header, or data of the type BINARY, is not valid base64.");
+        }
+        return new InputRecord(line, new NewRecord(timestampMs, key, value, headers));
+    }
+
+    private static Optional<Bytes> payload(String json, JsonParser parser) throws IOException {
+        String type = "";
+        Optional<String> text = Optional.empty();
+        String source = "";
+        boolean isObject = parser.isExpectedStartObjectToken();
+        while (isObject && parser.nextToken() == JsonToken.FIELD_NAME) {
+            JsonToken token = parser.nextToken();
+            if (parser.currentName().equals("data") && token != JsonToken.VALUE_NULL) {
+                int start = (int) parser.currentTokenLocation().getCharOffset();
+                text = Optional.of(parser.getText());
+                source = json.substring(
+                        start, (int) parser.skipChildren().currentLocation().getCharOffset());
+            } else if (parser.currentName().equals("type")) {
+                type = parser.getText();
+            }
+            parser.skipChildren();
+        }
+        return switch (type) {
+            case "BINARY" -> text.map(ExportedRecord::base64);
+            case "STRING" -> text.map(Bytes::utf8);
+            default -> text.isEmpty() ? Optional.empty() : Optional.of(Bytes.utf8(source));
+        };
+    }
+
+    private static RecordHeader header(JsonParser parser) throws IOException {
+        Map<String, String> fields = new HashMap<>();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            if (parser.nextToken() == JsonToken.VALUE_STRING) {
+                fields.put(parser.currentName(), parser.getText());
+            }
+            parser.skipChildren();
+        }
+        Optional<Bytes> value = Optional.ofNullable(fields.get("value"))
+                .map(ExportedRecord::base64)
+                .or(() -> Optional.ofNullable(fields.get("text")).map(Bytes::utf8));
+        return new RecordHeader(fields.getOrDefault("name", ""), value);
+    }
+
+    private static Bytes base64(String text) {
+        return Bytes.wrap(Base64.getDecoder().decode(text));
+    }
+}

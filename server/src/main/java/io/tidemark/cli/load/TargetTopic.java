@@ -1,0 +1,127 @@
+package io.tidemark.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiRefusal;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.input.InputSummary;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The topic of a load, with its configs. */
+record TargetTopic(String name, String id, int partitions, Map<String, String> configs) {
+    /** The bytes of a batch and a record besides key, value and headers; more than usual. */
+    static final int OVERHEAD_BYTES = 1_000;
+
+    private static final int DEFAULT_MAX_BATCH_BYTES = 1 << 20;
+
+    /** A record that expires sooner would be gone before anyone has read it. */
+    private static final Duration MIN_LIFE = Duration.ofHours(1);
+
+    /** Creates the topic, unless it exists. Returns whether it is new. */
+    static boolean create(ApiClient api, String name, Optional<Integer> partitions, Map<String, String> configs) {
+        ObjectNode topic = JsonNodeFactory.instance.objectNode().put("topic_name", name);
+        partitions.ifPresent(count -> topic.put("partitions_count", count));
+        ArrayNode entries = topic.putArray("configs");
+        configs.forEach((key, value) -> entries.addObject().put("name", key).put("value", value));
+        try {
+            api.json(ApiCall.json("POST", "/topics", topic).repeatable());
+            return true;
+        } catch (ApiRefusal e) {
+            if (e.is("TOPIC_ALREADY_EXISTS")) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the configs of a new topic that keeps the records of these files. */
+    static Map<String, String> configsFor(List<InputSummary> files, Instant now) {
+        Map<String, String> configs = new TreeMap<>(Map.of("retention.ms", "-1"));
+        if (files.stream().anyMatch(file -> file.maxTimestampMs() > now.toEpochMilli())) {
+            configs.put("message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
+        }
+        long batchBytes =
+                files.stream().mapToLong(InputSummary::largestRecordBytes).max().orElseThrow() + OVERHEAD_BYTES;
+        if (batchBytes > DEFAULT_MAX_BATCH_BYTES) {
+            configs.put("max.message.bytes", Long.toString(batchBytes));
+        }
+        return configs;
+    }
+
+    static Optional<TargetTopic> find(ApiClient api, String name) {
+        return api.find(ApiCall.topicPath(name)).map(topic -> {
+            Map<String, String> configs = new HashMap<>();
+            for (JsonNode config :
+                    api.json(ApiCall.get(ApiCall.topicPath(name) + "/configs")).path("data")) {
+                configs.put(config.path("name").asText(), config.path("value").asText());
+            }
+            return new TargetTopic(
+                    name,
+                    topic.path("topic_id").asText(),
+                    topic.path("partitions_count").asInt(),
+                    configs);
+        });
+    }
+
+    String partitionPath(int partition) {
+        return ApiCall.topicPath(name) + "/partitions/" + partition;
+    }
+
+    long number(String config) {
+        return Long.parseLong(configs.getOrDefault(config, "-1"));
+    }
+
+    /** Throws if the topic would expire, compact, restamp or reject a record of the file. */
+    void requireKeeps(InputSummary file, Instant now) {
+        long ageMs = now.toEpochMilli() - file.minTimestampMs();
+        long retentionMs = number("retention.ms");
+        long retentionBytes = number("retention.bytes");
+        long batchBytes = file.largestRecordBytes() + OVERHEAD_BYTES;
+        String any = "=" + Long.MAX_VALUE;
+        refuseIf(
+                configs.getOrDefault("cleanup.policy", "").contains("compact"),
+                "keep only the newest record of each key",
+                "cleanup.policy=delete");
+        refuseIf(
+                "LogAppendTime".equals(configs.get("message.timestamp.type")),
+                "replace the times of the records",
+                "message.timestamp.type=CreateTime");
+        refuseIf(
+                retentionMs >= 0 && ageMs + MIN_LIFE.toMillis() > retentionMs,
+                "delete the records, because they are older than its retention",
+                "retention.ms=-1");
+        refuseIf(
+                retentionBytes >= 0 && file.bytes() / partitions > retentionBytes,
+                "delete records, because there are too many bytes",
+                "retention.bytes=-1");
+        refuseIf(
+                ageMs > number("message.timestamp.before.max.ms"),
+                "reject old records",
+                "message.timestamp.before.max.ms" + any);
+        refuseIf(
+                file.maxTimestampMs() - now.toEpochMilli() > number("message.timestamp.after.max.ms"),
+                "reject records from the future",
+                "message.timestamp.after.max.ms" + any);
+        refuseIf(
+                batchBytes > number("max.message.bytes"),
+                "reject the large record on line " + file.largestRecordLine(),
+                "max.message.bytes=" + batchBytes);
+    }
+
+    private void refuseIf(boolean isWrong, String effect, String remedy) {
+        if (isWrong) {
+            throw new CommandFailure("The topic " + name + " would " + effect + ". Nothing was written. Load into a new"
+                    + " topic, or run: tidemark topics configure " + name + " " + remedy);
+        }
+    }
+}

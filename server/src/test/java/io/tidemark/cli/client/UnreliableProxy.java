@@ -1,0 +1,88 @@
+package io.tidemark.cli.client;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+
+/** Forwards HTTP requests to a server. A test chooses the fate of each request by its number, from 1 on. */
+public final class UnreliableProxy implements AutoCloseable {
+    private final HttpServer server;
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final AtomicInteger requests = new AtomicInteger();
+    private final String target;
+    private final IntFunction<Fate> fates;
+    private volatile String authorization = "";
+
+    public enum Fate {
+        FORWARD,
+        /** Answers 500, which ends a command. */
+        FAIL_BEFORE,
+        FAIL_AFTER,
+        /** Forwards the request and answers 504, like a gateway that has waited too long. */
+        LOSE_ANSWER
+    }
+
+    public UnreliableProxy(String target, IntFunction<Fate> fates) throws IOException {
+        this.target = target;
+        this.fates = fates;
+        this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", this::handle);
+        server.start();
+    }
+
+    public String url() {
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    public int requests() {
+        return requests.get();
+    }
+
+    public String lastAuthorization() {
+        return authorization;
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
+            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(target + exchange.getRequestURI()))
+                    .method(
+                            exchange.getRequestMethod(),
+                            HttpRequest.BodyPublishers.ofByteArray(
+                                    exchange.getRequestBody().readAllBytes()));
+            for (String name : List.of("Content-Type", "Accept", "Idempotency-Key")) {
+                exchange.getRequestHeaders()
+                        .getOrDefault(name, List.of())
+                        .forEach(value -> request.header(name, value));
+            }
+            Fate fate = fates.apply(requests.incrementAndGet());
+            if (fate == Fate.FAIL_BEFORE) {
+                exchange.sendResponseHeaders(500, -1);
+                return;
+            }
+            HttpResponse<byte[]> answer = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+                    .join();
+            if (fate != Fate.FORWARD) {
+                exchange.sendResponseHeaders(fate == Fate.LOSE_ANSWER ? 504 : 500, -1);
+                return;
+            }
+            exchange.sendResponseHeaders(answer.statusCode(), answer.body().length == 0 ? -1 : answer.body().length);
+            exchange.getResponseBody().write(answer.body());
+        }
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}

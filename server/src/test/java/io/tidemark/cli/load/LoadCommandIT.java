@@ -1,0 +1,218 @@
+package io.tidemark.cli.load;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.UnreliableProxy;
+import io.tidemark.cli.client.UnreliableProxy.Fate;
+import io.tidemark.record.Bytes;
+import io.tidemark.testing.TidemarkServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class LoadCommandIT {
+    /** With this limit, the test files need several batches in each partition. */
+    private static final Map<String, String> SMALL_BATCHES = Map.of("retention.ms", "-1", "max.message.bytes", "2500");
+
+    @AutoClose
+    private static final TidemarkServer SERVER = TidemarkServer.start();
+
+    private final ApiClient api = CommandLine.populateCommand(
+                    new ConnectionOptions(), "--url", SERVER.url().toString())
+            .connect();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void secondLoadOfTheSampleWritesNothing() throws IOException {
+        Path sample = Path.of("../docs/sample/debian-packages.log");
+
+        CommandResult first = load("packages", sample, "--zone=UTC");
+        CommandResult second = load("packages", sample, "--zone=UTC");
+
+        assertThat(first.out())
+                .contains(
+                        "log, 5,000 records from 2025-06",
+                        "in the zone UTC",
+                        "Created",
+                        "Wrote 5,000 records to packages.");
+        assertThat(second.out()).contains("Wrote 0 records to packages. Already loaded: 5,000 records.");
+        assertThat(values("packages", 0)).isEqualTo(Files.readAllLines(sample));
+        assertThat(TargetTopic.find(api, "packages").orElseThrow().number("retention.ms"))
+                .isEqualTo(-1);
+    }
+
+    @Test
+    void loadThatFailsAtAnyRequestContinuesWithoutDuplicates() throws IOException {
+        Path file = lines(40);
+        for (int failing = 1, requests = 1; failing <= requests; failing++) {
+            for (Fate fate : List.of(Fate.FAIL_BEFORE, Fate.FAIL_AFTER, Fate.LOSE_ANSWER)) {
+                String topic = fate + "-" + failing;
+                TargetTopic.create(api, topic, Optional.of(2), SMALL_BATCHES);
+                int chosen = failing;
+                try (UnreliableProxy proxy =
+                        new UnreliableProxy(SERVER.url().toString(), n -> n == chosen ? fate : Fate.FORWARD)) {
+                    CommandResult result = CommandResult.of("load", topic, file.toString(), "--url", proxy.url());
+                    if (fate == Fate.LOSE_ANSWER) {
+                        assertThat(result.status()).as(result.err()).isZero();
+                        requests = proxy.requests() - 1;
+                    }
+                }
+
+                assertThat(load(topic, file).status()).isZero();
+                assertLoadedOnce(topic, file);
+            }
+        }
+    }
+
+    @Test
+    void rivalThatLoadsTheFileAtAnyRequestCausesNoDuplicates() throws IOException {
+        Path file = lines(120);
+        for (int moment = 4; moment < 24; moment += 2) {
+            String topic = "rival-" + moment;
+            TargetTopic.create(api, topic, Optional.of(2), SMALL_BATCHES);
+            int chosen = moment;
+            try (UnreliableProxy proxy = new UnreliableProxy(
+                    SERVER.url().toString(),
+                    n -> n != chosen || load(topic, file).status() == 0 ? Fate.FORWARD : Fate.FAIL_BEFORE)) {
+                CommandResult result = CommandResult.of("load", topic, file.toString(), "--url", proxy.url());
+
+                assertThat(result.status()).as(result.err()).isZero();
+                assertThat(proxy.requests()).isGreaterThanOrEqualTo(moment);
+            }
+            assertLoadedOnce(topic, file);
+        }
+    }
+
+    @Test
+    void changedFileNeedsAgain() throws IOException {
+        load("grown", lines(2));
+
+        assertThat(load("grown", lines(3)).err()).contains("--again");
+        assertThat(values("grown", 0)).hasSize(2);
+        assertThat(load("grown", lines(3), "--again").out()).contains("Wrote 3 records");
+    }
+
+    @Test
+    void badLineInAnyFileWritesNothing() throws IOException {
+        Path bad = Files.writeString(directory.resolve("bad.csv"), "t,v\n2024-03-09,1\nsoon,2\n");
+
+        CommandResult result = load("never", lines(2), bad.toString());
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).contains("bad.csv: line 3");
+        assertThat(TargetTopic.find(api, "never")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "retention.ms, 604800000",
+        "retention.bytes, 1",
+        "cleanup.policy, compact",
+        "message.timestamp.type, LogAppendTime",
+        "message.timestamp.before.max.ms, 1000",
+        "max.message.bytes, 100"
+    })
+    void topicThatWouldNotKeepTheRecordsIsRefused(String config, String value) throws IOException {
+        Map<String, String> configs = new HashMap<>(Map.of("retention.ms", "-1"));
+        configs.put(config, value);
+        TargetTopic.create(api, config, Optional.empty(), configs);
+
+        assertThat(load(config, lines(2)).err())
+                .contains("Nothing was written", "topics configure " + config + " " + config + "=");
+        assertThat(values(config, 0)).isEmpty();
+    }
+
+    @Test
+    void newTopicTakesLargeRecordsAndFutureTimes() throws IOException {
+        String line = "2999-01-01 " + "x".repeat(2_000_000);
+
+        assertThat(load("large", Files.writeString(directory.resolve("a.log"), line))
+                        .err())
+                .isEmpty();
+        assertThat(values("large", 0)).containsExactly(line);
+    }
+
+    @Test
+    void exportedRecordsKeepKeyHeadersAndTimestamp() throws IOException {
+        String start =
+                "{\"partition_id\":0,\"offset\":%d,\"timestamp\":7,\"timestamp_type\":\"CreateTime\",\"headers\":[{\"name\":\"h\",\"value\":\"/w==\"}],";
+        List<String> lines = List.of(
+                start.formatted(0)
+                        + "\"key\":{\"type\":\"STRING\",\"data\":\"ä\"},\"value\":{\"type\":\"JSON\",\"data\":{\"a\": [1.10]}}}",
+                start.formatted(1)
+                        + "\"key\":{\"type\":\"BINARY\",\"data\":\"AAE=\"},\"value\":{\"type\":\"BINARY\",\"data\":null}}");
+
+        assertThat(load("copy", Files.write(directory.resolve("a.jsonl"), lines))
+                        .err())
+                .isEmpty();
+        assertThat(Bytes.wrap(api.bytes(ApiCall.get("/topics/copy/partitions/0/records?offset=0")))
+                        .utf8())
+                .contains(lines);
+    }
+
+    @Test
+    void withoutAServerTheMessageSaysHowToStartOne() throws IOException {
+        String url;
+        try (UnreliableProxy closed = new UnreliableProxy("", n -> Fate.FAIL_BEFORE)) {
+            url = closed.url();
+        }
+
+        CommandResult result = CommandResult.of("load", "t", lines(1).toString(), "--url", url);
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).contains("tidemark local");
+    }
+
+    private void assertLoadedOnce(String topic, Path file) throws IOException {
+        List<String> lines = Files.readAllLines(file);
+        for (int partition = 0; partition < 2; partition++) {
+            assertThat(values(topic, partition))
+                    .as("%s, partition %d", topic, partition)
+                    .isEqualTo(IntStream.iterate(partition, i -> i < lines.size(), i -> i + 2)
+                            .mapToObj(lines::get)
+                            .toList());
+        }
+    }
+
+    private Path lines(int count) throws IOException {
+        return Files.write(
+                directory.resolve("app.log"),
+                IntStream.range(0, count)
+                        .mapToObj(i -> "2024-03-09 08:15:00 line " + i)
+                        .toList());
+    }
+
+    private static CommandResult load(String topic, Path file, String... more) {
+        Stream<String> arguments = Stream.of("--url", SERVER.url().toString(), topic, file.toString());
+        return CommandResult.of(
+                "load", Stream.concat(arguments, Stream.of(more)).toArray(String[]::new));
+    }
+
+    private List<String> values(String topic, int partition) {
+        List<String> values = new ArrayList<>();
+        JsonNode page =
+                api.json(ApiCall.get(ApiCall.topicPath(topic) + "/partitions/" + partition + "/records?offset=0"));
+        page.path("data").forEach(record -> values.add(record.at("/value/data").asText()));
+        return values;
+    }
+}
