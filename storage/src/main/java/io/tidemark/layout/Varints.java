@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
  * zigzag encoding.
  */
 public final class Varints {
-    static final int MAX_SIZE_BYTES = 10;
+    public static final int MAX_SIZE_BYTES = 10;
 
     private Varints() {}
 
-    static void putUnsigned(ByteBuffer buffer, long number) {
+    public static void putUnsigned(ByteBuffer buffer, long number) {
         long rest = number;
         while ((rest & ~0x7fL) != 0) {
             buffer.put((byte) ((rest & 0x7f) | 0x80));
@@ -20,7 +20,7 @@ public final class Varints {
         buffer.put((byte) rest);
     }
 
-    static void putSigned(ByteBuffer buffer, long number) {
+    public static void putSigned(ByteBuffer buffer, long number) {
         putUnsigned(buffer, number << 1 ^ number >> 63);
     }
 
@@ -42,7 +42,7 @@ public final class Varints {
         throw new UnreadableItemException("a packed number has more than " + MAX_SIZE_BYTES + " bytes");
     }
 
-    static long getSigned(ByteBuffer buffer) {
+    public static long getSigned(ByteBuffer buffer) {
         long zigzag = getUnsigned(buffer);
         return zigzag >>> 1 ^ -(zigzag & 1);
     }

@@ -1,5 +1,7 @@
 package io.tidemark.range;
 
+import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.layout.Varints;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -12,7 +14,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
-import org.apache.kafka.common.utils.ByteUtils;
 
 /**
  * Encodes the cursors of a read as URL-safe text: a version, the topic id, a hash of the query, the cursors, and a
@@ -21,7 +22,7 @@ import org.apache.kafka.common.utils.ByteUtils;
 final class PageToken {
     private static final byte VERSION = 1;
     private static final int HEADER_BYTES = 1 + 2 * Long.BYTES + Integer.BYTES;
-    private static final int MAX_CURSOR_BYTES = 35;
+    private static final int MAX_CURSOR_BYTES = 4 * Varints.MAX_SIZE_BYTES;
 
     private PageToken() {}
 
@@ -32,10 +33,10 @@ final class PageToken {
         buffer.putInt(hash(query));
         long previousMs = 0;
         for (PartitionCursor cursor : cursors) {
-            ByteUtils.writeUnsignedVarint(cursor.partition(), buffer);
-            ByteUtils.writeVarlong(cursor.next(), buffer);
-            ByteUtils.writeVarlong(cursor.end() - cursor.next(), buffer);
-            ByteUtils.writeVarlong(cursor.timeMs() - previousMs, buffer);
+            Varints.putUnsigned(buffer, cursor.partition());
+            Varints.putSigned(buffer, cursor.next());
+            Varints.putSigned(buffer, cursor.end() - cursor.next());
+            Varints.putSigned(buffer, cursor.timeMs() - previousMs);
             previousMs = cursor.timeMs();
         }
         buffer.putInt(Bytes.copyOf(buffer.duplicate().flip()).crc32c());
@@ -52,7 +53,7 @@ final class PageToken {
                 return refuse("is for another query. Only the size of a page may change during a read");
             }
             return ResultOrError.of(cursors(topic, buffer));
-        } catch (IllegalArgumentException | BufferUnderflowException e) {
+        } catch (IllegalArgumentException | BufferUnderflowException | UnreadableItemException e) {
             return refuse("is damaged or incomplete. Send it exactly as the last page gave it");
         }
     }
@@ -72,10 +73,10 @@ final class PageToken {
         List<PartitionCursor> cursors = new ArrayList<>();
         PartitionCursor previous = new PartitionCursor(-1, 0, 0, 0);
         while (buffer.hasRemaining()) {
-            int partition = ByteUtils.readUnsignedVarint(buffer);
-            long next = ByteUtils.readVarlong(buffer);
-            long end = next + ByteUtils.readVarlong(buffer);
-            long timeMs = previous.timeMs() + ByteUtils.readVarlong(buffer);
+            int partition = Varints.getUnsignedInt(buffer);
+            long next = Varints.getSigned(buffer);
+            long end = next + Varints.getSigned(buffer);
+            long timeMs = previous.timeMs() + Varints.getSigned(buffer);
             if (partition <= previous.partition() || !topic.hasPartition(partition) || next < 0 || end < next) {
                 throw new IllegalArgumentException("not a cursor");
             }
