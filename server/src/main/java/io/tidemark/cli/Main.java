@@ -1,9 +1,19 @@
 package io.tidemark.cli;
 
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.load.LoadCommand;
+import io.tidemark.cli.manage.GroupsCommand;
+import io.tidemark.cli.manage.SubscriptionsCommand;
+import io.tidemark.cli.manage.TopicsCommand;
+import io.tidemark.cli.records.HistogramCommand;
+import io.tidemark.cli.records.ReadCommand;
+import io.tidemark.cli.records.TailCommand;
+import io.tidemark.cli.records.WriteCommand;
 import io.tidemark.server.StartupException;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +50,18 @@ import picocli.CommandLine.ScopeType;
 public final class Main {
     private static final List<Class<?>> COMMANDS = List.of(
             // in the order of the help
-            LocalCommand.class, LoadCommand.class, AuditCommand.class, MigrateCommand.class, CompletionCommand.class);
+            LocalCommand.class,
+            LoadCommand.class,
+            WriteCommand.class,
+            ReadCommand.class,
+            TailCommand.class,
+            HistogramCommand.class,
+            TopicsCommand.class,
+            GroupsCommand.class,
+            SubscriptionsCommand.class,
+            AuditCommand.class,
+            MigrateCommand.class,
+            CompletionCommand.class);
 
     private static final int HELP_WIDTH = 100;
 
@@ -58,7 +79,10 @@ public final class Main {
 
     @SuppressWarnings("DefaultCharset") // the output has the encoding of the terminal
     public static void main(String[] arguments) {
-        int status = run(List.of(arguments), new PrintWriter(System.out, true), new PrintWriter(System.err, true));
+        int status = run(
+                List.of(arguments),
+                new Output(new FileOutputStream(FileDescriptor.out)),
+                new PrintWriter(System.err, true));
         // The command "local" returns when the server is ready. The server's threads must go on.
         if (status != ExitCode.OK) {
             System.exit(status);
@@ -71,7 +95,7 @@ public final class Main {
     }
 
     /** Runs a command, and returns its exit status. */
-    public static int run(List<String> arguments, PrintWriter out, PrintWriter err) {
+    public static int run(List<String> arguments, Output out, PrintWriter err) {
         CommandLine parser = parserFor(arguments).setOut(out).setErr(err);
         try {
             if (asksForHelp(arguments)) {
@@ -162,10 +186,18 @@ public final class Main {
                 }
             }
         }
+        if (parsed.originalArgs().stream().anyMatch(word -> word.contains("\uFFFD"))) {
+            throw new ParameterException(
+                    parsed.commandSpec().commandLine(),
+                    "an argument is not text in the encoding of your locale. Set LC_ALL=C.UTF-8");
+        }
         return new RunLast().execute(parsed);
     }
 
     private static int reportFailure(Exception failure, CommandLine command, ParseResult parsed) throws Exception {
+        if (failure instanceof Output.ClosedException) {
+            return ExitCode.OK;
+        }
         if (!(failure instanceof StartupException || failure instanceof CommandFailure)) {
             throw failure;
         }

@@ -2,8 +2,11 @@ package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.cli.client.Output;
+import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -11,10 +14,10 @@ import java.util.stream.Stream;
 public record CommandResult(int status, String out, String err) {
     /** Runs {@code tidemark COMMAND ARGUMENTS}. */
     public static CommandResult of(String command, String... arguments) {
-        StringWriter out = new StringWriter();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();
-        int status = Main.run(List.of(words(command, arguments)), new PrintWriter(out), new PrintWriter(err));
-        return new CommandResult(status, out.toString(), err.toString());
+        int status = Main.run(List.of(words(command, arguments)), new Output(out), new PrintWriter(err));
+        return new CommandResult(status, out.toString(StandardCharsets.UTF_8), err.toString());
     }
 
     /** Returns the command with its fields set from the arguments. Does not run it. */

@@ -6,6 +6,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * A request to the API.
@@ -16,6 +17,12 @@ import java.util.Map;
 public record ApiCall(String method, String path, Map<String, String> headers, Bytes body, boolean isRepeatable) {
     public static ApiCall get(String path) {
         return new ApiCall("GET", path, Map.of(), Bytes.EMPTY, true);
+    }
+
+    public static ApiCall get(String path, Map<String, String> query) {
+        return get(query.entrySet().stream()
+                .map(entry -> entry.getKey() + "=" + encode(entry.getValue()))
+                .collect(Collectors.joining("&", path + "?", "")));
     }
 
     public static ApiCall delete(String path) {

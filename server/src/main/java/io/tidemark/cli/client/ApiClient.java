@@ -2,7 +2,10 @@ package io.tidemark.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -11,6 +14,9 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -81,6 +87,35 @@ public final class ApiClient {
         } catch (ApiRefusal e) {
             if (e.status() == 404) {
                 return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the entries of a list, from all its pages. */
+    public List<JsonNode> list(String path) {
+        List<JsonNode> entries = new ArrayList<>();
+        for (Optional<String> query = Optional.of(""); query.isPresent(); ) {
+            JsonNode page = json(ApiCall.get(path + query.get()));
+            page.path("data").forEach(entries::add);
+            query = Optional.ofNullable(page.at("/metadata/next").textValue())
+                    .map(link -> link.substring(link.indexOf('?')));
+        }
+        return entries;
+    }
+
+    /** Creates the topic, unless it exists. Returns whether it is new. */
+    public boolean createTopic(String name, Optional<Integer> partitions, Map<String, String> configs) {
+        ObjectNode topic = JsonNodeFactory.instance.objectNode().put("topic_name", name);
+        partitions.ifPresent(count -> topic.put("partitions_count", count));
+        ArrayNode entries = topic.putArray("configs");
+        configs.forEach((key, value) -> entries.addObject().put("name", key).put("value", value));
+        try {
+            json(ApiCall.json("POST", "/topics", topic).repeatable());
+            return true;
+        } catch (ApiRefusal e) {
+            if (e.is("TOPIC_ALREADY_EXISTS")) {
+                return false;
             }
             throw e;
         }

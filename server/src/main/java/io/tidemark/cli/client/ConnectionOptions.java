@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
 
 /** The options that say where the API is. A command includes them as a mixin. */
 public final class ConnectionOptions {
@@ -19,6 +20,7 @@ public final class ConnectionOptions {
             names = "--url",
             paramLabel = "URL",
             order = 900,
+            scope = ScopeType.INHERIT,
             description = "a server or an API Gateway (default: TIDEMARK_URL, or else " + LOCAL_URL + "). Requests to"
                     + " an API Gateway are signed with your AWS credentials, or carry the token in TIDEMARK_TOKEN")
     Optional<String> url = Optional.empty();
@@ -26,6 +28,7 @@ public final class ConnectionOptions {
     @Option(
             names = "--sign",
             order = 901,
+            scope = ScopeType.INHERIT,
             description = "sign requests although the URL is not one of AWS, as for a custom domain")
     boolean sign;
 

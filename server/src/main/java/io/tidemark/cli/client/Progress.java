@@ -11,6 +11,7 @@ public final class Progress implements AutoCloseable {
 
     private final PrintWriter err;
     private final boolean isVisible = Terminal.showsErrors();
+    private boolean isShown;
     private long shownAtNanos = System.nanoTime();
 
     public Progress(PrintWriter err) {
@@ -25,15 +26,21 @@ public final class Progress implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
-        if (isVisible) {
+    /** Removes the line, so that other output can follow. */
+    public void clear() {
+        if (isShown) {
             print("");
         }
+    }
+
+    @Override
+    public void close() {
+        clear();
     }
 
     private void print(String line) {
         err.print(CLEAR_LINE + line);
         err.flush();
+        isShown = !line.isEmpty();
     }
 }

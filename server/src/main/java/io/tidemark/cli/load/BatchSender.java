@@ -8,7 +8,6 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -105,11 +104,7 @@ final class BatchSender implements AutoCloseable {
         }
 
         void await() {
-            try {
-                sending.join();
-            } catch (CompletionException e) {
-                throw e.getCause() instanceof CommandFailure failure ? failure : e;
-            }
+            CommandFailure.await(sending);
         }
     }
 }

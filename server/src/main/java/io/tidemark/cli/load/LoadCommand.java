@@ -133,7 +133,7 @@ public final class LoadCommand implements Callable<Integer> {
     private TargetTopic create(ApiClient api, List<Checked> checked) {
         List<InputSummary> summaries =
                 checked.stream().map(file -> file.content().summary()).toList();
-        if (TargetTopic.create(api, topicName, partitions, TargetTopic.configsFor(summaries, clock.instant()))) {
+        if (api.createTopic(topicName, partitions, TargetTopic.configsFor(summaries, clock.instant()))) {
             print("Created the topic " + topicName + ". It keeps records of any age.");
         }
         return TargetTopic.find(api, topicName)

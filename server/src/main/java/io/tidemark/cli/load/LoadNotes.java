@@ -42,7 +42,7 @@ final class LoadNotes {
         this.api = api;
         this.target = target;
         if (api.find(ApiCall.topicPath(TOPIC)).isEmpty()) {
-            TargetTopic.create(api, TOPIC, Optional.of(1), Map.of("retention.ms", "-1"));
+            api.createTopic(TOPIC, Optional.of(1), Map.of("retention.ms", "-1"));
         }
         readNew();
     }

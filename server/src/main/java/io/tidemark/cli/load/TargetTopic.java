@@ -1,12 +1,8 @@
 package io.tidemark.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
-import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.InputSummary;
 import java.time.Duration;
@@ -26,23 +22,6 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
 
     /** A record that expires sooner would be gone before anyone has read it. */
     private static final Duration MIN_LIFE = Duration.ofHours(1);
-
-    /** Creates the topic, unless it exists. Returns whether it is new. */
-    static boolean create(ApiClient api, String name, Optional<Integer> partitions, Map<String, String> configs) {
-        ObjectNode topic = JsonNodeFactory.instance.objectNode().put("topic_name", name);
-        partitions.ifPresent(count -> topic.put("partitions_count", count));
-        ArrayNode entries = topic.putArray("configs");
-        configs.forEach((key, value) -> entries.addObject().put("name", key).put("value", value));
-        try {
-            api.json(ApiCall.json("POST", "/topics", topic).repeatable());
-            return true;
-        } catch (ApiRefusal e) {
-            if (e.is("TOPIC_ALREADY_EXISTS")) {
-                return false;
-            }
-            throw e;
-        }
-    }
 
     /** Returns the configs of a new topic that keeps the records of these files. */
     static Map<String, String> configsFor(List<InputSummary> files, Instant now) {

@@ -67,7 +67,7 @@ class LoadCommandIT {
         for (int failing = 1, requests = 1; failing <= requests; failing++) {
             for (Fate fate : List.of(Fate.FAIL_BEFORE, Fate.FAIL_AFTER, Fate.LOSE_ANSWER)) {
                 String topic = fate + "-" + failing;
-                TargetTopic.create(api, topic, Optional.of(2), SMALL_BATCHES);
+                api.createTopic(topic, Optional.of(2), SMALL_BATCHES);
                 int chosen = failing;
                 try (UnreliableProxy proxy =
                         new UnreliableProxy(SERVER.url().toString(), n -> n == chosen ? fate : Fate.FORWARD)) {
@@ -89,7 +89,7 @@ class LoadCommandIT {
         Path file = lines(120);
         for (int moment = 4; moment < 24; moment += 2) {
             String topic = "rival-" + moment;
-            TargetTopic.create(api, topic, Optional.of(2), SMALL_BATCHES);
+            api.createTopic(topic, Optional.of(2), SMALL_BATCHES);
             int chosen = moment;
             try (UnreliableProxy proxy = new UnreliableProxy(
                     SERVER.url().toString(),
@@ -135,7 +135,7 @@ class LoadCommandIT {
     void topicThatWouldNotKeepTheRecordsIsRefused(String config, String value) throws IOException {
         Map<String, String> configs = new HashMap<>(Map.of("retention.ms", "-1"));
         configs.put(config, value);
-        TargetTopic.create(api, config, Optional.empty(), configs);
+        api.createTopic(config, Optional.empty(), configs);
 
         assertThat(load(config, lines(2)).err())
                 .contains("Nothing was written", "topics configure " + config + " " + config + "=");

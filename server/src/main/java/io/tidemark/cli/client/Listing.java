@@ -1,0 +1,87 @@
+package io.tidemark.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+
+/** Prints JSON objects: as a table on a terminal, and as JSON lines in a pipe. A command includes it as a mixin. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class Listing {
+    @Spec(Spec.Target.MIXEE)
+    CommandSpec spec;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            scope = ScopeType.INHERIT,
+            description = "table or jsonl (default: table on a terminal, else jsonl)")
+    Optional<Format> format = Optional.empty();
+
+    enum Format {
+        TABLE,
+        JSONL
+    }
+
+    public static String padded(String text, int width) {
+        return text + " ".repeat(Math.max(0, width - text.length()));
+    }
+
+    public boolean isTable() {
+        return format.map(Format.TABLE::equals).orElseGet(Terminal::showsOutput);
+    }
+
+    /** A table shows the given fields. JSON lines have all fields. */
+    public void print(List<? extends JsonNode> rows, String... columns) {
+        Output out = Output.of(spec);
+        if (isTable()) {
+            table(rows, List.of(columns)).forEach(out::line);
+        } else {
+            rows.forEach(row -> out.line(Terminal.safe(row.toString())));
+        }
+        out.send();
+    }
+
+    /** Prints a line for people. A pipe gets only JSON lines. */
+    public void note(String text) {
+        if (isTable()) {
+            say(text);
+        }
+    }
+
+    /** Prints what a command has done. */
+    public void say(String text) {
+        Output.of(spec).println(Terminal.safe(text));
+    }
+
+    private static List<String> table(List<? extends JsonNode> rows, List<String> columns) {
+        List<List<String>> cells = new ArrayList<>();
+        cells.add(columns.stream()
+                .map(name -> name.replaceAll("_(name|id|count)$", "")
+                        .replace('_', ' ')
+                        .toUpperCase(Locale.ROOT))
+                .toList());
+        rows.forEach(row -> cells.add(columns.stream()
+                .map(name -> Terminal.safe(row.path(name).asText("")))
+                .toList()));
+        int[] widths = IntStream.range(0, columns.size())
+                .map(i -> cells.stream()
+                        .mapToInt(row -> row.get(i).length())
+                        .max()
+                        .orElseThrow())
+                .toArray();
+        return cells.stream()
+                .map(row -> IntStream.range(0, widths.length)
+                        .mapToObj(i -> padded(row.get(i), widths[i]))
+                        .collect(Collectors.joining("  "))
+                        .stripTrailing())
+                .toList();
+    }
+}

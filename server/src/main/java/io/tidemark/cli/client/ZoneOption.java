@@ -1,0 +1,46 @@
+package io.tidemark.cli.client;
+
+import io.tidemark.cli.input.InputException;
+import io.tidemark.cli.input.TypedTimes;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The zone in which a command reads and shows times. A command includes it as a mixin. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class ZoneOption {
+    @Spec(Spec.Target.MIXEE)
+    CommandSpec spec;
+
+    @Option(
+            names = "--zone",
+            paramLabel = "ZONE",
+            order = 800,
+            description = "the zone of times, such as UTC or Europe/Berlin (default: that of this machine)")
+    ZoneId zone = ZoneId.systemDefault();
+
+    private final Instant now = Instant.now();
+
+    public ZoneId zone() {
+        return zone;
+    }
+
+    /** Returns the time that the user has typed for this option. */
+    public Instant parse(String option, String text) {
+        return parse(option, text, Optional.empty());
+    }
+
+    /** Works like {@link #parse(String, String)}. A time without a date is on the same day as {@code sameDayAs}. */
+    public Instant parse(String option, String text, Optional<Instant> sameDayAs) {
+        try {
+            return new TypedTimes(Clock.fixed(now, zone)).parse(text, sameDayAs.orElse(now));
+        } catch (InputException e) {
+            throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.tidemark.cli.manage;
+
+import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.cli.input.TypedTimes;
+import java.time.Instant;
+import java.util.Locale;
+
+/** Where a reader is moved to. */
+final class SeekTarget {
+    static final String DESCRIPTION = "earliest, latest, or a time such as " + TypedTimes.EXAMPLES;
+
+    private SeekTarget() {}
+
+    /** Returns the time for the API. A reader that is moved to a time after all records goes to the end. */
+    static String of(String typed, ZoneOption times) {
+        return switch (typed.toLowerCase(Locale.ROOT)) {
+            case "earliest" -> Instant.EPOCH.toString();
+            case "latest" -> "9999-12-31T23:59:59Z";
+            default -> times.parse("--to", typed).toString();
+        };
+    }
+}

@@ -1,0 +1,192 @@
+package io.tidemark.cli.manage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.Listing;
+import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.record.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code tidemark subscriptions}. */
+@Command(
+        name = "subscriptions",
+        description = "manage the subscriptions that call a function with new records",
+        footer = {
+            "  tidemark subscriptions create orders billing --function http://127.0.0.1:9000",
+            "  tidemark subscriptions seek orders billing --to -1h"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class SubscriptionsCommand implements Runnable {
+    private static final String[] COLUMNS = {"topic_name", "subscription_name", "state", "lag", "function"};
+
+    @Mixin
+    Listing listing;
+
+    @Mixin
+    ConnectionOptions connection;
+
+    /** The two names of a subscription. */
+    static final class Name {
+        @Parameters(index = "0", paramLabel = "TOPIC")
+        String topic = "";
+
+        @Parameters(index = "1", paramLabel = "NAME", description = "the name of the subscription")
+        String name = "";
+
+        String path() {
+            return ApiCall.topicPath(topic) + "/subscriptions/" + ApiCall.encode(name);
+        }
+    }
+
+    /** The settings that can change. */
+    static final class Settings {
+        @Option(names = "--function", paramLabel = "FUNCTION", description = "a Lambda function, or on a laptop a URL")
+        Optional<String> function = Optional.empty();
+
+        @Option(names = "--batch-size", paramLabel = "N", description = "the most records in one call")
+        Optional<Integer> batchSize = Optional.empty();
+
+        @Option(names = "--tries", paramLabel = "N", description = "how often a failing record is tried")
+        Optional<Integer> tries = Optional.empty();
+
+        @Option(
+                names = "--dead-letters",
+                paramLabel = "true|false",
+                arity = "1",
+                description = "keep records that failed too often in a topic")
+        Optional<Boolean> deadLetters = Optional.empty();
+
+        ObjectNode putInto(ObjectNode body) {
+            function.ifPresent(value -> body.put("function", value));
+            batchSize.ifPresent(value -> body.put("batch_size", value));
+            tries.ifPresent(value -> body.put("tries", value));
+            deadLetters.ifPresent(value -> body.put("dead_letters", value));
+            return body;
+        }
+    }
+
+    @Override
+    public void run() {
+        list(Optional.empty());
+    }
+
+    @Command(description = "list the subscriptions of all topics (default), or of one")
+    void list(@Parameters(paramLabel = "TOPIC", arity = "0..1") Optional<String> topic) {
+        ApiClient api = connection.connect();
+        List<String> topics = topic.map(List::of)
+                .orElseGet(() -> api.list("/topics").stream()
+                        .map(found -> found.path("topic_name").asText())
+                        .toList());
+        listing.print(
+                topics.stream()
+                        .flatMap(name -> api.list(ApiCall.topicPath(name) + "/subscriptions").stream())
+                        .map(SubscriptionsCommand::withLag)
+                        .toList(),
+                COLUMNS);
+    }
+
+    @Command(aliases = "lag", description = "show a subscription, and its lag in each partition")
+    void describe(@Mixin Name name) {
+        JsonNode subscription = withLag(connection.connect().json(ApiCall.get(name.path())));
+        listing.print(List.of(subscription), "state", "lag", "function", "batch_size", "tries", "dead_letters");
+        if (listing.isTable()) {
+            List<JsonNode> partitions = new ArrayList<>();
+            subscription.path("partitions").forEach(partitions::add);
+            listing.note("");
+            listing.print(partitions, "partition_id", "state", "next_offset", "lag", "lag_seconds", "last_error");
+        }
+    }
+
+    @Command(description = "create a subscription")
+    void create(
+            @Mixin Name name,
+            @Mixin Settings settings,
+            @Option(names = "--start", paramLabel = "TIME", description = SeekTarget.DESCRIPTION)
+                    Optional<String> start,
+            @Mixin ZoneOption times) {
+        if (settings.function.isEmpty()) {
+            throw new CommandFailure("Name the function to call with --function.");
+        }
+        ObjectNode body = settings.putInto(JsonNodeFactory.instance.objectNode());
+        start.ifPresent(text -> body.put(
+                "start",
+                text.matches("(?i)earliest|latest")
+                        ? text.toLowerCase(Locale.ROOT)
+                        : times.parse("--start", text).toString()));
+        ApiClient api = connection.connect();
+        if (api.find(name.path()).isPresent()) {
+            throw new CommandFailure(
+                    "The subscription " + name.name + " exists. Change it with tidemark subscriptions configure.");
+        }
+        api.bytes(ApiCall.json("PUT", name.path(), body).repeatable());
+        listing.say("Created the subscription " + name.name + ".");
+    }
+
+    @Command(description = "change the settings of a subscription")
+    void configure(@Mixin Name name, @Mixin Settings settings) {
+        ApiClient api = connection.connect();
+        ObjectNode current = ((ObjectNode) api.json(ApiCall.get(name.path())))
+                .retain("function", "start", "batch_size", "tries", "dead_letters");
+        api.bytes(ApiCall.json("PUT", name.path(), settings.putInto(current)).repeatable());
+        listing.say("Changed the subscription " + name.name + ".");
+    }
+
+    @Command(description = "move a subscription to a time")
+    void seek(
+            @Mixin Name name,
+            @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
+                    String time,
+            @Mixin ZoneOption times) {
+        ObjectNode body = JsonNodeFactory.instance.objectNode().put("timestamp", SeekTarget.of(time, times));
+        connection.connect().bytes(ApiCall.json("POST", name.path() + ":seek", body));
+        listing.say("Moved the subscription " + name.name + ".");
+    }
+
+    @Command(description = "stop calling the function")
+    void pause(@Mixin Name name) {
+        act(name, "pause", "Paused");
+    }
+
+    @Command(description = "call the function again")
+    void resume(@Mixin Name name) {
+        act(name, "resume", "Resumed");
+    }
+
+    @Command(description = "send the dead letters to the function again")
+    void redrive(@Mixin Name name) {
+        act(name, "redrive", "Sending the dead letters of");
+    }
+
+    @Command(description = "delete a subscription")
+    void delete(@Mixin Name name) {
+        connection.connect().bytes(ApiCall.delete(name.path()));
+        listing.say("Deleted the subscription " + name.name + ".");
+    }
+
+    private void act(Name name, String action, String done) {
+        connection.connect().bytes(new ApiCall("POST", name.path() + ":" + action, Map.of(), Bytes.EMPTY, false));
+        listing.say(done + " the subscription " + name.name + ".");
+    }
+
+    private static JsonNode withLag(JsonNode subscription) {
+        return ((ObjectNode) subscription)
+                .put(
+                        "lag",
+                        subscription.path("partitions").findValues("lag").stream()
+                                .mapToLong(JsonNode::asLong)
+                                .sum());
+    }
+}

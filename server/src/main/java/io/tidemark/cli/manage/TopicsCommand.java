@@ -1,0 +1,114 @@
+package io.tidemark.cli.manage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.Listing;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code tidemark topics}. */
+@Command(
+        name = "topics",
+        description = "list, describe, create, configure and delete topics",
+        footer = {"  tidemark topics create orders --partitions 6 retention.ms=-1", "  tidemark topics describe orders"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class TopicsCommand implements Runnable {
+    @Mixin
+    Listing listing;
+
+    @Mixin
+    ConnectionOptions connection;
+
+    @Override
+    @Command(name = "list", description = "list the topics (default)")
+    public void run() {
+        listing.print(connection.connect().list("/topics"), "topic_name", "partitions_count");
+    }
+
+    @Command(description = "show the partitions and configs of a topic")
+    void describe(
+            @Parameters(paramLabel = "TOPIC") String topic,
+            @Option(names = "--all", description = "also show configs that have their default") boolean all) {
+        ApiClient api = connection.connect();
+        listing.print(
+                api.list(ApiCall.topicPath(topic) + "/partitions"),
+                "partition_id",
+                "log_start_offset",
+                "last_stable_offset",
+                "high_watermark",
+                "size_bytes");
+        listing.note("");
+        List<JsonNode> configs = api.list(ApiCall.topicPath(topic) + "/configs").stream()
+                .filter(config -> all
+                        || !config.path("is_default").asBoolean()
+                        || config.path("name").asText().equals("retention.ms"))
+                .toList();
+        listing.print(configs, "name", "value", "is_default", "has_effect");
+    }
+
+    @Command(description = "create a topic")
+    void create(
+            @Parameters(index = "0", paramLabel = "TOPIC") String topic,
+            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config") @Nullable
+                    Map<String, String> configs,
+            @Option(names = "--partitions", paramLabel = "N", description = "the number of partitions")
+                    Optional<Integer> partitions) {
+        if (!connection.connect().createTopic(topic, partitions, Objects.requireNonNullElse(configs, Map.of()))) {
+            throw new CommandFailure("The topic " + topic + " exists. Change it with tidemark topics configure.");
+        }
+        listing.say("Created the topic " + topic + ".");
+    }
+
+    @Command(description = "change the configs of a topic, or add partitions")
+    void configure(
+            @Parameters(index = "0", paramLabel = "TOPIC") String topic,
+            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config") @Nullable
+                    Map<String, String> configs,
+            @Option(names = "--reset", paramLabel = "NAME", description = "give this config its default") @Nullable
+                    List<String> resets,
+            @Option(names = "--partitions", paramLabel = "N", description = "the new, higher number of partitions")
+                    Optional<Integer> partitions) {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        ArrayNode changes = body.putArray("data");
+        Objects.requireNonNullElse(configs, Map.<String, String>of())
+                .forEach((name, value) -> changes.addObject().put("name", name).put("value", value));
+        Objects.requireNonNullElse(resets, List.<String>of())
+                .forEach(name -> changes.addObject().put("name", name).put("operation", "DELETE"));
+        if (changes.isEmpty() && partitions.isEmpty()) {
+            throw new CommandFailure("Give a config such as retention.ms=-1, --reset or --partitions.");
+        }
+        ApiClient api = connection.connect();
+        if (!changes.isEmpty()) {
+            api.bytes(ApiCall.json("POST", ApiCall.topicPath(topic) + "/configs:alter", body)
+                    .repeatable());
+            listing.say("Changed the configs of " + topic + ".");
+        }
+        if (partitions.isPresent()) {
+            api.bytes(ApiCall.json(
+                    "PATCH",
+                    ApiCall.topicPath(topic),
+                    JsonNodeFactory.instance.objectNode().put("partitions_count", partitions.get())));
+            listing.say("The topic " + topic + " has " + partitions.get() + " partitions.");
+        }
+    }
+
+    @Command(description = "delete a topic with all its records")
+    void delete(@Parameters(paramLabel = "TOPIC") String topic) {
+        connection.connect().bytes(ApiCall.delete(ApiCall.topicPath(topic)));
+        listing.say("Deleted the topic " + topic + ".");
+    }
+}

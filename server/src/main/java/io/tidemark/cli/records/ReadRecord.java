@@ -1,0 +1,41 @@
+package io.tidemark.cli.records;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A record as the API has returned it.
+ *
+ * @param headers the JSON array of the API
+ * @param flags the names of the fields that are true, such as {@code aborted} and {@code too_large}
+ */
+record ReadRecord(
+        int partition,
+        long offset,
+        long timestampMs,
+        String timestampType,
+        String headers,
+        Payload key,
+        Payload value,
+        List<String> flags) {
+    /**
+     * A key or a value.
+     *
+     * @param data empty if the record has none
+     * @param isBinary whether the data is base64, because the bytes are not UTF-8
+     */
+    record Payload(Optional<String> data, boolean isBinary) {
+        static final Payload NONE = new Payload(Optional.empty(), true);
+
+        byte[] bytes() {
+            return data.map(text -> isBinary ? Base64.getDecoder().decode(text) : text.getBytes(StandardCharsets.UTF_8))
+                    .orElse(new byte[0]);
+        }
+
+        String text() {
+            return data.map(text -> isBinary ? "base64:" + text : text).orElse("");
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.tidemark.cli.records;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.records.ReadRecord.Payload;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/**
+ * An answer of the API with records.
+ *
+ * @param fields the other fields of the answer
+ */
+record RecordPage(List<ReadRecord> records, JsonNode fields) {
+    /** With these formats, keys and values arrive byte for byte. */
+    static final Map<String, String> FORMATS = Map.of("key_format", "string", "value_format", "string");
+
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+
+    static RecordPage parse(byte[] json) {
+        List<ReadRecord> records = new ArrayList<>();
+        ObjectNode fields = MAPPER.createObjectNode();
+        try (JsonParser parser = MAPPER.createParser(json)) {
+            parser.nextToken();
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
+                if (!name.equals("data")) {
+                    fields.set(name, parser.readValueAsTree());
+                    continue;
+                }
+                while (parser.nextToken() == JsonToken.START_OBJECT) {
+                    records.add(record(parser));
+                }
+            }
+        } catch (IOException e) {
+            throw new CommandFailure("The answer is not a list of records: " + e.getMessage());
+        }
+        return new RecordPage(records, fields);
+    }
+
+    private static ReadRecord record(JsonParser parser) throws IOException {
+        int partition = 0;
+        long offset = 0;
+        long timestampMs = 0;
+        String timestampType = "";
+        String headers = "[]";
+        Payload key = Payload.NONE;
+        Payload value = Payload.NONE;
+        List<String> flags = new ArrayList<>();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            if (parser.nextToken() == JsonToken.VALUE_TRUE) {
+                flags.add(name);
+            }
+            switch (name) {
+                case "partition_id" -> partition = parser.getIntValue();
+                case "offset" -> offset = parser.getLongValue();
+                case "timestamp" -> timestampMs = parser.getLongValue();
+                case "timestamp_type" -> timestampType = parser.getText();
+                case "headers" -> headers = headers(parser);
+                case "key" -> key = payload(parser);
+                case "value" -> value = payload(parser);
+                default -> parser.skipChildren();
+            }
+        }
+        return new ReadRecord(partition, offset, timestampMs, timestampType, headers, key, value, flags);
+    }
+
+    private static String headers(JsonParser parser) throws IOException {
+        StringJoiner headers = new StringJoiner(",", "[", "]");
+        while (parser.nextToken() == JsonToken.START_OBJECT) {
+            headers.add(parser.readValueAsTree().toString());
+        }
+        return headers.toString();
+    }
+
+    private static Payload payload(JsonParser parser) throws IOException {
+        Optional<String> data = Optional.empty();
+        boolean isBinary = false;
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            String text = parser.nextTextValue();
+            if (name.equals("data")) {
+                data = Optional.ofNullable(text);
+            } else if (name.equals("type")) {
+                isBinary = "BINARY".equals(text);
+            }
+        }
+        return new Payload(data, isBinary);
+    }
+}

@@ -1,0 +1,139 @@
+package io.tidemark.cli.records;
+
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.Output;
+import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.client.ZoneOption;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The command {@code tidemark tail}: prints the newest records of all partitions. */
+@Command(
+        name = "tail",
+        description = "print the newest records, and with -f also new ones",
+        footer = "  tidemark tail orders -n 20 -f")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class TailCommand implements Runnable {
+    private static final int MAX_RECORDS = 100_000;
+
+    /** Up to this many partitions have a waiting request each. More are polled in turn. */
+    private static final int MAX_REQUESTS = 16;
+
+    private static final Duration WAIT = Duration.ofSeconds(15);
+    private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
+
+    @Spec
+    CommandSpec spec;
+
+    @Mixin
+    SourceOptions source;
+
+    @Option(
+            names = {"-n", "--lines"},
+            paramLabel = "N",
+            description = "how many records (default 10)")
+    int count = 10;
+
+    @Option(
+            names = {"-f", "--follow"},
+            description = "go on with new records, until Ctrl-C")
+    boolean follow;
+
+    @Mixin
+    RecordPrinter.FormatOption output;
+
+    @Mixin
+    ZoneOption times;
+
+    @Mixin
+    ConnectionOptions connection;
+
+    @Override
+    public void run() {
+        if (count < 0 || count > MAX_RECORDS) {
+            throw new ParameterException(
+                    spec.commandLine(), "-n must be from 0 to 100000. For more records, use tidemark read");
+        }
+        List<PartitionTail> partitions = partitions(connection.connect());
+        RecordPrinter printer = new RecordPrinter(Output.of(spec), output.format, times.zone(), Terminal.showsOutput());
+        printer.print(partitions.parallelStream()
+                .map(partition -> partition.last(count))
+                .reduce(List.of(), this::newest));
+        if (follow) {
+            follow(partitions, printer);
+        }
+    }
+
+    private List<PartitionTail> partitions(ApiClient api) {
+        List<PartitionTail> partitions = new ArrayList<>();
+        if (source.partitions.isEmpty()) {
+            api.list(source.path() + "/partitions")
+                    .forEach(status -> partitions.add(new PartitionTail(api, source, status)));
+        }
+        source.partitions.stream()
+                .distinct()
+                .forEach(number -> partitions.add(new PartitionTail(
+                        api, source, api.json(ApiCall.get(source.path() + "/partitions/" + number)))));
+        return partitions;
+    }
+
+    /** Mixes two lists by time, from their ends. Each keeps its order. */
+    private List<ReadRecord> newest(List<ReadRecord> first, List<ReadRecord> second) {
+        Deque<ReadRecord> mixed = new ArrayDeque<>();
+        int i = first.size() - 1;
+        int j = second.size() - 1;
+        while (mixed.size() < count && (i >= 0 || j >= 0)) {
+            boolean isFirstNewer = j < 0
+                    || (i >= 0 && first.get(i).timestampMs() > second.get(j).timestampMs());
+            mixed.addFirst(isFirstNewer ? first.get(i--) : second.get(j--));
+        }
+        return List.copyOf(mixed);
+    }
+
+    /** Ends only with a failure, or when the output is closed. */
+    private static void follow(List<PartitionTail> partitions, RecordPrinter printer) {
+        int threads = Math.min(MAX_REQUESTS, partitions.size());
+        ExecutorService readers = Executors.newFixedThreadPool(threads);
+        try {
+            CommandFailure.await(CompletableFuture.anyOf(IntStream.range(0, threads)
+                    .mapToObj(first -> IntStream.iterate(first, i -> i < partitions.size(), i -> i + threads)
+                            .mapToObj(partitions::get)
+                            .toList())
+                    .map(share -> CompletableFuture.runAsync(() -> poll(share, printer), readers))
+                    .toArray(CompletableFuture<?>[]::new)));
+        } finally {
+            readers.shutdownNow();
+        }
+    }
+
+    private static void poll(List<PartitionTail> share, RecordPrinter printer) {
+        while (!Thread.currentThread().isInterrupted()) {
+            boolean isIdle = share.size() > 1;
+            for (PartitionTail partition : share) {
+                List<ReadRecord> records = partition.next(share.size() == 1 ? WAIT : Duration.ZERO);
+                printer.print(records);
+                isIdle &= records.isEmpty();
+            }
+            if (isIdle) {
+                LockSupport.parkNanos(POLL_PAUSE.toNanos());
+            }
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.tidemark.cli.records;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.Output;
+import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.record.Bytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command {@code tidemark write}: appends one value, or the lines of standard input. */
+@Command(
+        name = "write",
+        description = "write a value, or one record for each line of standard input",
+        footer = {
+            "It creates the topic if necessary. For a file with its own times, use tidemark load.",
+            "",
+            "  tidemark write orders '{\"item\":\"tea\"}' --key customer-41 --header source=web",
+            "  tail -F app.log | tidemark write app"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class WriteCommand implements Runnable {
+    private static final int MAX_REQUEST_RECORDS = 2_000;
+    private static final int MAX_REQUEST_BYTES = 500_000;
+
+    @Spec
+    CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic to write to")
+    String topic;
+
+    @Parameters(index = "1..*", paramLabel = "VALUE", description = "the value; several words are joined with spaces")
+    List<String> words = new ArrayList<>();
+
+    @Option(names = "--key", paramLabel = "TEXT", description = "the key of each record")
+    Optional<String> key = Optional.empty();
+
+    @Option(names = "--header", paramLabel = "NAME=TEXT", description = "a header of each record; may be repeated")
+    Map<String, String> headers = new LinkedHashMap<>();
+
+    @Option(names = "--partition", paramLabel = "N", description = "the partition (default: by key, or any)")
+    Optional<Integer> partition = Optional.empty();
+
+    @Option(names = "--time", paramLabel = "TIME", description = "the timestamp of each record (default: now)")
+    Optional<String> time = Optional.empty();
+
+    @Mixin
+    ZoneOption times;
+
+    @Mixin
+    ConnectionOptions connection;
+
+    private final List<String> waiting = new ArrayList<>();
+    private final Set<String> warnings = new HashSet<>();
+    private long waitingBytes;
+    private long written;
+
+    @Override
+    public void run() {
+        ObjectNode record = JsonNodeFactory.instance.objectNode();
+        key.ifPresent(text -> record.putObject("key").put("type", "STRING").put("data", text));
+        headers.forEach((name, text) ->
+                record.withArray("headers").addObject().put("name", name).put("text", text));
+        partition.ifPresent(number -> record.put("partition_id", number));
+        time.ifPresent(
+                text -> record.put("timestamp", times.parse("--time", text).toString()));
+        ApiClient api = connection.connect();
+        if (words.isEmpty()) {
+            writeLines(api, record);
+        } else {
+            add(api, record, Bytes.utf8(String.join(" ", words)));
+        }
+        send(api);
+        Output.of(spec).println("Wrote " + written + (written == 1 ? " record" : " records") + " to " + topic + ".");
+    }
+
+    /** Sends what it has whenever the input pauses, so that a slow stream is not held back. */
+    private void writeLines(ApiClient api, ObjectNode record) {
+        InputLines lines = new InputLines(System.in);
+        try (Progress progress = new Progress(spec.commandLine().getErr())) {
+            for (Optional<Bytes> line = lines.next(); line.isPresent(); line = lines.next()) {
+                add(api, record, line.get());
+                if (!lines.isReady()) {
+                    send(api);
+                    progress.clear();
+                } else {
+                    progress.show(() -> "written: " + written);
+                }
+            }
+        } catch (IOException e) {
+            throw new CommandFailure("Standard input cannot be read: " + e.getMessage());
+        } catch (CommandFailure e) {
+            throw new CommandFailure(String.valueOf(e.getMessage()).replaceAll("\\.$", "") + ". The first " + written
+                    + " lines were written.");
+        }
+    }
+
+    private void add(ApiClient api, ObjectNode record, Bytes value) {
+        record.putObject("value").put("type", "BINARY").put("data", value.toByteArray());
+        String json = record.toString();
+        if (waiting.size() == MAX_REQUEST_RECORDS || waitingBytes + json.length() > MAX_REQUEST_BYTES) {
+            send(api);
+        }
+        waiting.add(json);
+        waitingBytes += json.length();
+    }
+
+    private void send(ApiClient api) {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        // With the key, the request stores all of its records or none, and can be repeated.
+        Map<String, String> requestHeaders = Map.of(
+                "Content-Type",
+                "application/json",
+                "Idempotency-Key",
+                UUID.randomUUID().toString());
+        ApiCall call = new ApiCall(
+                "POST",
+                ApiCall.topicPath(topic) + "/records",
+                requestHeaders,
+                Bytes.utf8(String.join("\n", waiting)),
+                true);
+        List<JsonNode> results = post(api, call);
+        if (written == 0
+                && results.get(0).path("kafka_error").asText().equals("UNKNOWN_TOPIC_OR_PARTITION")
+                && createTopic(api)) {
+            results = post(api, call);
+        }
+        requireStored(results);
+        results.stream()
+                .flatMap(result -> Stream.ofNullable(result.path("warning").textValue()))
+                .filter(warning -> warnings.isEmpty() && warnings.add(warning))
+                .forEach(warning -> spec.commandLine().getErr().println("tidemark: " + Terminal.safe(warning)));
+        written += waiting.size();
+        waiting.clear();
+        waitingBytes = 0;
+    }
+
+    private static List<JsonNode> post(ApiClient api, ApiCall call) {
+        return Bytes.wrap(api.bytes(call))
+                .utf8()
+                .lines()
+                .map(line -> api.parse(line.getBytes(StandardCharsets.UTF_8)))
+                .toList();
+    }
+
+    private boolean createTopic(ApiClient api) {
+        boolean isNew = api.createTopic(topic, Optional.empty(), Map.of());
+        if (isNew) {
+            Output.of(spec).println("Created the topic " + topic + ".");
+        }
+        return isNew;
+    }
+
+    /** The other records of a refused request have an error too. The message names the record that is the cause. */
+    private void requireStored(List<JsonNode> results) {
+        Optional<Integer> refused = IntStream.range(0, results.size())
+                .filter(i -> results.get(i).path("error_code").asInt() != 200)
+                .boxed()
+                .min(Comparator.comparing(
+                        i -> results.get(i).path("kafka_error").asText().equals("OPERATION_NOT_ATTEMPTED")));
+        if (refused.isPresent()) {
+            throw new CommandFailure(
+                    (words.isEmpty() ? "line " + (written + refused.get() + 1) : "The record") + " was refused: "
+                            + results.get(refused.get()).path("message").asText());
+        }
+    }
+}
