@@ -1102,6 +1102,15 @@ paths:
                 $ref: "#/components/schemas/ConsumerGroup"
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: deleteConsumerGroup
+      tags: [consumer groups]
+      summary: Delete a consumer group that has no members, and its offsets
+      responses:
+        "204":
+          description: the group is deleted
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/consumers:
     parameters:
       - $ref: "#/components/parameters/cluster_id"

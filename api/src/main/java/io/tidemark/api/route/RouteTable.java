@@ -120,6 +120,7 @@ public final class RouteTable {
             onBothHosts("POST", SUBSCRIPTION + ":redrive", ADMIN, "redriveSubscription"),
             serverOnly("GET", GROUPS, "listConsumerGroups").with(LENIENT),
             serverOnly("GET", GROUP, "getConsumerGroup").with(LENIENT),
+            serverOnly("DELETE", GROUP, "deleteConsumerGroup").with(LENIENT),
             serverOnly("GET", GROUP + "/consumers", "listConsumers").with(LENIENT),
             serverOnly("GET", GROUP + "/consumers/{consumer_id}", "getConsumer").with(LENIENT),
             serverOnly("GET", GROUP + "/lags", "listConsumerLags").with(LENIENT),

@@ -16,12 +16,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -75,7 +73,7 @@ public final class WriteCommand implements Runnable {
     ConnectionOptions connection;
 
     private final List<String> waiting = new ArrayList<>();
-    private final Set<String> warnings = new HashSet<>();
+    private boolean hasWarned;
     private long waitingBytes;
     private long written;
 
@@ -130,9 +128,14 @@ public final class WriteCommand implements Runnable {
     }
 
     private void send(ApiClient api) {
-        if (waiting.isEmpty()) {
-            return;
+        if (!waiting.isEmpty()) {
+            send(api, waiting);
         }
+        waiting.clear();
+        waitingBytes = 0;
+    }
+
+    private void send(ApiClient api, List<String> records) {
         // With the key, the request stores all of its records or none, and can be repeated.
         Map<String, String> requestHeaders = Map.of(
                 "Content-Type",
@@ -143,7 +146,7 @@ public final class WriteCommand implements Runnable {
                 "POST",
                 ApiCall.topicPath(topic) + "/records",
                 requestHeaders,
-                Bytes.utf8(String.join("\n", waiting)),
+                Bytes.utf8(String.join("\n", records)),
                 true);
         List<JsonNode> results = post(api, call);
         if (written == 0
@@ -151,14 +154,25 @@ public final class WriteCommand implements Runnable {
                 && createTopic(api)) {
             results = post(api, call);
         }
+        if (records.size() > 1
+                && results.stream().allMatch(result -> result.path("error_code").asInt() / 100 == 4)) {
+            // Nothing was stored. Smaller requests fit a small max.message.bytes, or find the line that is the cause.
+            send(api, records.subList(0, records.size() / 2));
+            send(api, records.subList(records.size() / 2, records.size()));
+            return;
+        }
         requireStored(results);
         results.stream()
                 .flatMap(result -> Stream.ofNullable(result.path("warning").textValue()))
-                .filter(warning -> warnings.isEmpty() && warnings.add(warning))
-                .forEach(warning -> spec.commandLine().getErr().println("tidemark: " + Terminal.safe(warning)));
-        written += waiting.size();
-        waiting.clear();
-        waitingBytes = 0;
+                .filter(warning -> !hasWarned)
+                .findFirst()
+                .ifPresent(this::warn);
+        written += records.size();
+    }
+
+    private void warn(String warning) {
+        hasWarned = true;
+        spec.commandLine().getErr().println("tidemark: " + Terminal.safe(warning));
     }
 
     private static List<JsonNode> post(ApiClient api, ApiCall call) {

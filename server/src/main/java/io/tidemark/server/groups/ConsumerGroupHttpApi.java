@@ -56,14 +56,15 @@ public final class ConsumerGroupHttpApi {
     }
 
     /** An operation that asks the group coordinator. */
-    private interface Operation {
-        ObjectNode answer(ApiRequest request) throws ExecutionException, InterruptedException;
+    private interface Operation<T> {
+        T answer(ApiRequest request) throws ExecutionException, InterruptedException;
     }
 
     Map<String, RouteHandler> byId() {
         return Map.of(
                 "listConsumerGroups", handler(request -> list()),
                 "getConsumerGroup", handler(request -> describe(group(request))),
+                "deleteConsumerGroup", replying(this::delete),
                 "listConsumers", handler(request -> consumers(group(request))),
                 "getConsumer", handler(this::consumer),
                 "listConsumerLags", handler(request -> lags(group(request))),
@@ -72,10 +73,14 @@ public final class ConsumerGroupHttpApi {
                 "resetConsumerGroupOffsets", handler(this::reset));
     }
 
-    private static RouteHandler handler(Operation operation) {
+    private static RouteHandler handler(Operation<ObjectNode> operation) {
+        return replying(request -> ApiReply.json(200, operation.answer(request)));
+    }
+
+    private static RouteHandler replying(Operation<ApiReply> operation) {
         return request -> {
             try {
-                return ApiReply.json(200, operation.answer(request));
+                return operation.answer(request);
             } catch (ExecutionException e) {
                 throw new HttpErrorException(
                         error(Optional.ofNullable(e.getCause()).orElse(e)));
@@ -101,6 +106,11 @@ public final class ConsumerGroupHttpApi {
         Map<String, ConsumerGroupDescription> described = groups.describe(ids);
         ids.forEach(id -> Optional.ofNullable(described.get(id)).ifPresent(group -> all.add(describe(group))));
         return cluster.list(COLLECTION, "KafkaConsumerGroupList", Optional.empty(), all);
+    }
+
+    private ApiReply delete(ApiRequest request) throws ExecutionException, InterruptedException {
+        admin.deleteConsumerGroups(List.of(id(request))).all().get();
+        return ApiReply.noContent();
     }
 
     private ObjectNode reset(ApiRequest request) throws ExecutionException, InterruptedException {
@@ -254,7 +264,7 @@ public final class ConsumerGroupHttpApi {
             return new HttpError(40400, message);
         }
         if (failure instanceof UnknownMemberIdException || failure instanceof GroupNotEmptyException) {
-            return new HttpError(40900, "The group has members. Stop them first, and then reset the offsets.");
+            return new HttpError(40900, "The group has members. Stop them first, and then try again.");
         }
         return failure instanceof RetriableException ? HttpError.unavailable(message) : new HttpError(50000, message);
     }

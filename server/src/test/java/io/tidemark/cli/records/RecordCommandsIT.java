@@ -1,0 +1,224 @@
+package io.tidemark.cli.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.Main;
+import io.tidemark.cli.client.Output;
+import io.tidemark.testing.TidemarkServer;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RecordCommandsIT {
+    private static final Path SAMPLE = Path.of("../docs/sample/debian-packages.log");
+    private static final String AWKWARD = "=1+1\u001b[2J\u009b\u202e";
+
+    @AutoClose
+    private static final TidemarkServer SERVER = TidemarkServer.start();
+
+    @Test
+    void rangeAndHistogramOfTheSampleEqualTheFile() throws IOException {
+        run("load", "packages", SAMPLE.toString(), "--zone=UTC", "--partitions=3");
+        List<String> ofTheDay = Files.readAllLines(SAMPLE).stream()
+                .filter(line -> line.contains("2026-05-20 "))
+                .toList();
+        String hour = ofTheDay.get(0).substring(11, 13);
+        String[] day = {"packages", "--zone=UTC", "--from", "2026-05-20", "--to", "2026-05-21"};
+
+        assertThat(run("read", with(day, "--format=value"))).isNotEmpty().containsExactlyInAnyOrderElementsOf(ofTheDay);
+        assertThat(run("read", with(day, "--format=value", "--grep", "status installed")))
+                .containsExactlyInAnyOrderElementsOf(ofTheDay.stream()
+                        .filter(line -> line.contains("status installed"))
+                        .toList());
+        assertThat(run(
+                        "read",
+                        "packages",
+                        "--zone=UTC",
+                        "--from=2026-05-20 " + hour + ":00",
+                        "--to=" + hour + ":59:59.999"))
+                .hasSize((int) ofTheDay.stream()
+                        .filter(line -> line.contains("2026-05-20 " + hour))
+                        .count());
+        assertThat(run("read", with(day, "--limit=7", "--partition=2")))
+                .hasSize(7)
+                .allMatch(line -> line.startsWith("{\"partition_id\":2,"));
+        assertThat(run("histogram", with(day, "--buckets=1", "--format=table")))
+                .containsExactly(
+                        "FROM                 RECORDS",
+                        "2026-05-20 00:00:00  %-7d  %s".formatted(ofTheDay.size(), "█".repeat(44)));
+        assertThat(run("histogram", "packages")).hasSize(20).allMatch(line -> line.contains("\"at_least\":"));
+    }
+
+    @Test
+    void exportOfSeveralPagesLoadsByteForByte(@TempDir Path directory) throws IOException {
+        write(("x".repeat(300) + "\n").repeat(21_000).getBytes(UTF_8), "source");
+        write(new byte[] {(byte) 0x80, 0, '\r', '\n', '\n'}, "source", "--key=ä", "--header=from=web");
+        for (String value : List.of("{\"a\": 1.10}", "{\"a\":\n1}", " []", "{]", AWKWARD)) {
+            run("write", "source", value);
+        }
+        List<String> exported = run("read", "source");
+
+        run("load", "copy", Files.write(directory.resolve("export"), exported).toString());
+
+        assertThat(exported).hasSize(21_007);
+        assertThat(exported.get(21_000))
+                .contains(
+                        "\"text\":\"web\"",
+                        "{\"type\":\"STRING\",\"data\":\"ä\"}",
+                        "{\"type\":\"BINARY\",\"data\":\"gAA=\"}");
+        assertThat(exported.get(21_002)).contains("{\"type\":\"JSON\",\"data\":{\"a\": 1.10}}");
+        assertThat(run("read", "copy").equals(exported))
+                .as("the copy equals the source")
+                .isTrue();
+    }
+
+    @Test
+    void recordsNeitherActOnATerminalNorBecomeFormulas() {
+        ReadRecord.Payload awkward = new ReadRecord.Payload(Optional.of(AWKWARD), false);
+        ReadRecord record = new ReadRecord(0, 0, 0, "CreateTime", "[]", awkward, awkward, List.of());
+        for (RecordPrinter.Format format : RecordPrinter.Format.values()) {
+            ByteArrayOutputStream terminal = new ByteArrayOutputStream();
+
+            new RecordPrinter(new Output(terminal), format, ZoneOffset.UTC, true).print(List.of(record));
+
+            assertThat(terminal.toString(UTF_8))
+                    .containsIgnoringCase("=1+1\\u001b[2J\\u009b\\u202e")
+                    .doesNotContain("\u001b", "\u009b", "\u202e");
+        }
+        run("write", "sheet", "--time=2026-05-20", "--zone=UTC", "--key=@a", "--", "=1,2");
+        assertThat(run("read", "sheet", "--format=csv", "--zone=UTC"))
+                .containsExactly("time,partition,offset,key,value", "2026-05-20 00:00:00.000+00:00,0,0,'@a,\"'=1,2\"");
+    }
+
+    @Test
+    void refusedRecordNamesItsLine() {
+        run("topics", "create", "small", "max.message.bytes=1000");
+        byte[] lines = ("a\nb\n" + "x".repeat(2_000) + "\nd\n").getBytes(UTF_8);
+
+        CommandResult result = withInput(lines, "write", "small");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).contains("line 3 was refused", "max.message.bytes", "The first 2 lines were written");
+        assertThat(run("read", "small", "--format=value")).containsExactly("a", "b");
+    }
+
+    @Test
+    void tailSkipsAbortedRecordsAndMixesPartitions() {
+        run("topics", "create", "orders", "--partitions=2");
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", SERVER.bootstrapServers(), "transactional.id", "orders");
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            for (String outcome : List.of("committed", "aborted")) {
+                producer.beginTransaction();
+                for (int i = 0; i < 10; i++) {
+                    var unused = producer.send(new ProducerRecord<>("orders", i % 2, 1_000L + i, null, outcome + i));
+                }
+                producer.flush();
+                if (outcome.equals("committed")) {
+                    producer.commitTransaction();
+                } else {
+                    producer.abortTransaction();
+                }
+            }
+        }
+
+        assertThat(run("tail", "orders", "-n", "3", "--format=value"))
+                .containsExactly("committed7", "committed8", "committed9");
+        assertThat(run("read", "orders")).hasSize(10);
+        assertThat(run("read", "orders", "--uncommitted", "--format=table"))
+                .filteredOn(line -> line.contains("(aborted) aborted"))
+                .hasSize(10);
+    }
+
+    @Test
+    void followingTailGetsNewRecordsAndEndsQuietlyWithItsPipe() {
+        run("topics", "create", "live", "--partitions=2");
+        run("write", "live", "old", "--partition=0");
+        ByteArrayOutputStream seen = new ByteArrayOutputStream();
+        OutputStream pipe = new OutputStream() {
+            @Override
+            public void write(int next) throws IOException {
+                seen.write(next);
+                if (seen.toString(UTF_8).equals("old\n")) {
+                    run("write", "live", "new", "--partition=1");
+                } else if (next == '\n') {
+                    throw new IOException("Broken pipe");
+                }
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                for (int i = 0; i < length; i++) {
+                    write(bytes[offset + i]);
+                }
+            }
+        };
+        StringWriter err = new StringWriter();
+
+        int status = Main.run(
+                List.of("tail", "live", "-f", "--format=value", "--url=" + SERVER.url()),
+                new Output(pipe),
+                new PrintWriter(err));
+
+        assertThat(seen.toString(UTF_8)).startsWith("old\nnew\n");
+        assertThat(err.toString()).isEmpty();
+        assertThat(status).isZero();
+    }
+
+    @Test
+    void wrongTimesAndTopicsGetAHint() {
+        assertThat(result("read", "any", "--from=20260520").err()).contains("--from", "2026-05-20");
+        assertThat(result("read", "any", "--from=now", "--to=-1h").err()).contains("must be after --from");
+        assertThat(result("read", "missing"))
+                .isEqualTo(new CommandResult(1, "", "tidemark: There is no topic missing.\n"));
+    }
+
+    private static void write(byte[] input, String... arguments) {
+        assertThat(withInput(input, "write", arguments).err()).isEmpty();
+    }
+
+    private static CommandResult withInput(byte[] input, String command, String... arguments) {
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream(input));
+        try {
+            return result(command, arguments);
+        } finally {
+            System.setIn(before);
+        }
+    }
+
+    private static List<String> run(String command, String... arguments) {
+        CommandResult result = result(command, arguments);
+        assertThat(result.status()).as(result.err()).isZero();
+        return result.out().lines().toList();
+    }
+
+    private static CommandResult result(String command, String... arguments) {
+        return CommandResult.of(command, with(new String[] {"--url=" + SERVER.url()}, arguments));
+    }
+
+    private static String[] with(String[] first, String... more) {
+        return Stream.concat(Stream.of(first), Stream.of(more)).toArray(String[]::new);
+    }
+}
