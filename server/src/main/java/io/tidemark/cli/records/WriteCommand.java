@@ -155,7 +155,8 @@ public final class WriteCommand implements Runnable {
             results = post(api, call);
         }
         if (records.size() > 1
-                && results.stream().allMatch(result -> result.path("error_code").asInt() / 100 == 4)) {
+                && results.stream()
+                        .allMatch(result -> result.path("error_code").asText().startsWith("4"))) {
             // Nothing was stored. Smaller requests fit a small max.message.bytes, or find the line that is the cause.
             send(api, records.subList(0, records.size() / 2));
             send(api, records.subList(records.size() / 2, records.size()));
