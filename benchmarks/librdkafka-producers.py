@@ -13,7 +13,7 @@ from typing import Any
 from confluent_kafka import Producer
 
 # The defaults that slow motion multiplies.
-TIMERS_MS = {"linger.ms": 5, "retry.backoff.ms": 100, "request.timeout.ms": 30_000}
+TIMERS_MS = {"linger.ms": 5, "retry.backoff.ms": 100, "request.timeout.ms": 30_000, "message.timeout.ms": 300_000}
 
 
 def main() -> None:
