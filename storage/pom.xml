@@ -153,6 +153,9 @@
             <configuration>
               <includes>
                 <include>META-INF/services/*</include>
+                <include>releases/*.zip</include>
+                <include>io/tidemark/migration/ReleasedSample*.class</include>
+                <include>io/tidemark/migration/release/*.class</include>
                 <include>io/tidemark/oracle/*.class</include>
                 <include>io/tidemark/simulation/*.class</include>
                 <include>io/tidemark/store/ConditionWaiter.class</include>
@@ -165,6 +168,8 @@
                 <include>io/tidemark/store/aws/AwsConnectionFault*.class</include>
                 <include>io/tidemark/store/aws/FaultProxy*.class</include>
                 <include>io/tidemark/store/aws/ProxiedHttpRequest*.class</include>
+                <include>io/tidemark/store/embedded/AllItems*.class</include>
+                <include>io/tidemark/store/embedded/DirectoryContent*.class</include>
               </includes>
             </configuration>
           </execution>
