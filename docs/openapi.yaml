@@ -21,7 +21,8 @@ info:
     `next_offset` says where the next fetch continues.
 
     **Strictness.** Unknown query parameters, unknown JSON fields and repeated JSON fields are errors. An invalid
-    request stores nothing. In query strings, `+` is a plus sign and not a space.
+    request stores nothing. In query strings, `+` is a plus sign and not a space. Fixed words, such as `read_committed`,
+    may be in any letter case. A JSON body may begin with a byte order mark, and may have the type `application/x-ndjson`.
 
     **Errors.** For errors that Kafka also has, `kafka_error` and `kafka_error_code` contain Kafka's name and number.
     Status 503 with `Retry-After` means that a retry may succeed.
@@ -347,7 +348,7 @@ paths:
       tags: [produce]
       summary: Append records
       description: |
-        The body is one record, or up to 5,000 records as JSON objects that follow one another. The records for one
+        The body is one record, or up to 5,000 records as JSON objects that follow one another, or as an array. The records for one
         partition become one batch, in their order.
 
         The topic's `max.message.bytes` limits the size of a batch; the default is 1 MiB. Records above this limit
@@ -1499,6 +1500,8 @@ components:
       type: object
       required: [kind, metadata, data]
       properties:
+        warning:
+          $ref: "#/components/schemas/Warning"
         kind: {const: KafkaConsumerGroupOffsetList}
         metadata: {type: object}
         data:
@@ -1530,6 +1533,12 @@ components:
         it looks like seconds.
       type: string
       pattern: "^([0-9]{1,19}|[0-9]{4}-[0-9]{2}-[0-9]{2}([Tt ][0-9]{2}:[0-9]{2}(:[0-9]{2}(\\.[0-9]{1,30})?)? ?([Zz]|[+-][0-9]{2}(:?[0-9]{2})?))?)$"
+    Warning:
+      description: |
+        Present if the request was carried out, but probably does not do what was meant: a time looks like
+        microseconds, nanoseconds or a date such as 20260520; a header's `value` looks like text and not like base64;
+        or a record is already older than the topic's `retention.ms`.
+      type: string
     PartitionId:
       type: integer
       format: int32
@@ -1861,6 +1870,8 @@ components:
         - state
         - partitions
       properties:
+        warning:
+          $ref: "#/components/schemas/Warning"
         kind: {const: KafkaSubscription}
         metadata:
           $ref: "#/components/schemas/Metadata"
@@ -2133,6 +2144,8 @@ components:
       type: object
       required: [cluster_id, topic_name, partition_id, offset, timestamp]
       properties:
+        warning:
+          $ref: "#/components/schemas/Warning"
         cluster_id: {type: string}
         topic_name: {type: string}
         partition_id:
@@ -2153,6 +2166,8 @@ components:
       type: object
       required: [error_code]
       properties:
+        warning:
+          $ref: "#/components/schemas/Warning"
         error_code:
           description: 200 if the record is stored; otherwise five digits, as in other errors
           type: integer
@@ -2216,6 +2231,8 @@ components:
       type: object
       required: [partition_id, base_offset, last_offset, log_append_time, log_start_offset]
       properties:
+        warning:
+          $ref: "#/components/schemas/Warning"
         partition_id:
           $ref: "#/components/schemas/PartitionId"
         base_offset:
@@ -2233,6 +2250,8 @@ components:
       type: object
       required: [kind, high_watermark, last_stable_offset, log_start_offset, next_offset, data]
       properties:
+        warning:
+          $ref: "#/components/schemas/Warning"
         kind: {const: KafkaRecordList}
         high_watermark:
           $ref: "#/components/schemas/Offset"
@@ -2392,6 +2411,8 @@ components:
       type: object
       required: [kind, topic_name, partition_id, offset, timestamp, leader_epoch]
       properties:
+        warning:
+          $ref: "#/components/schemas/Warning"
         kind: {const: KafkaPartitionOffset}
         topic_name: {type: string}
         partition_id:
@@ -2455,6 +2476,8 @@ components:
             type: object
             required: [topic_name, partition_id, offset, timestamp, leader_epoch, kafka_error, kafka_error_code]
             properties:
+              warning:
+                $ref: "#/components/schemas/Warning"
               topic_name: {type: string}
               partition_id:
                 $ref: "#/components/schemas/PartitionId"

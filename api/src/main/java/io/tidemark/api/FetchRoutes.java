@@ -10,6 +10,7 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.http.Words;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.json.FetchedRecordsJson;
 import io.tidemark.api.json.ListOffsetsJson;
@@ -51,7 +52,12 @@ final class FetchRoutes {
     }
 
     Map<String, RouteHandler> byId() {
-        return Map.of("fetchRecords", this::fetch);
+        return Map.of("fetchRecords", this::fetchAndWarn);
+    }
+
+    private ApiReply fetchAndWarn(ApiRequest request) {
+        Optional<String> doubt = request.query().text("from").flatMap(TimestampParser::doubt);
+        return fetch(request).mapAll(reply -> reply.withWarning(doubt));
     }
 
     private ApiReply fetch(ApiRequest request) {
@@ -174,7 +180,7 @@ final class FetchRoutes {
             throw HttpErrorException.badRequest(
                     "Give either the query parameter offset (a number, earliest or latest) or from (a time).");
         }
-        Optional<Long> named = offset.flatMap(name -> Optional.ofNullable(NAMED_OFFSETS.get(name)));
+        Optional<Long> named = offset.flatMap(name -> Words.find(NAMED_OFFSETS, name));
         if (offset.isPresent() && named.isEmpty()) {
             return query.number("offset", 0, Long.MAX_VALUE).orElseThrow();
         }

@@ -61,11 +61,12 @@ final class OffsetLookupRoutes {
                 .orElse(IsolationLevel.READ_UNCOMMITTED);
         boolean includeTimestamps = query.flag("include_timestamps");
         long target = target(query);
-        if (query.required("offset_type").equals(BOTH)) {
+        if (query.required("offset_type").equalsIgnoreCase(BOTH)) {
             return both(partition, isolation);
         }
         OffsetLookupResult listed = service.lookUp(partition, target, isolation, includeTimestamps);
-        return ApiReply.json(200, PartitionOffsetsJson.partitionOffset(partition, listed));
+        return ApiReply.json(200, PartitionOffsetsJson.partitionOffset(partition, listed))
+                .withWarning(query.text("timestamp").flatMap(TimestampParser::doubt));
     }
 
     /** Returns the earliest and the latest offset of a partition, in the JSON format of Confluent's REST v3. */
@@ -90,7 +91,7 @@ final class OffsetLookupRoutes {
     private static long target(QueryParameters query) {
         long number = query.requiredChoice("offset_type", TYPES);
         String type = query.required("offset_type");
-        boolean atTimestamp = type.equals(AT_TIMESTAMP);
+        boolean atTimestamp = type.equalsIgnoreCase(AT_TIMESTAMP);
         if (atTimestamp != query.text("timestamp").isPresent()) {
             throw HttpErrorException.badRequest(
                     atTimestamp

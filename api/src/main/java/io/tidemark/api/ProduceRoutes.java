@@ -16,20 +16,27 @@ import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordAppendResult;
+import io.tidemark.produce.RetentionWarnings;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.StoredBatch;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 
 /** HTTP operations that append records, which are sent as JSON or as a batch in Kafka's binary format. */
 final class ProduceRoutes {
     private static final int MULTI_STATUS = 207;
     private static final int UNAVAILABLE = 503;
     private static final long NO_APPEND_TIME = -1;
+    private static final System.Logger LOG = System.getLogger(ProduceRoutes.class.getName());
 
     private final HandlerDependencies service;
 
@@ -49,7 +56,7 @@ final class ProduceRoutes {
         ProduceRequestJson body =
                 ProduceRequestJson.readStream(request, service.clock().millis());
         var answers = produce(request, body, topic);
-        return ApiReply.json(200, new ProduceReplyJson(service.clusterId(), topic).stream(body.records(), answers));
+        return ApiReply.json(200, replyJson(topic, answers).stream(body.records(), answers));
     }
 
     private ApiReply recordsBatch(ApiRequest request) {
@@ -57,7 +64,27 @@ final class ProduceRoutes {
         ProduceRequestJson body =
                 ProduceRequestJson.readBatch(request, service.clock().millis());
         var answers = produce(request, body, topic);
-        return ApiReply.json(MULTI_STATUS, new ProduceReplyJson(service.clusterId(), topic).batch(body, answers));
+        return ApiReply.json(MULTI_STATUS, replyJson(topic, answers).batch(body, answers));
+    }
+
+    private ProduceReplyJson replyJson(TopicName topic, List<ResultOrError<RecordAppendResult>> answers) {
+        boolean hasStored = answers.stream().anyMatch(ResultOrError.Success.class::isInstance);
+        return new ProduceReplyJson(
+                service.clusterId(), topic, hasStored ? retentionWarning(topic) : timestampMs -> Optional.empty());
+    }
+
+    /** Call this after an append, which has left the topic in the cache. */
+    private LongFunction<Optional<String>> retentionWarning(TopicName name) {
+        long nowMs = service.clock().millis();
+        try {
+            if (service.tidemark().topics().find(name, List.of()) instanceof ResultOrError.Success<Topic> topic) {
+                return timestampMs -> RetentionWarnings.forTimestamp(topic.value(), timestampMs, nowMs);
+            }
+        } catch (StoreUnavailableException e) {
+            // The records are stored. An error would make the client send them again.
+            LOG.log(Level.DEBUG, "Cannot read the retention of " + name, e);
+        }
+        return timestampMs -> Optional.empty();
     }
 
     private List<ResultOrError<RecordAppendResult>> produce(
@@ -107,13 +134,18 @@ final class ProduceRoutes {
                 .get(0));
         invocation.add(InvocationMetric.RECORDS, produced.lastOffset() - produced.baseOffset() + 1);
         invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeLongestTail());
+        long newestMs = produced.logAppendTimeMs()
+                .orElseGet(() -> request.body().asByteBuffer().getLong(StoredBatch.MAX_TIMESTAMP_POSITION));
         return ApiReply.json(
-                200,
-                StrictJsonMapper.object()
-                        .put("partition_id", partition.partition())
-                        .put("base_offset", produced.baseOffset())
-                        .put("last_offset", produced.lastOffset())
-                        .put("log_append_time", produced.logAppendTimeMs().orElse(NO_APPEND_TIME))
-                        .put("log_start_offset", produced.logStartOffset()));
+                        200,
+                        StrictJsonMapper.object()
+                                .put("partition_id", partition.partition())
+                                .put("base_offset", produced.baseOffset())
+                                .put("last_offset", produced.lastOffset())
+                                .put(
+                                        "log_append_time",
+                                        produced.logAppendTimeMs().orElse(NO_APPEND_TIME))
+                                .put("log_start_offset", produced.logStartOffset()))
+                .withWarning(retentionWarning(partition.topic()).apply(newestMs));
     }
 }

@@ -66,6 +66,7 @@ public final class SnapStartWarmup {
         }
         call(new OffsetLookupHandler(service), get(partition + "/offset", "offset_type=timestamp&timestamp=0"));
         call(new FetchHandler(service), get(partition + "/records", "offset=0"));
+        call(new FetchHandler(service), get(TOPICS + "/t/records", "from=2020-01-01"));
         call(new TransactionsHandler(service), post("/v3/clusters/primed/producers", "{}"));
         tidemark.maintain(MaintenanceRequest.due(Duration.ofSeconds(1)));
     }
@@ -117,8 +118,9 @@ public final class SnapStartWarmup {
         return event;
     }
 
-    private static APIGatewayV2HTTPEvent post(String path, CompressionCodec codec) {
-        NewRecord line = new NewRecord(0, Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
+    private APIGatewayV2HTTPEvent post(String path, CompressionCodec codec) {
+        NewRecord line = new NewRecord(
+                environment.clock().millis(), Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
         Bytes batch = BatchWriter.write(List.of(line), codec, Optional.empty(), false);
         APIGatewayV2HTTPEvent event = event("POST", path, "", Map.of("content-type", "application/octet-stream"));
         event.setBody(Base64.getEncoder().encodeToString(batch.toByteArray()));

@@ -76,6 +76,12 @@ final class ConsumerGroupHttpIT {
             JsonNode atTheEnd = api.post("/consumer-groups/shop/offsets:reset", future.formatted(0))
                     .json();
             assertThat(atTheEnd.at("/data/0/offset").asInt()).isEqualTo(10);
+            String micros = "{\"topic_name\":\"orders\",\"timestamp\":1779292800000000}";
+            assertThat(api.post("/consumer-groups/shop/offsets:reset", micros)
+                            .json()
+                            .path("warning")
+                            .asText())
+                    .contains("microseconds");
             assertThat(api.post("/consumer-groups/shop/offsets:reset", future.formatted(99))
                             .status())
                     .isEqualTo(404);

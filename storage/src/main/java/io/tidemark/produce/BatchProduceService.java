@@ -42,6 +42,7 @@ public final class BatchProduceService {
     private final FlushQueue queue;
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
+    private final RetentionWarnings retentionWarnings;
 
     public BatchProduceService(
             ObjectStore objects,
@@ -58,6 +59,7 @@ public final class BatchProduceService {
                 environment);
         this.partitionAdder = partitionAdder;
         this.environment = environment;
+        this.retentionWarnings = new RetentionWarnings(environment.clock());
     }
 
     /** Appends each batch to its partition. Returns the results in the order of the request. */
@@ -113,7 +115,14 @@ public final class BatchProduceService {
                         found.topic().config().batchRules(),
                         environment.clock().instant())
                 .then(content -> checkProducer(request.transactionalId(), false, content))
-                .map(content -> new PendingBatch(batch.partition(), found, content, client)));
+                .map(content -> accept(batch.partition(), found, content, client)));
+    }
+
+    /** Returns the work of appending a batch that has passed all checks. */
+    PendingBatch accept(
+            TopicPartition name, ResolvedPartition found, ValidatedBatch content, PendingBatch.Client client) {
+        retentionWarnings.check(found.topic(), content);
+        return new PendingBatch(name, found, content, client);
     }
 
     /**

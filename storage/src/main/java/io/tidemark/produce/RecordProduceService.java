@@ -169,7 +169,7 @@ public final class RecordProduceService {
                 new PendingBatch.Client(request.transactionalId(), true, request.deadline(), Optional.empty());
         return TopicAndPartitionFinder.findWritable(topic, group.partition())
                 .then(found ->
-                        prepare(request, topic, group).map(content -> new PendingBatch(name, found, content, client)));
+                        prepare(request, topic, group).map(content -> append.accept(name, found, content, client)));
     }
 
     private ResultOrError<ValidatedBatch> prepare(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {

@@ -13,7 +13,7 @@ import java.util.logging.SimpleFormatter;
  * Captures the log messages of Tidemark's classes until this object is closed, so that a test can check them. The test
  * class must be {@code @Isolated}. Otherwise it also gets the messages of other tests that run at the same time.
  */
-final class CapturedLogMessages implements AutoCloseable {
+public final class CapturedLogMessages implements AutoCloseable {
     private final Logger logger = Logger.getLogger("io.tidemark");
     private final List<String> lines = new ArrayList<>();
     private final Handler handler = new Handler() {
@@ -31,7 +31,7 @@ final class CapturedLogMessages implements AutoCloseable {
 
     private final Optional<Level> levelBefore = Optional.ofNullable(logger.getLevel());
 
-    CapturedLogMessages() {
+    public CapturedLogMessages() {
         logger.addHandler(handler);
         logger.setUseParentHandlers(false);
         logger.setLevel(Level.ALL);
@@ -41,7 +41,7 @@ final class CapturedLogMessages implements AutoCloseable {
      * Returns the captured messages of this level. Each message begins with the name of the level, such as
      * {@code WARNING}.
      */
-    List<String> lines(Level level) {
+    public List<String> lines(Level level) {
         return lines.stream().filter(line -> line.startsWith(level + " ")).toList();
     }
 

@@ -14,6 +14,7 @@ import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Reads and writes the JSON of subscriptions. */
@@ -53,7 +54,7 @@ final class SubscriptionJson {
     }
 
     private static long start(JsonFieldReader body, String text) {
-        return switch (text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "earliest" -> Settings.EARLIEST;
             case "latest" -> Settings.LATEST;
             default ->

@@ -5,6 +5,7 @@ import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.json.TimestampParser;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
@@ -64,7 +65,8 @@ public final class SubscriptionRoutes {
         }
         boolean exists = describe(request) instanceof ResultOrError.Success;
         HttpErrorConverter.valueOf(subscriptions.put(wanted, access.maxPartitions()));
-        return reply(exists ? 200 : CREATED, request);
+        return reply(exists ? 200 : CREATED, request)
+                .withWarning(TimestampParser.doubtInField(request.text(), "start"));
     }
 
     private ApiReply delete(ApiRequest request) {
@@ -81,7 +83,7 @@ public final class SubscriptionRoutes {
                         seek.timestampMs().get())
                 : subscriptions.seekToOffset(request.topic(), request.variable(NAME), seek.partition(), seek.offset());
         HttpErrorConverter.valueOf(moved);
-        return reply(200, request);
+        return reply(200, request).withWarning(TimestampParser.doubtInField(request.text(), "timestamp"));
     }
 
     private ApiReply pause(ApiRequest request) {

@@ -3,6 +3,7 @@ package io.tidemark.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.record.Bytes;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -60,6 +61,17 @@ public record ApiReply(int status, Map<String, String> headers, Bytes body, Opti
         Map<String, String> all = new TreeMap<>(headers);
         all.putAll(more);
         return new ApiReply(status, all, body, next);
+    }
+
+    /** Adds the field {@code warning} to a successful reply whose body is a JSON object with at least one field. */
+    public ApiReply withWarning(Optional<String> warning) {
+        if (warning.isEmpty() || status >= 300 || !is(MediaType.JSON)) {
+            return this;
+        }
+        Bytes field =
+                Bytes.wrap(StrictJsonMapper.bytes(StrictJsonMapper.object().put("warning", warning.get())));
+        List<Bytes> parts = List.of(field.slice(0, field.size() - 1), Bytes.utf8(","), body.slice(1, body.size() - 1));
+        return new ApiReply(status, headers, Bytes.concat(parts), next);
     }
 
     public ApiReply followedBy(CompletableFuture<?> due, Supplier<ApiReply> reply) {

@@ -17,6 +17,9 @@ import java.util.zip.GZIPInputStream;
 
 /** Checks the query, the media types and the body of a request against its route. */
 final class ApiRequestReader {
+    /** JSON values on lines of their own. A JSON body may have this form anyway. */
+    private static final String JSON_LINES = "application/x-ndjson";
+
     private ApiRequestReader() {}
 
     /**
@@ -60,7 +63,8 @@ final class ApiRequestReader {
 
     private static Bytes body(Supplier<Bytes> content, Route route, Map<String, String> headers) {
         String type = headers.getOrDefault("content-type", "");
-        String essence = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+        String named = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+        String essence = named.equals(JSON_LINES) ? MediaType.JSON.value() : named;
         if (route.consumes().stream().noneMatch(consumed -> consumed.value().equals(essence))) {
             throw new HttpErrorException(new HttpError(
                     41500,

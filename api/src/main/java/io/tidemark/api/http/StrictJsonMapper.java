@@ -151,13 +151,13 @@ public final class StrictJsonMapper {
     }
 
     /**
-     * Reads a request body with several JSON values, one after the other.
+     * Reads a request body with several JSON values, one after the other. Ignores a byte order mark.
      *
      * @throws HttpErrorException 400 if the text is not valid or has more than {@code max} values
      */
     public static List<JsonNode> readSeveral(String text, int max) {
         List<JsonNode> values = new ArrayList<>();
-        try (JsonParser parser = MAPPER.createParser(text)) {
+        try (JsonParser parser = MAPPER.createParser(text.startsWith("\ufeff") ? text.substring(1) : text)) {
             while (parser.nextToken() != null) {
                 if (values.size() == max) {
                     throw HttpErrorException.badRequest("The body has more than " + max

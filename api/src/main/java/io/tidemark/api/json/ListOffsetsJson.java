@@ -37,7 +37,10 @@ public final class ListOffsetsJson {
      * @param request the offset lookup to run, or an error if the topic name is invalid
      */
     private record ParsedOffsetQuery(
-            String topicName, int partition, ResultOrError<ListOffsetsRequest.OffsetQuery> request) {}
+            String topicName,
+            int partition,
+            Optional<String> warning,
+            ResultOrError<ListOffsetsRequest.OffsetQuery> request) {}
 
     private ListOffsetsJson(IsolationLevel isolation, boolean includeTimestamps, List<ParsedOffsetQuery> entries) {
         this.isolation = isolation;
@@ -64,6 +67,7 @@ public final class ListOffsetsJson {
             entries.add(new ParsedOffsetQuery(
                     topicName,
                     partition,
+                    TimestampParser.doubt(Long.toString(timestamp)),
                     TopicName.parse(topicName)
                             .map(topic -> new ListOffsetsRequest.OffsetQuery(
                                     new TopicPartition(topic, partition), timestamp, Optional.empty()))));
@@ -100,6 +104,7 @@ public final class ListOffsetsJson {
         for (ParsedOffsetQuery entry : entries) {
             ObjectNode listed =
                     data.addObject().put("topic_name", entry.topicName()).put("partition_id", entry.partition());
+            entry.warning().ifPresent(warning -> listed.put("warning", warning));
             ResultOrError<OffsetLookupResult> answer = entry.request().then(asked -> next.next());
             if (answer instanceof ResultOrError.Success<OffsetLookupResult> success) {
                 PartitionOffsetsJson.putOffset(listed, success.value());

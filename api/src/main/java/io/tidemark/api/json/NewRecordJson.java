@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * A record in the JSON body of a produce request.
@@ -18,16 +20,28 @@ import java.util.Optional;
  * @param entry the parsed record, ready to be appended
  * @param key the key as the client sent it; absent if there is none
  * @param value the value as the client sent it; absent if there is none
+ * @param warnings what the client has probably not meant as it was understood
  */
 public record NewRecordJson(
-        ProduceRecordsRequest.RecordWithPartition entry, Optional<Payload> key, Optional<Payload> value) {
+        ProduceRecordsRequest.RecordWithPartition entry,
+        Optional<Payload> key,
+        Optional<Payload> value,
+        List<String> warnings) {
     static final List<String> FIELDS = List.of("partition_id", "headers", "key", "value", "timestamp");
 
     private static final int MAX_HEADERS = 1_000;
+
+    /** Base64 from an encoder has padding, or mixes upper and lower case. A typed word has neither. */
+    private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z0-9/+]+|[A-Z0-9]+");
+
     private static final Map<String, RecordDataFormat> TYPES = Map.of(
             "BINARY", RecordDataFormat.BINARY,
             "JSON", RecordDataFormat.JSON,
             "STRING", RecordDataFormat.STRING);
+
+    public NewRecordJson {
+        warnings = List.copyOf(warnings);
+    }
 
     /** The key or value of a record, with its type in JSON. The bytes are absent if the client sent null. */
     public record Payload(RecordDataFormat type, Optional<Bytes> bytes) {
@@ -54,7 +68,31 @@ public record NewRecordJson(
                 key.flatMap(Payload::bytes),
                 value.flatMap(Payload::bytes),
                 headers(fields));
-        return new NewRecordJson(new ProduceRecordsRequest.RecordWithPartition(partition, record), key, value);
+        List<String> warnings = new ArrayList<>();
+        fields.value("timestamp")
+                .map(JsonNode::asText)
+                .flatMap(TimestampParser::doubt)
+                .ifPresent(warnings::add);
+        headerDoubt(fields.list("headers", MAX_HEADERS)).ifPresent(warnings::add);
+        return new NewRecordJson(
+                new ProduceRecordsRequest.RecordWithPartition(partition, record), key, value, warnings);
+    }
+
+    /** Returns a warning for the first header whose value is valid base64 only by chance, such as "web". */
+    private static Optional<String> headerDoubt(List<JsonNode> headers) {
+        return IntStream.range(0, headers.size())
+                .filter(i -> !headers.get(i).hasNonNull("text")
+                        && isText(headers.get(i).path("value").asText("")))
+                .mapToObj(i -> "The value of headers[" + i
+                        + "] looks like text, but was decoded as base64. Give text in the field text.")
+                .findFirst();
+    }
+
+    private static boolean isText(String base64) {
+        return (base64.length() % 4 != 0 || WORD.matcher(base64).matches())
+                && !RecordDataFormat.base64(base64)
+                        .map(RecordDataFormat::isReadable)
+                        .orElse(false);
     }
 
     private static Optional<Payload> payload(JsonFieldReader record, String name) {

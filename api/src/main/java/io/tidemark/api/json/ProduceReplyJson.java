@@ -9,14 +9,20 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
 
 /** Writes the response to a produce request. It has a result for each record, in the order of the request. */
 public final class ProduceReplyJson {
     private final String clusterId;
     private final TopicName topic;
+    private final LongFunction<Optional<String>> retentionWarning;
 
-    public ProduceReplyJson(String clusterId, TopicName topic) {
+    /** @param retentionWarning gives the warning for a stored timestamp that is too old for the topic */
+    public ProduceReplyJson(String clusterId, TopicName topic, LongFunction<Optional<String>> retentionWarning) {
+        this.retentionWarning = retentionWarning;
         this.clusterId = clusterId;
         this.topic = topic;
     }
@@ -68,6 +74,11 @@ public final class ProduceReplyJson {
                 .put("timestamp", produced.timestampMs());
         record.key().ifPresent(key -> key.putInto(report.putObject("key")));
         record.value().ifPresent(value -> value.putInto(report.putObject("value")));
+        List<String> warnings = new ArrayList<>(record.warnings());
+        retentionWarning.apply(produced.timestampMs()).ifPresent(warnings::add);
+        if (!warnings.isEmpty()) {
+            report.put("warning", String.join(" ", warnings));
+        }
     }
 
     private static void putProblem(ObjectNode report, ResultOrError<RecordAppendResult> answer) {

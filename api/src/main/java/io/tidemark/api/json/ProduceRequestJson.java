@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The JSON body of a produce request. It has one of two forms:
  *
  * <ul>
- *   <li>A "stream": one JSON object for each record, one after the other, such as {@code {...}{...}}.
+ *   <li>A "stream": one JSON object for each record, one after the other, such as {@code {...}{...}}, or an array of them.
  *   <li>A list: {@code {"entries": [...]}}. Each entry is a record with an id that the client chose.
  * </ul>
  *
@@ -39,7 +39,7 @@ public record ProduceRequestJson(
      * idempotent producer, such as the producer id.
      */
     public static ProduceRequestJson readStream(ApiRequest request, long nowMs) {
-        List<JsonNode> nodes = StrictJsonMapper.readSeveral(request.text(), HttpLimits.MAX_RECORDS);
+        List<JsonNode> nodes = recordNodes(request.text());
         if (nodes.isEmpty()) {
             throw HttpErrorException.badRequest("The body is empty: send one JSON object for each record.");
         }
@@ -52,6 +52,18 @@ public record ProduceRequestJson(
             records.add(NewRecordJson.read(fields, nowMs));
         }
         return new ProduceRequestJson(records, List.of(), IdempotenceAndTransactionFields.read(request, first));
+    }
+
+    private static List<JsonNode> recordNodes(String body) {
+        List<JsonNode> values = StrictJsonMapper.readSeveral(body, HttpLimits.MAX_RECORDS);
+        if (values.size() != 1 || !values.get(0).isArray()) {
+            return values;
+        }
+        if (values.get(0).size() > HttpLimits.MAX_RECORDS) {
+            throw HttpErrorException.badRequest("The array has more than " + HttpLimits.MAX_RECORDS
+                    + " records: send the rest in another request.");
+        }
+        return values.get(0).valueStream().toList();
     }
 
     /** Parses a body of the form {@code {"entries": [...]}}. Each entry is a record with a client-chosen id. */

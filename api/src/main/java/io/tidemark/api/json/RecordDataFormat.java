@@ -87,6 +87,14 @@ public enum RecordDataFormat {
         }
     }
 
+    /** Returns whether the bytes are text for people. */
+    static boolean isReadable(Bytes bytes) {
+        return StrictUtf8Codec.decode(bytes.toByteArray())
+                        .map(RecordDataFormat::readable)
+                        .orElse(BINARY)
+                != BINARY;
+    }
+
     private static RecordDataFormat forText(Optional<RecordDataFormat> wanted, String text) {
         if (wanted.isEmpty()) {
             return readable(text);

@@ -3,6 +3,7 @@ package io.tidemark.api.json;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.NumberParser;
 import io.tidemark.api.http.QueryParameters;
+import io.tidemark.api.http.StrictJsonMapper;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -77,6 +78,11 @@ public final class TimestampParser {
             throw HttpErrorException.badRequest(doubt);
         });
         return query.text(name).map(text -> required(query, name));
+    }
+
+    /** Returns the {@link #doubt} about a time in a field of a JSON body. */
+    public static Optional<String> doubtInField(String body, String name) {
+        return doubt(StrictJsonMapper.read(body).path(name).asText());
     }
 
     /** Returns a message if the text is a number that the client has probably not meant as epoch milliseconds. */

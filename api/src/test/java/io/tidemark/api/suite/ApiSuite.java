@@ -35,6 +35,9 @@ public abstract class ApiSuite {
     class TimeRanges extends TimeRangeRoutesTest {}
 
     @Nested
+    class TypedInput extends TypedInputTest {}
+
+    @Nested
     class Transactions extends TransactionsHandlerTest {}
 
     @Nested

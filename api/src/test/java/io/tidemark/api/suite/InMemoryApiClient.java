@@ -108,6 +108,12 @@ public final class InMemoryApiClient implements AutoCloseable {
         return checked(method, target, headers, body, host.send(method, target, headers, body));
     }
 
+    /** Posts a body in a form that the API accepts, but that its schemas do not have. Checks only the answer. */
+    public HttpAnswer postAsTyped(String target, String contentType, String body) {
+        Map<String, String> headers = Map.of("content-type", contentType);
+        return checked("POST", target, headers, "", host.send("POST", target, headers, body));
+    }
+
     public HttpAnswer sendBinary(String method, String target, Map<String, String> headers, byte[] body) {
         return checked(
                 method,

@@ -101,7 +101,7 @@ abstract class ProduceHandlerTest {
             delimiter = '|',
             value = {
                 "''                                          | The body is empty",
-                "[{}]                                        | Record 1 is not a JSON object",
+                "[[{}]]                                      | Record 1 is not a JSON object",
                 "{} 7                                        | Record 2 is not a JSON object",
                 "{} {                                        | The body is not valid JSON",
                 "{} {\"partition\":0}                        | Record 2 has the unknown field \"partition\"",
@@ -180,6 +180,11 @@ abstract class ProduceHandlerTest {
 
     @Test
     void produceOfABinaryBatchReturnsItsOffsets() {
+        api.send(
+                "PUT",
+                TOPICS + "/orders/configs/retention.ms",
+                Map.of("content-type", "application/json"),
+                "{\"value\":\"-1\"}");
         Bytes batch =
                 BatchWriter.write(List.of(record("a"), record("b")), CompressionCodec.GZIP, Optional.empty(), false);
         api.sendBinary("POST", RAW, OCTETS, batch.toByteArray());

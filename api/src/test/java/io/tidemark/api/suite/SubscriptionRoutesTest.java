@@ -50,6 +50,17 @@ abstract class SubscriptionRoutesTest {
     }
 
     @Test
+    void doubtfulTimeForStartOrSeekGetsAWarning() {
+        assertThat(put(",\"start\":\"20260520\"").json().path("warning").asText())
+                .contains("looks like a date");
+        assertThat(api.post(SUBSCRIPTION + ":seek", "{\"timestamp\":\"1779292800000000\"}")
+                        .json()
+                        .path("warning")
+                        .asText())
+                .contains("looks like microseconds");
+    }
+
+    @Test
     void subscriptionCanBePausedRepositionedResumedAndDeleted() {
         put("");
 

@@ -104,6 +104,54 @@ abstract class TimeRangeRoutesTest {
     }
 
     @Test
+    void pagesOfTextThatGrowsByEscapingStayInTheLimitAndLoseNothing() {
+        AwkwardRecords.createTopic(api.tidemark(), "wide");
+        String quotes = "\"".repeat(1_000_000);
+        AwkwardRecords.append(api.tidemark(), "wide", quotes, quotes, quotes + quotes, "x".repeat(8_000_000), "last");
+
+        List<JsonNode> records = new ArrayList<>();
+        String token = "";
+        do {
+            JsonNode page =
+                    api.get(TOPICS + "/wide/records?page_token=" + token).json();
+            page.path("data").forEach(records::add);
+            token = page.path("next_page_token").asText();
+        } while (!token.isEmpty());
+
+        assertThat(records.stream()
+                        .map(record -> record.at("/value/type").asText() + " "
+                                + record.at("/value/data").asText("").length() + " " + record.has("too_large")))
+                .containsExactly(
+                        "STRING 1000000 false",
+                        "STRING 1000000 false",
+                        "BINARY 2666668 false",
+                        "BINARY 0 true",
+                        "STRING 4 false");
+    }
+
+    @Test
+    void abortedRecordIsMarkedOrHidden() {
+        String cluster = "/v3/clusters/" + InMemoryApiClient.CLUSTER;
+        JsonNode producer = api.post(cluster + "/producers", "{\"transactional_id\":\"pay\"}")
+                .json();
+        String ids = "\"producer_id\":" + producer.path("producer_id") + ",\"producer_epoch\":"
+                + producer.path("producer_epoch");
+        produce("{\"partition_id\":2,\"timestamp\":70,\"transactional_id\":\"pay\",\"base_sequence\":0," + ids + "}");
+        api.post(cluster + "/transactions/pay:end", "{\"committed\":false," + ids + "}");
+
+        assertThat(read("{\"from\":60}").path("data"))
+                .extracting(record -> record.has("aborted"))
+                .containsExactly(false, true);
+        assertThat(timestamps(read("{\"from\":60,\"isolation_level\":\"read_committed\"}")))
+                .isEqualTo("60");
+        assertThat(api.get(TOPIC + "/histogram?from=60&buckets=1&isolation_level=read_committed")
+                        .json()
+                        .at("/data/0/at_most")
+                        .intValue())
+                .isEqualTo(1);
+    }
+
+    @Test
     void histogramHasEmptyBucketsToo() {
         JsonNode histogram =
                 api.get(TOPIC + "/histogram?from=0&to=120&buckets=3").json();

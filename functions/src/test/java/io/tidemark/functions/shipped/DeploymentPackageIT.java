@@ -163,7 +163,7 @@ class DeploymentPackageIT {
 
     @Test
     void eachInvocationPrintsOneLineOfMetrics() throws InterruptedException {
-        create("measured", "{}");
+        create("measured", "{\"name\":\"retention.ms\",\"value\":\"-1\"}");
         byte[] batch = batch(5_000);
         call("produce", post(TOPICS + "/measured/partitions/0/records", batch), 200);
         call("produce", post(TOPICS + "/measured/partitions/7/records", batch), 404);

@@ -10,6 +10,7 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RestResourcePathAndName;
+import io.tidemark.api.json.TimestampParser;
 import io.tidemark.server.groups.GroupLagReader.Lag;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,8 +115,11 @@ public final class ConsumerGroupHttpApi {
     }
 
     private ObjectNode reset(ApiRequest request) throws ExecutionException, InterruptedException {
-        return offsets(
-                id(request), GroupOffsetResetRequest.read(request.body().utf8()).apply(admin, tidemark, id(request)));
+        String body = request.body().utf8();
+        ObjectNode json =
+                offsets(id(request), GroupOffsetResetRequest.read(body).apply(admin, tidemark, id(request)));
+        TimestampParser.doubtInField(body, "timestamp").ifPresent(doubt -> json.put("warning", doubt));
+        return json;
     }
 
     private RestResourcePathAndName resource(String groupId) {
