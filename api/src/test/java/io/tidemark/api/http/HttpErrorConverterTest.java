@@ -18,9 +18,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HttpErrorConverterTest {
     /**
      * Errors that are retriable in Kafka, but not over HTTP. In Kafka, a retry after "unknown topic" can succeed,
-     * because brokers learn about new topics with a delay. Tidemark has no such delay.
+     * because brokers learn about new topics with a delay. Tidemark has no such delay. A damaged batch stays damaged.
      */
-    private static final Set<KafkaError> RETRIABLE_ONLY_IN_KAFKA = EnumSet.of(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+    private static final Set<KafkaError> RETRIABLE_ONLY_IN_KAFKA =
+            EnumSet.of(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, KafkaError.CORRUPT_MESSAGE);
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
