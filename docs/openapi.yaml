@@ -725,7 +725,8 @@ paths:
             * `earliest`: the log start offset.
             * `latest`: the next offset to be written; with `read_committed`, the last stable offset.
             * `earliest_and_latest`: both, without timestamps.
-            * `timestamp`: the first record, in offset order, at or after the time in `timestamp`.
+            * `timestamp`: the first record, in offset order, at or after the time in `timestamp`. As in Kafka, it can
+              be a transaction marker.
             * `max_timestamp`: the first record with the largest timestamp.
             * `earliest_local`, `earliest_pending_upload`: the first offset that is not in a segment yet.
             * `latest_tiered`: the last offset in a segment.
