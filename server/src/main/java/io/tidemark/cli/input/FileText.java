@@ -97,7 +97,8 @@ final class FileText extends Reader {
         for (int i = offset; i < offset + count; i++) {
             if (target[i] == '\n') {
                 line++;
-            } else if (target[i] == UNDECODABLE || target[i] == 0) {
+            } else if (target[i] == UNDECODABLE || (target[i] == 0 && line == 1)) {
+                // UTF-16 has zero bytes from the first line on. Later ones are data, as in a log after a crash.
                 throw new InputException(
                         line,
                         "this is not " + encoding + " text. Name the encoding, such as --encoding "

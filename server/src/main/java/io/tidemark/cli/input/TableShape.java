@@ -30,11 +30,23 @@ record TableShape(CSVFormat syntax, int columns, long rows, int titleRows) {
                         .map(separator -> syntax.setDelimiter(separator).get());
         // Of equal candidates the first wins, because commas are the most common in ordinary text.
         return candidates
-                .map(candidate -> of(beginning, candidate))
+                .map(candidate -> of(beginning, withSpaces(beginning, candidate)))
                 .max(Comparator.comparing((TableShape shape) -> shape.columns > 1)
                         .thenComparingLong(TableShape::rows)
                         .thenComparingInt(TableShape::columns))
                 .orElseThrow();
+    }
+
+    /** If a space follows each separator of the header, such spaces are not part of the values. */
+    private static CSVFormat withSpaces(String beginning, CSVFormat syntax) {
+        String separator = syntax.getDelimiterString();
+        boolean hasSpaces = beginning
+                .lines()
+                .filter(line -> line.contains(separator))
+                .limit(1)
+                .allMatch(line -> line.contains(separator + " ")
+                        && !line.replace(separator + " ", "").contains(separator));
+        return syntax.builder().setIgnoreSurroundingSpaces(hasSpaces).get();
     }
 
     private static TableShape of(String beginning, CSVFormat syntax) {

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TimeZone;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the times of one file, from its first record to its last. Used for one pass. */
@@ -34,6 +35,7 @@ final class TimeParser {
     private static final long EARLIEST_NUMBER_MS =
             Instant.parse("2001-01-01T00:00:00Z").toEpochMilli();
     private static final List<String> UNITS = List.of("seconds", "milliseconds", "microseconds", "nanoseconds");
+    private static final Pattern SPREADSHEET_DAYS = Pattern.compile("\\d{5}([.,]\\d+)?");
     private static final String MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec";
     private static final Duration MAX_STEP_BACK_WITHOUT_YEAR = Duration.ofDays(7);
 
@@ -172,6 +174,10 @@ final class TimeParser {
     }
 
     private long fromSpelling(String text) {
+        if (SPREADSHEET_DAYS.matcher(text).matches()) {
+            throw new UnclearTimeException(
+                    "looks like a spreadsheet's count of days. Format the column as a date, and save the file again.");
+        }
         if (TimeSpellings.isNumber(text)) {
             return fromNumber(new BigDecimal(text));
         }
@@ -179,7 +185,7 @@ final class TimeParser {
                 .whole(text)
                 .orElseThrow(
                         () -> new UnclearTimeException(
-                                "is not in a clear spelling. Give --time-format, such as 'yy/MM/dd HH:mm:ss', or name another field with --time."));
+                                "is not in a clear spelling. Give --time-format, such as 'yy/MM/dd HH:mm:ss', name another field with --time, or remove a row of totals or units."));
         Matcher groups = found.groups();
         LocalDateTime local = LocalDateTime.of(date(found), clock(groups));
         String abbreviation = groups.group("abbreviation");

@@ -46,6 +46,7 @@ class InputFileTest {
                 "\uFEFF" + CSV,
                 CSV.replace("\n", "\r\n"),
                 CSV.strip(),
+                CSV.replaceAll(",(?! )", ", "),
                 CSV.replaceAll(",(?! )", ";"),
                 CSV.replaceAll(",(?! )", "\t"),
                 CSV.replaceAll(",(?! )", "|"),
@@ -129,6 +130,7 @@ class InputFileTest {
             a.csv   | phone,v~1709968502,1                      | --time
             a.csv   | ts,v~1709968502,1~1709968502000,2         | line 3: the time "1709968502000" is in milliseconds
             a.csv   | ts,v~20240309081502,1                     | not between 2001 and now
+            a.csv   | t,v~2024-03-09,1~45360.34,2               | count of days
             a.csv   | t,T~2024-03-09,1                          | the name "T" twice
             a.csv   | t,v~2024-03-09,1~2024-03-09,1,2           | line 3: the row has 3 fields
             a.csv   | t,v~2024-03-09,1~2024-03-09,"1~           | line 3: a quote is not closed
