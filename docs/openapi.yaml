@@ -426,7 +426,9 @@ paths:
           schema: {type: integer, format: int32, minimum: 1}
         - name: page_token
           in: query
-          description: from the page before; only `limit` and the formats may differ from the first request
+          description: |
+            From the page before; only `limit` and the formats may differ from the first request. A read that follows
+            can begin with `latest`, to get only the records that are appended from now on.
           schema: {type: string}
         - name: key_format
           in: query

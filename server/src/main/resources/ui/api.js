@@ -15,6 +15,7 @@ async function call(path, options) {
   try {
     response = await fetch(path, options);
   } catch {
+    options?.signal?.throwIfAborted();
     throw new ApiError(0, 'The server does not answer. Is it still running?');
   }
   const text = await response.text();
@@ -37,13 +38,19 @@ export async function connect() {
   cluster = (await call('/v3/clusters')).data[0].metadata.self;
 }
 
-const withBody = (method) => (path, body) =>
-  call(cluster + path, { method, headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) });
-
-export const get = (path) => call(cluster + path);
-export const post = withBody('POST');
+export const get = (path, signal) => call(cluster + path, { signal });
+export const post = (path, body, signal) =>
+  call(cluster + path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body), signal });
+export const remove = (path) => call(cluster + path, { method: 'DELETE' });
 export const url = (path) => location.origin + cluster + path;
 export const topicPath = (topic) => `/topics/${encodeURIComponent(topic)}`;
+
+/** Adds the parameters that are not undefined. */
+export function withQuery(path, parameters) {
+  const pairs = Object.entries(parameters).filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${encodeURIComponent(value).replaceAll('%3A', ':')}`);
+  return `${path}?${pairs.join('&')}`;
+}
 
 /** Returns the answer to a GET request; undefined if the server does not have this part of the API. */
 export async function getIfKnown(path) {
@@ -77,7 +84,7 @@ export async function offsets(lookups) {
   const requests = [];
   for (let i = 0; i < lookups.length; i += MAX_LOOKUPS) {
     const partitions = lookups.slice(i, i + MAX_LOOKUPS).map((lookup) => ({
-      topic_name: lookup.topic, partition_id: lookup.partition, timestamp: accepted(lookup.timestamp),
+      topic_name: lookup.topic, partition_id: lookup.partition, timestamp: lookup.timestamp,
     }));
     requests.push(post('/offsets:list', { include_timestamps: true, partitions }));
   }
@@ -89,17 +96,12 @@ export async function offsets(lookups) {
   return answers;
 }
 
-/**
- * Returns the timestamp, or another one if the API would reject it. The API rejects times between January 1970 and
- * March 1973, because they look like seconds.
- */
-function accepted(timestamp) {
-  return timestamp >= 1e9 && timestamp < 1e11 ? 1e11 : Math.round(timestamp);
+/** Returns a text as one word for a shell. Control characters become escapes, so they do not act on a terminal. */
+export function quote(text) {
+  const escape = (character) => [...new TextEncoder().encode(character)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
+  return `'${text.replaceAll("'", "'\\''").replace(/\p{Cc}/gu, (character) => `'$'${escape(character)}''`)}'`;
 }
 
-/** Returns the shell command for a request. */
-export function curl(path, body) {
-  const quote = (text) => `'${text.replaceAll("'", "'\\''")}'`;
-  const data = body === undefined ? '' : ` -H 'Content-Type: application/json' -d ${quote(JSON.stringify(body))}`;
-  return `curl -s ${quote(url(path))}${data}`;
-}
+export const curlGet = (paths) => `curl -s ${paths.map((path) => quote(url(path))).join(' \\\n  ')}`;
+export const curlEvents = (path) => `curl -sN -H 'Accept: text/event-stream' ${quote(url(path))}`;
+export const curlPost = (path, body) => `${curlGet([path])} -H 'Content-Type: application/json' -d ${quote(JSON.stringify(body))}`;

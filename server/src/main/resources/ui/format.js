@@ -3,14 +3,34 @@ const DAY = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'short',
 const MOMENT = new Intl.DateTimeFormat(undefined, {
   day: 'numeric', month: 'short', year: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23',
 });
+const DAY_AND_MINUTE = new Intl.DateTimeFormat(undefined, {
+  day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit', hourCycle: 'h23',
+});
 const UNITS = [[86_400_000, 'day'], [3_600_000, 'hour'], [60_000, 'minute'], [1_000, 'second']];
 
 export const ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 export const number = (value) => NUMBER.format(value);
 export const day = (ms) => DAY.format(ms);
+export const dayAndMinute = (ms) => DAY_AND_MINUTE.format(ms);
 export const moment = (ms) => MOMENT.format(ms);
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '' : 's'}`;
+
+/** The API takes no later time as text. */
+export const LAST_TIME = Date.UTC(9999, 11, 31);
+
+/** Returns a time in UTC as the API takes it; an empty text for a timestamp that is no such time. */
+export const iso = (ms) => (ms >= 0 && ms <= LAST_TIME ? new Date(ms).toISOString() : '');
+
+/** Returns a number of records that the server has counted, exactly or between two bounds. */
+export const counted = ({ at_least: least, at_most: most }) =>
+  (least === most ? count(most, 'record') : `${number(least)} to ${count(most, 'record')}`);
+
+/** Returns a length of time in the largest unit that divides it, such as "36 hours". */
+export function duration(ms) {
+  const [length, unit] = UNITS.find(([least]) => ms % least === 0) ?? [1, 'millisecond'];
+  return count(ms / length, unit);
+}
 
 export function size(bytes) {
   const units = ['B', 'KB', 'MB', 'GB', 'TB'];

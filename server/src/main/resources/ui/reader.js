@@ -1,86 +1,119 @@
-/** Reads records of one or more partitions in the order of their times. */
+/**
+ * The sources of the table. Each has `order`, `next()`, which returns some records and whether they are the last,
+ * and `command()`, which returns the curl command for the same records.
+ */
 
-import { get, topicPath } from './api.js';
+import { curlGet, get, post, topicPath, withQuery } from './api.js';
 
-const FORMATS = 'key_format=string&value_format=string';
+export const AS_TEXT = { key_format: 'string', value_format: 'string' };
 
-/** Reads the records of a partition from one offset up to another, in pages. */
-async function* forward(topic, { partition, start, end }, pageSize) {
-  let offset = start;
-  while (offset < end) {
-    const query = `offset=${offset}&limit=${Math.min(pageSize, end - offset)}&${FORMATS}`;
-    const page = await get(`${topicPath(topic)}/partitions/${partition}/records?${query}`);
-    for (const record of page.data) {
-      if (record.offset >= end) {
-        return;
+/** Yields the pages of a range. A page can be empty before the end. */
+export async function* rangePages(topic, query, signal) {
+  let token;
+  do {
+    const page = await post(`${topicPath(topic)}/records:read`, { ...query, ...AS_TEXT, page_token: token }, signal);
+    token = page.next_page_token;
+    yield page;
+  } while (token);
+}
+
+/** The records between two times, or with a text. The server selects them. */
+export function range(topic, query, pageSize, signal) {
+  const pages = rangePages(topic, { ...query, limit: pageSize }, signal);
+  return {
+    order: 'oldest first',
+    async next() {
+      const { value: page } = await pages.next();
+      return { records: page.data, isLast: !page.next_page_token };
+    },
+    command: () => curlGet([withQuery(`${topicPath(topic)}/records`, { ...query, ...AS_TEXT })]),
+  };
+}
+
+/** The records of one partition from an offset on. */
+export function fromOffset(topic, partition, offset, pageSize, signal) {
+  const start = Math.max(offset, partition.log_start_offset);
+  const records = forward(topic, partition.partition_id, start, partition.high_watermark, pageSize, signal);
+  return byOffsets(topic, records, 'oldest first', pageSize);
+}
+
+/** The records at the ends of the partitions. A range cannot be read backwards, so this reads by offset. */
+export function newest(topic, partitions, pageSize, signal) {
+  const share = Math.ceil((2 * pageSize) / (partitions.length + 1));
+  const sources = partitions.map((partition) => backward(topic, partition, share, signal));
+  return byOffsets(topic, newestOf(sources), 'newest first', pageSize);
+}
+
+function byOffsets(topic, records, order, pageSize) {
+  const taken = new Map();
+  let ahead;
+  return {
+    order,
+    async next() {
+      const page = [];
+      for (ahead ??= await records.next(); !ahead.done && page.length < pageSize; ahead = await records.next()) {
+        const { partition_id: partition, offset } = ahead.value;
+        const before = taken.get(partition) ?? { offset, limit: 0 };
+        taken.set(partition, { offset: Math.min(offset, before.offset), limit: before.limit + 1 });
+        page.push(ahead.value);
       }
-      yield record;
-    }
+      return { records: page, isLast: ahead.done };
+    },
+    command: () => curlGet(taken.size
+      ? [...taken].map(([partition, part]) => partitionPath(topic, partition, part))
+      : [`${topicPath(topic)}/records`]),
+  };
+}
+
+const partitionPath = (topic, partition, query) =>
+  withQuery(`${topicPath(topic)}/partitions/${partition}/records`, { ...query, ...AS_TEXT });
+
+async function* pagesBetween(topic, partition, start, end, query, signal) {
+  for (let offset = start; offset < end;) {
+    const page = await get(partitionPath(topic, partition, { offset, limit: end - offset, ...query }), signal);
     if (page.next_offset <= offset) {
       return;
     }
+    yield { ...page, data: page.data.filter((record) => record.offset < end) };
     offset = page.next_offset;
   }
 }
 
-/** Reads the records of a partition from one offset up to another, in pages, beginning with the newest record. */
-async function* backward(topic, { partition, start, end }, pageSize) {
+/** A partition's route does not mark aborted records. They are the stable records that `read_committed` leaves out. */
+async function* forward(topic, partition, start, end, limit, signal) {
+  for await (const page of pagesBetween(topic, partition, start, end, { limit }, signal)) {
+    const stable = page.data.filter((record) => record.offset < page.last_stable_offset);
+    const aborted = new Set(stable.map((record) => record.offset));
+    if (stable.length) {
+      const query = { isolation_level: 'read_committed' };
+      for await (const { data } of pagesBetween(topic, partition, stable[0].offset, stable.at(-1).offset + 1, query, signal)) {
+        data.forEach((record) => aborted.delete(record.offset));
+      }
+    }
+    yield* page.data.map((record) => ({ ...record, aborted: aborted.has(record.offset) }));
+  }
+}
+
+async function* backward(topic, { partition_id: partition, log_start_offset: start, high_watermark: end }, pageSize, signal) {
   for (let last = end; last > start; last -= pageSize) {
     const page = [];
-    for await (const record of forward(topic, { partition, start: Math.max(start, last - pageSize), end: last }, pageSize)) {
+    for await (const record of forward(topic, partition, Math.max(start, last - pageSize), last, pageSize, signal)) {
       page.push(record);
     }
     yield* page.reverse();
   }
 }
 
-/**
- * Reads the records of several partitions together, ordered by time.
- *
- * @param parts for each partition, where to start and end
- */
-export async function* records(topic, parts, isNewestFirst, pageSize) {
-  const read = isNewestFirst ? backward : forward;
-  const sources = parts.filter((part) => part.start < part.end).map((part) => read(topic, part, pageSize));
-  const heads = [];
-  const sign = isNewestFirst ? -1 : 1;
+/** Merges sources. Always continues with the one whose next record is the newest. */
+async function* newestOf(sources) {
+  const heads = await Promise.all(sources.map((source) => source.next()));
   for (;;) {
-    // Reads the next page of a partition only when one of its records is needed.
-    await Promise.all(sources.map(async (source, i) => (heads[i] ??= await source.next())));
-    let next = -1;
-    heads.forEach((head, i) => {
-      const isEarlier = next < 0 || sign * (head.value?.timestamp - heads[next].value.timestamp) < 0;
-      if (!head.done && isEarlier) {
-        next = i;
-      }
-    });
-    if (next < 0) {
+    const times = heads.map((head) => (head.done ? -Infinity : head.value.timestamp));
+    const next = times.indexOf(Math.max(...times));
+    if (heads[next].done) {
       return;
     }
     yield heads[next].value;
-    heads[next] = undefined;
+    heads[next] = await sources[next].next();
   }
-}
-
-/** Returns key, value and headers as one text, in which the user can search. */
-export function searchable(record) {
-  const headers = record.headers.map((header) => `${header.name}: ${text(header.value)}`);
-  return [record.key.data, record.value.data, ...headers].join('\n').toLowerCase();
-}
-
-/** Returns the text of a header, whose value is base64. */
-export function text(base64) {
-  if (!base64) {
-    return '';
-  }
-  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    return base64;
-  }
-}
-
-export function base64(string) {
-  return btoa(String.fromCharCode(...new TextEncoder().encode(string)));
 }

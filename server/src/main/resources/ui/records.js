@@ -1,49 +1,53 @@
-import { curl, topicPath, url } from './api.js';
+import { curlEvents, get, topicPath, url, withQuery } from './api.js';
 import { copyButton, h } from './dom.js';
-import { count, moment, number } from './format.js';
-import { records, searchable, text } from './reader.js';
-import { positions } from './times.js';
+import { exportRecords } from './export.js';
+import { count, iso } from './format.js';
+import { AS_TEXT, fromOffset, newest, range } from './reader.js';
+import { recordRow } from './row.js';
 
 const PAGE = 100;
 
-/** A search reads this many records. Then the page asks the user whether to continue. */
-const MAX_SEARCHED = 5_000;
+/** After this many requests without a full page, the user decides whether a search goes on. */
+const MAX_REQUESTS = 5;
 
-/**
- * Maximum number of partitions in the live view. Each needs a connection, and browsers allow only six to one server.
- */
-const MAX_FOLLOWED = 4;
-
+/** The newest records need requests for each partition. With more partitions, the table begins with the oldest. */
 const MAX_MERGED = 24;
 
-/** A key or value with more characters is shown only in part, until the user opens it. */
-const LONG_TEXT = 400;
+/** The live view drops its oldest rows beyond these limits. */
+const MAX_LIVE_ROWS = 500;
+const MAX_LIVE_CHARACTERS = 10_000_000;
 
-/** The table of records, with search and live view. */
+/** The table of records, with search, live view and export. */
 export class RecordTable {
+  /** Ends the requests for what the table shows now. */
+  #reading = new AbortController();
+  #open = new AbortController();
+
   constructor(topic, partitions) {
     this.topic = topic;
     this.partitions = partitions;
-    this.run = 0;
-    this.streams = [];
     this.search = h('input', {
-      type: 'search', placeholder: 'Search in key, value and headers', 'aria-label': 'Search',
+      type: 'search', placeholder: 'Exact text in key or value', 'aria-label': 'Search',
       'aria-keyshortcuts': '/', input: () => this.#searchSoon(),
     });
-    this.partition = h('select', { 'aria-label': 'Partition', change: () => this.#chooseAgain() },
-      partitions.length <= MAX_MERGED ? h('option', { value: '' }, 'All partitions') : null,
+    this.partition = h('select', { 'aria-label': 'Partition', change: () => this.#choosePartition() },
+      h('option', { value: '' }, 'All partitions'),
       partitions.map(({ partition_id: id }) => h('option', { value: id }, `Partition ${id}`)));
     this.partition.hidden = partitions.length === 1;
     this.offset = h('input', {
-      type: 'number', min: 0, placeholder: 'Offset', 'aria-label': 'Begin at offset', change: () => this.#chooseAgain(),
+      type: 'number', min: 0, placeholder: 'Offset', 'aria-label': 'Begin at offset', change: () => this.#chooseOffset(),
     });
     this.followButton = h('button', { type: 'button', class: 'quiet-button', 'aria-pressed': 'false', click: () => this.#toggleFollow() }, 'Follow live');
+    this.exportChoice = h('select', { 'aria-label': 'Export', change: () => this.#export() },
+      h('option', { value: '' }, 'Export…'), h('option', { value: 'csv' }, 'CSV'), h('option', { value: 'jsonl' }, 'JSON Lines'));
+    this.exportStatus = h('p', { class: 'caption export', 'aria-live': 'polite' });
     this.status = h('p', { class: 'caption', role: 'status' }, 'Loading…');
     this.body = h('tbody');
-    this.more = h('button', { type: 'button', hidden: true, click: () => this.#load() });
+    this.more = h('button', { type: 'button', hidden: true, click: () => this.#reporting(() => this.#load()) });
     this.element = h('div', {},
-      h('div', { class: 'toolbar' }, this.search, this.partition, this.offset, this.followButton,
-        copyButton('Copy query as curl', () => this.#command())),
+      h('div', { class: 'toolbar' }, this.search, this.partition, this.offset, this.followButton, this.exportChoice,
+        copyButton('Copy query as curl', () => this.command())),
+      this.exportStatus,
       this.status,
       h('table', { class: 'records' },
         h('thead', {}, h('tr', {}, ['Time', partitions.length > 1 ? 'Partition, offset' : 'Offset', 'Key', 'Value']
@@ -59,245 +63,206 @@ export class RecordTable {
     await this.#restart();
   }
 
-  /** Ends the live view. */
+  /** Ends all requests. */
   close() {
-    this.run += 1;
-    this.#stopFollowing();
+    clearTimeout(this.timer);
+    this.#reading.abort();
+    this.#open.abort();
   }
 
-  #chosenPartitions() {
-    return this.partitions.filter(({ partition_id: id }) => !this.partition.value || String(id) === this.partition.value);
+  /** Returns what the user has chosen, as parameters of a range. */
+  #query() {
+    return {
+      from: this.selection && iso(this.selection.from),
+      to: this.selection && iso(this.selection.to),
+      partition: this.partition.value || undefined,
+      contains: this.search.value || undefined,
+    };
   }
 
-  #chooseAgain() {
-    if (this.offset.value && !this.partition.value) {
-      this.partition.value = this.partitions[0].partition_id;
+  #choosePartition() {
+    if (!this.partition.value) {
+      this.offset.value = '';
+    }
+    return this.#refresh();
+  }
+
+  #chooseOffset() {
+    if (this.offset.value) {
+      this.partition.value ||= '0';
+      this.search.value = '';
     }
     return this.#restart();
   }
 
   #searchSoon() {
+    this.offset.value = '';
     clearTimeout(this.timer);
-    this.timer = setTimeout(() => this.#restart(), 250);
+    this.timer = setTimeout(() => this.#refresh(), 250);
+  }
+
+  #refresh() {
+    return this.isLive ? this.#follow() : this.#restart();
+  }
+
+  /** Ends the requests for the old content, and returns the signal for the new one. */
+  #begin(isLive) {
+    this.#reading.abort();
+    this.#reading = new AbortController();
+    this.isLive = isLive;
+    this.followButton.setAttribute('aria-pressed', isLive);
+    this.followButton.textContent = isLive ? 'Stop' : 'Follow live';
+    this.#enableExport();
+    this.more.hidden = true;
+    this.shown = 0;
+    return this.#reading.signal;
+  }
+
+  /** Runs a read, and shows its error unless the table has gone on to other content. */
+  async #reporting(read) {
+    const { signal } = this.#reading;
+    try {
+      await read();
+    } catch (error) {
+      if (!signal.aborted) {
+        this.status.textContent = error.message;
+        this.more.hidden = true;
+      }
+    }
   }
 
   async #restart() {
-    this.#stopFollowing();
-    const run = ++this.run;
-    const chosen = this.#chosenPartitions();
-    this.isNewestFirst = !this.selection && !this.offset.value;
-    const parts = await this.#parts(chosen);
-    if (run !== this.run) {
-      return;
+    const signal = this.#begin(false);
+    this.status.textContent = 'Loading…';
+    await this.#reporting(async () => {
+      const source = await this.#source(signal);
+      signal.throwIfAborted();
+      this.source = source;
+      this.command = source.command;
+      await this.#load();
+    });
+  }
+
+  async #source(signal) {
+    const query = this.#query();
+    const isTooWide = !query.partition && this.partitions.length > MAX_MERGED;
+    if (!this.offset.value && (query.from || query.contains || isTooWide)) {
+      return range(this.topic, query, PAGE, signal);
     }
-    this.parts = parts;
-    this.total = parts.reduce((sum, part) => sum + Math.max(0, part.end - part.start), 0);
-    this.words = this.#searchedWords();
-    const pageSize = this.words.length || this.selection ? 1000 : Math.max(10, Math.ceil(PAGE / chosen.length));
-    this.source = records(this.topic, parts, this.isNewestFirst, pageSize);
-    this.read = 0;
-    this.shown = 0;
-    await this.#load();
-  }
-
-  #searchedWords() {
-    return this.search.value.toLowerCase().split(/\s+/).filter((word) => word);
-  }
-
-  /** Returns whether the record contains all words that the user searches for. */
-  #hasWords(record) {
-    const content = this.words.length ? searchable(record) : '';
-    return this.words.every((word) => content.includes(word));
-  }
-
-  #hasSelectedTime({ timestamp }) {
-    return !this.selection || (timestamp >= this.selection.from && timestamp < this.selection.to);
-  }
-
-  /** Returns the offsets at which to begin and end in each partition. */
-  async #parts(chosen) {
-    if (this.offset.value) {
-      return chosen.map((partition) => ({
-        partition: partition.partition_id,
-        start: Math.max(Number(this.offset.value), partition.log_start_offset),
-        end: partition.high_watermark,
-      }));
-    }
-    if (!this.selection) {
-      return chosen.map((partition) => (
-        { partition: partition.partition_id, start: partition.log_start_offset, end: partition.high_watermark }));
-    }
-    // Records need not be in the order of their timestamps. So the search goes on after a record that is too new.
-    const at = await positions(this.topic, chosen, [this.selection.from]);
-    return chosen.map((partition, i) => (
-      { partition: partition.partition_id, start: at[i][0], end: partition.high_watermark }));
+    const { data } = await get(`${topicPath(this.topic)}/partitions`, signal);
+    const chosen = data.filter(({ partition_id: id }) => !query.partition || String(id) === query.partition);
+    return this.offset.value
+      ? fromOffset(this.topic, chosen[0], Math.floor(this.offset.value), PAGE, signal)
+      : newest(this.topic, chosen, PAGE, signal);
   }
 
   async #load() {
-    const { run } = this;
-    const rows = [];
-    const readBefore = this.read;
+    const { signal } = this.#reading;
+    const records = [];
+    let isLast = false;
     this.more.disabled = true;
-    let isDone = false;
-    while (rows.length < PAGE && this.read - readBefore < MAX_SEARCHED) {
-      const next = await this.source.next();
-      if (run !== this.run) {
-        return;
-      }
-      if (next.done) {
-        isDone = true;
-        break;
-      }
-      this.read += 1;
-      if (this.#hasSelectedTime(next.value) && this.#hasWords(next.value)) {
-        rows.push(this.#row(next.value));
-      }
+    for (let i = 0; i < MAX_REQUESTS && records.length < PAGE && !isLast; i++) {
+      const page = await this.source.next();
+      signal.throwIfAborted();
+      records.push(...page.records);
+      isLast = page.isLast;
     }
     if (!this.shown) {
       this.body.replaceChildren(); // removes the old rows only when the new ones are ready, so that the page does not jump
     }
-    this.body.append(...rows);
-    this.shown += rows.length;
+    this.body.append(...records.map((record) => this.#row(record)));
+    this.shown += records.length;
     this.more.disabled = false;
-    this.more.hidden = isDone || this.read >= this.total;
-    this.more.textContent = rows.length < PAGE ? 'Search further' : 'Show more';
-    this.status.textContent = this.#summary(isDone || this.read >= this.total);
-  }
-
-  #summary(isDone) {
-    if (!this.total) {
-      return 'No records here.';
-    }
-    const order = this.isNewestFirst ? ', newest first' : ', oldest first';
-    if (this.words.length || this.selection) {
-      const found = this.words.length ? `${number(this.shown)} matching` : count(this.shown, 'record');
-      return isDone
-        ? `${found}${order}`
-        : `${found} so far${order}. Not searched yet: ${count(this.total - this.read, 'record')}.`;
-    }
-    return isDone && this.shown < this.total
-      ? `${count(this.shown, 'record')}${order}` // offsets can have gaps, so the total can be too high
-      : `${number(this.shown)} of ${count(this.total, 'record')}${order}`;
+    this.more.hidden = isLast;
+    this.more.textContent = records.length < PAGE ? 'Search further' : 'Show more';
+    const found = count(this.shown, this.search.value ? 'matching record' : 'record');
+    this.status.textContent = isLast && !this.shown ? 'No records here.' : `${found}${isLast ? '' : ' so far'}, ${this.source.order}`;
   }
 
   #row(record) {
-    const place = this.partitions.length > 1 ? `${record.partition_id}, ${record.offset}` : record.offset;
-    return h('tr', {},
-      h('td', { class: 'time' }, h('time', { datetime: new Date(record.timestamp).toISOString(), title: new Date(record.timestamp).toISOString() }, moment(record.timestamp))),
-      h('td', { class: 'offset' }, place),
-      h('td', { class: 'key' }, payload(record.key)),
-      h('td', { class: 'value' }, payload(record.value), headers(record.headers)));
+    return recordRow(record, this.partitions.length > 1);
   }
 
-  #command() {
-    const [first] = this.parts;
-    const query = this.selection
-      ? `from=${new Date(this.selection.from).toISOString()}`
-      : `offset=${this.offset.value ? first.start : Math.max(first.start, first.end - PAGE)}`;
-    return curl(`${topicPath(this.topic)}/partitions/${first.partition}/records?${query}&limit=${PAGE}`);
+  #toggleFollow() {
+    if (this.isLive) {
+      this.#stopFollowing('Stopped');
+    } else {
+      this.#follow();
+    }
   }
 
-  async #toggleFollow() {
-    if (this.streams.length) {
-      this.#stopFollowing();
-      return;
-    }
-    const chosen = this.#chosenPartitions();
-    if (chosen.length > MAX_FOLLOWED) {
-      this.status.textContent = `Choose one of the ${chosen.length} partitions to follow it.`;
-      this.partition.focus();
-      return;
-    }
-    this.run += 1;
+  #stopFollowing(reason) {
+    const arrived = count(this.shown, 'new record');
+    this.#begin(false);
+    this.status.textContent = `${reason} after ${arrived}.`;
+  }
+
+  /** Shows the records that are appended from now on, whatever their timestamps are. */
+  #follow() {
+    this.offset.value = '';
+    const signal = this.#begin(true);
+    const { partition, contains } = this.#query();
+    const path = withQuery(`${topicPath(this.topic)}/records`, { partition, contains, page_token: 'latest', ...AS_TEXT });
+    this.command = () => curlEvents(path);
     this.body.replaceChildren();
-    this.more.hidden = true;
-    this.followButton.setAttribute('aria-pressed', 'true');
-    this.followButton.textContent = 'Stop';
-    this.status.textContent = 'Waiting for new records…';
-    this.words = this.#searchedWords();
-    this.shown = 0;
-    this.streams = chosen.map(({ partition_id: id }) => {
-      const query = 'offset=latest&key_format=string&value_format=string';
-      const stream = new EventSource(url(`${topicPath(this.topic)}/partitions/${id}/records?${query}`));
-      stream.onmessage = (event) => this.#arrived(JSON.parse(event.data));
-      return stream;
+    this.status.textContent = 'Connecting…';
+    const stream = new EventSource(url(`${path}&limit=${MAX_LIVE_ROWS}`));
+    signal.addEventListener('abort', () => stream.close());
+    // After a lost connection, the server repeats the records since its last checkpoint. So they wait for the next one.
+    let waiting = [];
+    stream.onmessage = (event) => waiting.push(event.data);
+    stream.addEventListener('checkpoint', () => this.#arrived(waiting.splice(0)));
+    stream.onerror = () => {
+      waiting = [];
+      if (stream.readyState === EventSource.CLOSED) {
+        this.#stopFollowing('The server ended the live view');
+      } else {
+        this.status.textContent = 'The connection is lost. Connecting again…';
+      }
+    };
+  }
+
+  #arrived(events) {
+    for (const json of events) {
+      const row = this.#row(JSON.parse(json));
+      row.classList.add('new');
+      row.dataset.characters = json.length;
+      this.body.prepend(row);
+    }
+    let characters = 0;
+    [...this.body.children].forEach((row, i) => {
+      characters += Number(row.dataset.characters);
+      if (i >= MAX_LIVE_ROWS || characters > MAX_LIVE_CHARACTERS) {
+        row.remove();
+      }
     });
+    this.shown += events.length;
+    this.status.textContent = this.shown ? `${count(this.shown, 'new record')}, newest first` : 'Waiting for new records…';
   }
 
-  #arrived(record) {
-    if (!this.#hasWords(record)) {
-      return;
-    }
-    const row = this.#row(record);
-    row.classList.add('new');
-    this.body.prepend(row);
-    this.shown += 1;
-    this.status.textContent = `${count(this.shown, 'new record')}, newest first`;
-    while (this.body.children.length > 5 * PAGE) {
-      this.body.lastChild.remove();
-    }
+  /** An export is a range. Neither the live view nor a start at an offset is one. */
+  #enableExport() {
+    this.exportChoice.disabled = Boolean(this.isExporting || this.isLive || this.offset.value);
   }
 
-  #stopFollowing() {
-    this.streams.forEach((stream) => stream.close());
-    this.streams = [];
-    this.followButton.setAttribute('aria-pressed', 'false');
-    this.followButton.textContent = 'Follow live';
+  async #export() {
+    const format = this.exportChoice.value;
+    const progress = (records) => (this.exportStatus.textContent = `Exporting: ${count(records, 'record')}…`);
+    this.exportChoice.value = '';
+    this.isExporting = true;
+    this.#enableExport();
+    progress(0);
+    try {
+      const { file, report, command } = await exportRecords(this.topic, this.#query(), format, { signal: this.#open.signal, progress });
+      const link = h('a', { href: URL.createObjectURL(file), download: file.name });
+      link.click();
+      setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+      this.exportStatus.replaceChildren(report, command ? h('code', {}, command) : '');
+    } catch (error) {
+      this.exportStatus.textContent = `The export failed. ${error.message}`;
+    } finally {
+      this.isExporting = false;
+      this.#enableExport();
+    }
   }
 }
-
-/** Shows a key or value. JSON is shown on one line until the user opens it. */
-function payload({ type, data }) {
-  if (data === null) {
-    return h('span', { class: 'quiet' }, '–');
-  }
-  if (type === 'BINARY') {
-    return h('code', { class: 'binary', title: 'base64' }, data);
-  }
-  const begin = data.trimStart()[0];
-  if ((begin === '{' || begin === '[') && isJson(data)) {
-    return h('details', {}, h('summary', {}, h('code', {}, data)), h('pre', {}, indented(data)));
-  }
-  return data.length > LONG_TEXT
-    ? h('details', {}, h('summary', {}, data.slice(0, LONG_TEXT)), h('pre', { class: 'text' }, data))
-    : h('span', { class: 'text' }, data);
-}
-
-function isJson(data) {
-  try {
-    JSON.parse(data);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-/** Maximum depth of indentation. Without it, the spaces for very deeply nested JSON would fill the memory. */
-const MAX_INDENT = 40;
-
-/** Adds line breaks to JSON. Does not parse the JSON, because this could change its numbers. */
-function indented(json) {
-  let depth = 0;
-  const line = () => `\n${'  '.repeat(Math.min(depth, MAX_INDENT))}`;
-  return json.replace(/"(?:[^"\\]|\\.)*"|[{[]\s*[}\]]|[{}[\],:]|\s+|[^\s{}[\],:"]+/g, (token) => {
-    if (/^\s+$/.test(token)) {
-      return '';
-    }
-    if (token === '{' || token === '[') {
-      depth += 1;
-      return token + line();
-    }
-    if (token === '}' || token === ']') {
-      depth -= 1;
-      return line() + token;
-    }
-    return token === ',' ? token + line() : token === ':' ? ': ' : token;
-  });
-}
-
-function headers(list) {
-  return list.length
-    ? h('dl', { class: 'headers' }, list.map((header) => [h('dt', {}, header.name), h('dd', {}, text(header.value))]))
-    : null;
-}
-

@@ -1,15 +1,15 @@
 import { h } from './dom.js';
-import { count, day, fromInput, isDay, moment, nextDay, span, toInput, ZONE } from './format.js';
-import { counts, edges, extent, maxBars } from './times.js';
+import { count, counted, day, dayAndMinute, fromInput, isDay, moment, nextDay, number, span, toInput, ZONE } from './format.js';
+import { buckets, countBetween, edges, extent, maxBars, withinApi } from './times.js';
 
 const MIN_SPAN_MS = 20;
+const RECENT_MS = 15 * 60_000;
 
 /** Bar chart of the number of records over time. The user selects a span of time with pointer or keyboard. */
 export class Timeline {
   /** @param select called with the selected span of time; with undefined if nothing is selected */
-  constructor(topic, partitions, select) {
+  constructor(topic, select) {
     this.topic = topic;
-    this.partitions = partitions;
     this.select = select;
     this.selection = undefined;
     this.focused = 0;
@@ -23,6 +23,9 @@ export class Timeline {
       dblclick: () => this.zoomIn(),
     });
     this.axis = h('div', { class: 'axis', 'aria-hidden': 'true' });
+    this.scale = h('div', { class: 'scale', 'aria-hidden': 'true' });
+    this.legend = h('p', { class: 'caption legend', hidden: true },
+      'Hatched: records that may be in this bar. The server did not read them all.');
     this.caption = h('p', { class: 'caption', role: 'status' });
     this.day = h('input', { type: 'date', change: () => this.#typedDay() });
     this.from = h('input', { type: 'datetime-local', step: 1, 'aria-label': 'From', change: () => this.#typed() });
@@ -30,62 +33,83 @@ export class Timeline {
     const button = (label, title, action) => h('button', { type: 'button', class: 'quiet-button', title, click: action }, label);
     this.zoomInButton = button('Zoom in', 'Show only the selected time', () => this.zoomIn());
     this.zoomOutButton = button('Zoom out', 'Show more time', () => this.zoomOut());
-    this.clearButton = button('All times', 'Select no time', () => this.choose(undefined));
+    this.clearButton = button('All times', 'Select no time, and show all', () => this.#showAll());
     this.element = h('section', { class: 'timeline card', 'aria-label': 'Time line' },
-      this.caption, this.bars, this.axis,
+      h('div', { class: 'heading' }, this.caption,
+        button('Last 15 minutes', 'Select the last 15 minutes', () => this.#showRecent()), this.clearButton),
+      h('div', { class: 'chart' }, this.scale, this.bars, this.axis), this.legend,
       h('div', { class: 'toolbar' },
         h('label', {}, 'Day ', this.day),
         h('span', { class: 'range' }, this.from, h('span', { 'aria-hidden': 'true' }, '–'), this.to),
-        this.zoomInButton, this.zoomOutButton, this.clearButton,
+        this.zoomInButton, this.zoomOutButton,
         h('small', { class: 'quiet zone' }, ZONE)));
   }
 
   /** Loads the whole time line. */
   async load(selection) {
-    this.whole = await extent(this.topic, this.partitions);
+    this.whole = await extent(this.topic);
     if (!this.whole) {
       this.element.hidden = true;
       return;
     }
     this.selection = selection;
-    await this.#show(this.whole.from, this.whole.to);
+    await Promise.all([this.#show(this.whole.from, this.whole.to), this.#countSelection()]);
+  }
+
+  async #showAll() {
+    this.choose(undefined);
+    await this.load(undefined);
+  }
+
+  async #showRecent() {
+    const to = Math.ceil(Date.now() / 1_000) * 1_000;
+    this.choose({ from: to - RECENT_MS, to });
+    await this.zoomIn();
   }
 
   async #show(from, to) {
     const shown = { from, to: Math.max(to, from + MIN_SPAN_MS) };
     this.shown = shown;
-    const times = edges(shown.from, shown.to, maxBars(this.partitions.length, this.element.clientWidth || 900));
-    const found = await counts(this.topic, this.partitions, times);
+    const times = edges(shown.from, shown.to, maxBars(this.element.clientWidth || 900));
+    const found = await buckets(this.topic, times);
     if (this.shown !== shown) {
       return; // the user has already zoomed again, so this result is outdated
     }
     this.times = times;
-    this.counts = found;
+    this.buckets = found;
     this.#draw();
   }
 
   #draw() {
-    const highest = Math.max(1, ...this.counts);
-    this.focused = Math.min(this.focused, this.counts.length - 1);
-    this.bars.replaceChildren(...this.counts.map((records, i) => {
-      const label = `${span(this.times[i], this.times[i + 1])}: ${count(records, 'record')}`;
-      const bar = h('button', {
+    const top = roundTop(Math.max(...this.buckets.map((bucket) => bucket.at_most)));
+    this.scale.replaceChildren(...[top, top / 2, 0].map((value) => h('span', {}, number(value))));
+    this.legend.hidden = this.buckets.every((bucket) => bucket.at_least === bucket.at_most);
+    this.focused = Math.min(this.focused, this.buckets.length - 1);
+    const part = (kind, records) => {
+      const element = h('i', { class: kind });
+      element.style.height = `max(2px, ${(records / top) * 100}%)`;
+      return records > 0 && element;
+    };
+    this.bars.replaceChildren(...this.buckets.map((bucket, i) => {
+      const label = `${span(bucket.from, bucket.to)}: ${counted(bucket)}`;
+      return h('button', {
         type: 'button', title: label, 'aria-label': label, tabindex: i === this.focused ? 0 : -1,
         click: (event) => event.detail === 0 && this.#chooseBars(i, i),
-      }, h('i'));
-      bar.firstChild.style.height = records ? `max(3px, ${(records / highest) * 100}%)` : '0';
-      return bar;
+      }, part('possible', bucket.at_most - bucket.at_least), part('certain', bucket.at_least));
     }));
     this.#drawAxis();
     this.#mark();
   }
 
   #drawAxis() {
-    const isByDay = this.times.at(-1) - this.times[0] > 1.5 * 86_400_000;
+    const days = (this.times.at(-1) - this.times[0]) / 86_400_000;
     const places = this.element.clientWidth < 560 ? 3 : 5;
     const labels = Array.from({ length: places }, (_, i) => {
       const time = this.times[Math.round((i * (this.times.length - 1)) / (places - 1))];
-      return isByDay ? day(time) : moment(time).replace(/^.*, /, '');
+      if (days > 1) {
+        return days > 14 ? day(time) : dayAndMinute(time);
+      }
+      return moment(time).replace(/^.*, /, '');
     });
     this.axis.replaceChildren(...labels.map((label, i) => h('span', {}, label === labels[i - 1] ? '' : label)));
   }
@@ -93,34 +117,48 @@ export class Timeline {
   /** Shows which time is selected. */
   #mark() {
     const { selection } = this;
-    let selected = 0;
+    if (!this.buckets) {
+      return;
+    }
     [...this.bars.children].forEach((bar, i) => {
       const isSelected = Boolean(selection) && this.times[i] < selection.to && this.times[i + 1] > selection.from;
       bar.setAttribute('aria-pressed', isSelected);
-      selected += isSelected ? this.counts[i] : 0;
     });
     this.bars.classList.toggle('has-selection', Boolean(selection));
-    const all = this.counts.reduce((sum, records) => sum + records, 0);
+    const certain = this.buckets.reduce((sum, bucket) => sum + bucket.at_least, 0);
+    // A record that may be in several bars is in the upper bound of each. So those bounds have no useful sum.
+    const all = `${this.legend.hidden ? '' : 'At least '}${count(certain, 'record')}`;
     this.caption.textContent = selection
-      ? `${span(selection.from, selection.to)}`
-      : `${count(all, 'record')}, ${this.#shownSpan()}. Select a time to see its records.`;
+      ? `${span(selection.from, selection.to)}${this.selected?.selection === selection ? `: ${counted(this.selected.bucket)}` : ''}`
+      : `${all}, ${this.#shownSpan()}. Select a time to see its records.`;
     this.day.value = isDay(selection) ? toInput(selection.from).slice(0, 10) : '';
     this.from.value = toInput(selection?.from ?? this.times[0]);
     this.to.value = toInput(selection?.to ?? this.times.at(-1));
     this.zoomInButton.disabled = !selection || selection.to - selection.from <= MIN_SPAN_MS;
     this.zoomOutButton.disabled = this.shown.from <= this.whole.from && this.shown.to >= this.whole.to;
-    this.clearButton.disabled = !selection;
+    this.clearButton.disabled = !selection && this.zoomOutButton.disabled;
   }
 
   /** Returns the time from the first to the last bar, without parts that lie outside all records. */
   #shownSpan() {
-    return span(Math.max(this.times[0], this.whole.from), Math.min(this.times.at(-1), this.whole.to));
+    const [from, to] = [Math.max(this.times[0], this.whole.from), Math.min(this.times.at(-1), this.whole.to)];
+    return from <= to ? span(from, to) : span(this.times[0], this.times.at(-1));
   }
 
-  choose(selection) {
-    this.selection = selection;
+  async choose(selection) {
+    this.selection = selection && { from: withinApi(selection.from), to: withinApi(selection.to) };
     this.#mark();
-    this.select(selection);
+    await Promise.all([this.select(this.selection), this.#countSelection()]);
+  }
+
+  /** A selection need not begin and end where bars do, so it has its own count. */
+  async #countSelection() {
+    const { selection } = this;
+    const bucket = selection && await countBetween(this.topic, selection.from, selection.to);
+    if (selection && selection === this.selection) {
+      this.selected = { selection, bucket };
+      this.#mark();
+    }
   }
 
   #chooseBars(first, last) {
@@ -155,17 +193,17 @@ export class Timeline {
   async zoomOut() {
     const { from, to } = this.shown;
     const more = to - from;
-    await this.#show(Math.max(this.whole.from, from - more), Math.min(this.whole.to, to + more));
+    await this.#show(Math.min(from, Math.max(this.whole.from, from - more)), Math.max(to, Math.min(this.whole.to, to + more)));
   }
 
   #barAt(x) {
     const box = this.bars.getBoundingClientRect();
-    const place = Math.floor(((x - box.left) / box.width) * this.counts.length);
-    return Math.max(0, Math.min(this.counts.length - 1, place));
+    const place = Math.floor(((x - box.left) / box.width) * this.buckets.length);
+    return Math.max(0, Math.min(this.buckets.length - 1, place));
   }
 
   #beginDrag(event) {
-    if (event.button !== 0 || !this.counts) {
+    if (event.button !== 0 || !this.buckets) {
       return;
     }
     const first = this.#barAt(event.clientX);
@@ -218,13 +256,13 @@ export class Timeline {
   /** Returns the next bar in this direction that has records. Home and End go to the first and last bar. */
   #nextBar(step) {
     if (!Number.isFinite(step)) {
-      return step < 0 ? 0 : this.counts.length - 1;
+      return step < 0 ? 0 : this.buckets.length - 1;
     }
     let place = this.focused + step;
-    while (this.counts[place] === 0) {
+    while (this.buckets[place]?.at_most === 0) {
       place += step;
     }
-    return place in this.counts ? place : this.focused;
+    return place in this.buckets ? place : this.focused;
   }
 
   #focus(place) {
@@ -233,4 +271,10 @@ export class Timeline {
     this.bars.children[place].tabIndex = 0;
     this.bars.children[place].focus();
   }
+}
+
+/** Returns the top of the y axis: a round, even number that is not below the highest bar. */
+function roundTop(highest) {
+  const unit = 10 ** Math.floor(Math.log10(Math.max(1, highest)));
+  return [10, 12, 16, 20, 30, 40, 60, 80, 100].map((tenths) => (tenths * unit) / 10).find((top) => top >= highest && top % 2 === 0);
 }

@@ -1,6 +1,7 @@
 /** Divides a span of time into equal parts that begin at round times, and counts the records in each part. */
 
-import { offsets } from './api.js';
+import { get, topicPath, withQuery } from './api.js';
+import { iso, LAST_TIME } from './format.js';
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
@@ -12,18 +13,22 @@ const STEPS = [
   DAY, 2 * DAY, 7 * DAY, 14 * DAY, 30 * DAY, 90 * DAY, 365 * DAY, 3650 * DAY,
 ];
 
-/** Maximum number of offset lookups for one chart. With more partitions, the chart has fewer bars. */
-const MAX_LOOKUPS = 300;
-const MIN_BARS = 14;
+/** Longer bars ignore changes of the clocks, because each change costs two more requests. */
+const MAX_CALENDAR_STEP = 7 * DAY;
 
 /** Returns the times at which the bars begin, and the time at which the last bar ends. */
 export function edges(from, to, maxBars) {
   const step = STEPS.find((candidate) => (to - from) / candidate <= maxBars - 1) ?? STEPS.at(-1);
-  if (step >= DAY) {
-    return dayEdges(from, to, step / DAY);
-  }
+  const times = step >= DAY && step <= MAX_CALENDAR_STEP ? dayEdges(from, to, step / DAY) : equalEdges(from, to, step);
+  return [...new Set(times.map(withinApi))];
+}
+
+export const withinApi = (time) => Math.max(0, Math.min(LAST_TIME, time));
+
+function equalEdges(from, to, step) {
   const zone = new Date(from).getTimezoneOffset() * MINUTE;
-  const times = [Math.floor((from - zone) / step) * step + zone];
+  const round = Math.min(step, DAY);
+  const times = [Math.floor((from - zone) / round) * round + zone];
   while (times.at(-1) <= to) {
     times.push(times.at(-1) + step);
   }
@@ -42,38 +47,33 @@ function dayEdges(from, to, days) {
   return times;
 }
 
-export function maxBars(partitionCount, width) {
-  const wanted = Math.max(24, Math.min(75, Math.floor(width / 11)));
-  return Math.max(MIN_BARS, Math.min(wanted, Math.floor(MAX_LOOKUPS / partitionCount) - 2));
+export const maxBars = (width) => Math.max(24, Math.min(75, Math.floor(width / 11)));
+
+async function histogram(topic, query) {
+  return (await get(withQuery(`${topicPath(topic)}/histogram`, query))).data;
 }
 
-/**
- * Returns an offset for each partition and time: the offset of the first record at or after this time, or the end of
- * the partition if there is none. Reads no records, so it is as fast for a large log as for a small one.
- */
-export async function positions(topic, partitions, times) {
-  const found = await offsets(partitions.flatMap((partition) =>
-    times.map((timestamp) => ({ topic, partition: partition.partition_id, timestamp: Math.max(0, timestamp) }))));
-  return partitions.map((partition, i) =>
-    found.slice(i * times.length, (i + 1) * times.length)
-      .map((answer) => (answer.offset < 0 ? partition.high_watermark : answer.offset)));
+/** Returns a bucket from each time to the next. The buckets of one request are equally wide. */
+export async function buckets(topic, times) {
+  const runs = [];
+  times.slice(1).forEach((to, i) => {
+    const width = to - times[i];
+    if (runs.at(-1)?.width !== width) {
+      runs.push({ from: times[i], width, length: 0 });
+    }
+    runs.at(-1).length += 1;
+  });
+  const found = await Promise.all(runs.map(({ from, width, length }) =>
+    histogram(topic, { from: iso(from), to: iso(from + width * length), buckets: length })));
+  return found.flat();
 }
 
-/** Returns the number of records between each time and the next one. */
-export async function counts(topic, partitions, times) {
-  const at = await positions(topic, partitions, times);
-  return times.slice(1).map((time, i) =>
-    at.reduce((sum, offset) => sum + Math.max(0, offset[i + 1] - offset[i]), 0));
+export async function countBetween(topic, from, to) {
+  return (await buckets(topic, [from, to]))[0];
 }
 
-/** Returns the time of the first record and the largest time; undefined if the topic is empty. */
-export async function extent(topic, partitions) {
-  const filled = partitions.filter((partition) => partition.high_watermark > partition.log_start_offset);
-  if (!filled.length) {
-    return undefined;
-  }
-  const found = await offsets(filled.flatMap((partition) =>
-    [-2, -3].map((timestamp) => ({ topic, partition: partition.partition_id, timestamp }))));
-  const times = found.map((answer) => answer.timestamp).filter((time) => time >= 0);
-  return times.length ? { from: Math.min(...times), to: Math.max(...times) } : undefined;
+/** Returns the smallest and the largest time of the records; undefined if the topic is empty. */
+export async function extent(topic) {
+  const [all] = await histogram(topic, { buckets: 1 });
+  return all.at_most ? { from: Math.min(withinApi(all.from), LAST_TIME - DAY), to: withinApi(all.to - 1) } : undefined;
 }

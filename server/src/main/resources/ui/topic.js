@@ -3,13 +3,16 @@ import { showConsumers } from './consumers.js';
 import { h } from './dom.js';
 import { number, size } from './format.js';
 import { RecordTable } from './records.js';
+import { retention, settings } from './settings.js';
 import { Timeline } from './timeline.js';
+import { withinApi } from './times.js';
 import { headline } from './topics.js';
 import { writeForm } from './write.js';
 
-/** Shows one topic: its time line, and below it records, a form to write, partitions, and consumers. */
+/** Shows one topic: its time line, and below it records, a form to write, partitions, consumers, and settings. */
 export async function showTopic(main, isCurrent, topic, query) {
-  const partitions = (await get(`${topicPath(topic)}/partitions`)).data;
+  const [{ data: partitions }, { data: configs }] = await Promise.all(
+    [get(`${topicPath(topic)}/partitions`), get(`${topicPath(topic)}/configs`)]);
   if (!isCurrent()) {
     return undefined;
   }
@@ -18,7 +21,7 @@ export async function showTopic(main, isCurrent, topic, query) {
   const table = new RecordTable(topic, partitions);
   table.search.value = query.get('search') ?? '';
   const consumers = h('div', {});
-  const timeline = new Timeline(topic, partitions, async (chosen) => {
+  const timeline = new Timeline(topic, async (chosen) => {
     remember(topic, chosen, table.search.value);
     await Promise.all([table.show(chosen), showConsumers(consumers, topic, chosen)]);
   });
@@ -29,6 +32,7 @@ export async function showTopic(main, isCurrent, topic, query) {
     ['Write', write],
     ['Partitions', partitionTable(partitions)],
     ['Consumers', consumers],
+    ['Settings', settings(topic, configs)],
   ]);
   main.replaceChildren(
     h('h1', {}, h('a', { href: '#/', class: 'up' }, 'Topics'), h('span', { 'aria-hidden': 'true' }, ' / '), topic),
@@ -43,7 +47,7 @@ export async function showTopic(main, isCurrent, topic, query) {
   }
 
   async function summarize() {
-    subtitle.textContent = await headline(topic, partitions);
+    subtitle.textContent = `${await headline(topic, partitions)} · ${retention(configs)}`;
   }
 
   await Promise.all([timeline.load(selected), table.show(selected), summarize(), showConsumers(consumers, topic, selected)]);
@@ -51,8 +55,8 @@ export async function showTopic(main, isCurrent, topic, query) {
 }
 
 function selection(query) {
-  const from = Date.parse(query.get('from'));
-  const to = Date.parse(query.get('to'));
+  const from = withinApi(Date.parse(query.get('from')));
+  const to = withinApi(Date.parse(query.get('to')));
   return from < to ? { from, to } : undefined;
 }
 
@@ -71,7 +75,7 @@ function remember(topic, chosen, search) {
 }
 
 function partitionTable(partitions) {
-  const names = ['Partition', 'Log start', 'Last stable offset', 'End', 'Records', 'Size'];
+  const names = ['Partition', 'Log start', 'Last stable offset', 'End', 'Offsets', 'Size'];
   return h('table', { class: 'partitions' },
     h('thead', {}, h('tr', {}, names.map((name) => h('th', { scope: 'col', class: 'number' }, name)))),
     h('tbody', {}, partitions.map((partition) => h('tr', {}, [

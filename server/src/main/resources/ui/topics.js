@@ -1,6 +1,7 @@
 import { get, list, offsets, post, topicPath } from './api.js';
 import { field, h } from './dom.js';
 import { age, count, moment, number, size } from './format.js';
+import { countBetween } from './times.js';
 
 const MINUTE = 60_000;
 const RATE_MINUTES = 5;
@@ -44,7 +45,7 @@ async function measure({ topic_name: topic }, row) {
     found.textContent = text;
     found.title = title ?? '';
   };
-  cell('total', number(measured.records));
+  cell('total', number(measured.records), 'Counted from offsets, so with transaction markers and compacted records');
   cell('size', size(measured.size));
   cell('rate', rate(measured));
   cell('newest', measured.newest ? age(measured.newest) : '–', measured.newest && moment(measured.newest));
@@ -59,27 +60,23 @@ const rate = ({ perMinute }) => {
 
 async function measures(topic, partitions) {
   const now = Date.now();
-  const times = [-3, now - RATE_MINUTES * MINUTE];
-  const found = await offsets(partitions.flatMap(({ partition_id: partition }) =>
-    times.map((timestamp) => ({ topic, partition, timestamp }))));
-  const sum = (value) => partitions.reduce((total, partition, i) => total + value(partition, i), 0);
-  const recent = sum((partition, i) => {
-    const first = found[2 * i + 1].offset;
-    return first < 0 ? 0 : partition.high_watermark - first;
-  });
+  const [found, recent] = await Promise.all([
+    offsets(partitions.map(({ partition_id: partition }) => ({ topic, partition, timestamp: -3 }))),
+    countBetween(topic, now - RATE_MINUTES * MINUTE, now + MINUTE),
+  ]);
+  const sum = (value) => partitions.reduce((total, partition) => total + value(partition), 0);
   return {
     records: sum((partition) => partition.high_watermark - partition.log_start_offset),
     size: sum((partition) => partition.size_bytes),
-    newest: Math.max(0, ...found.filter((_, i) => i % 2 === 0).map((answer) => answer.timestamp)),
-    perMinute: recent / RATE_MINUTES,
+    newest: Math.max(0, ...found.map((answer) => answer.timestamp)),
+    perMinute: recent.at_least / RATE_MINUTES,
   };
 }
 
-/** Returns a line such as "5,000 records · 230 KB · 1 partition · newest 3 days ago". */
+/** Returns a line such as "230 KB · 1 partition · newest 3 days ago". */
 export async function headline(topic, partitions) {
   const measured = await measures(topic, partitions);
   return [
-    count(measured.records, 'record'),
     size(measured.size),
     count(partitions.length, 'partition'),
     rate(measured),

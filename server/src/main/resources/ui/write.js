@@ -1,6 +1,5 @@
-import { curl, post, topicPath } from './api.js';
+import { curlPost, post, topicPath } from './api.js';
 import { copyButton, field, h } from './dom.js';
-import { base64 } from './reader.js';
 
 /** Returns a form that writes one record. */
 export function writeForm(topic, partitions, written) {
@@ -24,7 +23,7 @@ export function writeForm(topic, partitions, written) {
     if (lines.length) {
       record.headers = lines.map((line) => {
         const colon = line.indexOf(':');
-        return { name: line.slice(0, colon).trim(), value: base64(line.slice(colon + 1).trim()) };
+        return { name: line.slice(0, colon).trim(), text: line.slice(colon + 1).trim() };
       });
     }
     return record;
@@ -40,7 +39,7 @@ export function writeForm(topic, partitions, written) {
         if (answer.error_code !== 200) {
           throw new Error(answer.message);
         }
-        result.textContent = `Stored in partition ${answer.partition_id} at offset ${answer.offset}.`;
+        result.textContent = `Stored in partition ${answer.partition_id} at offset ${answer.offset}. ${answer.warning ?? ''}`.trim();
         await written();
         result.scrollIntoView({ block: 'nearest' });
       } catch (error) {
@@ -51,6 +50,6 @@ export function writeForm(topic, partitions, written) {
   },
   field('Value', value, 'text or JSON'), field('Key', key, 'optional'),
   field('Headers', headers, 'optional, one a line'), partitions.length > 1 ? field('Partition', partition) : null,
-  h('div', { class: 'toolbar' }, h('button', {}, 'Write record'), copyButton('Copy as curl', () => curl(path, body()))),
+  h('div', { class: 'toolbar' }, h('button', {}, 'Write record'), copyButton('Copy as curl', () => curlPost(path, body()))),
   result);
 }

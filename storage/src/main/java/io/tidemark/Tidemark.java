@@ -306,7 +306,8 @@ public final class Tidemark {
      * Reads one page of the records between two times, from all selected partitions. The first page fixes where each
      * partition ends. Each record that exists during the whole read is returned exactly once.
      *
-     * @param pageToken empty for the first page, then the token of the page before
+     * @param pageToken empty for the first page, then the token of the page before. With {@code latest}, a query
+     *     that follows gets only the records that are appended from now on.
      */
     public ResultOrError<RangePage> readRange(RangeQuery query, Optional<String> pageToken, PageLimits limits) {
         return ranges.read(query, pageToken, limits);

@@ -20,6 +20,9 @@ import java.util.UUID;
  * checksum.
  */
 final class PageToken {
+    /** Stands for the current ends of the partitions. Encoded tokens are longer. */
+    static final String LATEST = "latest";
+
     private static final byte VERSION = 1;
     private static final int HEADER_BYTES = 1 + 2 * Long.BYTES + Integer.BYTES;
     private static final int MAX_CURSOR_BYTES = 4 * Varints.MAX_SIZE_BYTES;

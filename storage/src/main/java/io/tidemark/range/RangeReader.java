@@ -32,6 +32,17 @@ final class RangeReader {
         return page(snapshots.inParallel(partitions, partition -> startScanner(partition, Optional.empty())));
     }
 
+    /** Returns an empty page. A query that follows goes on from it with the records that are appended later. */
+    RangePage pageAtEnd() {
+        return page(snapshots.inParallel(
+                partitions,
+                partition -> snapshots.read(partition, snapshot -> {
+                    long end = LogStretch.endOf(snapshot, query.selection().isolation());
+                    long timeMs = query.selection().times().lowestMs();
+                    return scanner(new PartitionCursor(partition, end, end, timeMs), Optional.of(snapshot));
+                })));
+    }
+
     RangePage nextPage(List<PartitionCursor> cursors) {
         if (!query.follows() || !cursors.stream().allMatch(PartitionCursor::isFinished)) {
             return page(cursors.stream()

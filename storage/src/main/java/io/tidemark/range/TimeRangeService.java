@@ -26,6 +26,9 @@ public final class TimeRangeService {
     public ResultOrError<RangePage> read(RangeQuery query, Optional<String> pageToken, PageLimits limits) {
         return withTopic(query.selection(), snapshots -> {
             RangeReader pages = new RangeReader(snapshots, query, limits, environment.clock());
+            if (pageToken.equals(Optional.of(PageToken.LATEST))) {
+                return ResultOrError.of(pages.pageAtEnd());
+            }
             return pageToken.isEmpty()
                     ? ResultOrError.of(pages.firstPage())
                     : PageToken.decode(snapshots.topic(), query, pageToken.get())

@@ -136,6 +136,10 @@ final class HeadlessBrowser implements AutoCloseable {
 
     /** Opens a URL in a new tab with this size. */
     void open(URI url, int width, int height) {
+        open(url, width, height, "UTC");
+    }
+
+    void open(URI url, int width, int height, String zone) {
         session = Optional.empty();
         String target = call("Target.createTarget", Map.of("url", "about:blank"))
                 .path("targetId")
@@ -146,11 +150,15 @@ final class HeadlessBrowser implements AutoCloseable {
         call(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
-        call("Emulation.setTimezoneOverride", Map.of("timezoneId", "UTC"));
+        call("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
         call("Emulation.setLocaleOverride", Map.of("locale", "en-GB"));
         call("Runtime.enable", Map.of());
         call("Page.navigate", Map.of("url", url.toString()));
         await("document.body?.dataset.ready");
+    }
+
+    void saveDownloadsIn(Path directory) {
+        call("Page.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
     }
 
     void setDark(boolean isDark) {

@@ -3,13 +3,20 @@ package io.tidemark.server.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.server.DocumentationCommands;
 import io.tidemark.server.ServerProcess;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Browser tests of the web page. The test data comes from the commands in docs/tour.md. Needs Chromium. */
 class WebPageIT {
     private static final String CONSUMER = "#panel-3 tbody tr";
+    private static final String STATUS = "#panel-0 [role=status]";
+    private static final String CAPTION = ".timeline .caption";
+    private static final String MAY = "?from=2026-05-01T00:00:00Z&to=2026-06-01T00:00:00Z";
     private static final String ROWS = "[...document.querySelectorAll('.records tbody tr')]";
 
     /** JavaScript that finds the timeline bar that the test clicks: the bar that covers 20 May 2026, 16:27. */
@@ -35,6 +45,7 @@ class WebPageIT {
     private static ServerProcess server;
     private static HeadlessBrowser browser;
     private static URI url;
+    private static Instant started;
 
     @BeforeAll
     static void start(@TempDir Path profile) throws Exception {
@@ -43,6 +54,7 @@ class WebPageIT {
             System.err.println("NOT TESTED: the web page. Install the Debian package chromium, or set CHROMIUM.");
         }
         assumeTrue(program.isPresent(), "there is no Chromium");
+        started = Instant.now();
         server = ServerProcess.start("--port", "0", "--kafka-port", "0", "--in-memory");
         url = server.url();
         DocumentationCommands.SessionResult tour = DocumentationCommands.run("docs/tour.md", url);
@@ -103,13 +115,216 @@ class WebPageIT {
     void searchByDayFindsRecordsWithOutOfOrderTimestamps() {
         open("/#/topics/packages");
         browser.await("document.querySelector('.bars button')");
-        browser.run("(field => { field.value = '2026-05-20'; field.dispatchEvent(new Event('change')); })"
-                + "(document.querySelector('input[type=date]'))");
+        choose("input[type=date]", "2026-05-20");
+        awaitText(CAPTION, "20 May 2026: 422 records");
         browser.click(".toolbar input[type=search]");
-        browser.type("alternatives upgrade");
+        browser.type("update-alternatives");
 
-        browser.await(ROWS + ".length === 1");
-        assertThat(browser.text("[role=tabpanel] [role=status]")).isEqualTo("1 matching, oldest first");
+        awaitText(STATUS, "6 matching records, oldest first");
+        assertThat(browser.run("performance.getEntriesByType('resource').at(-1).name")
+                        .textValue())
+                .endsWith("/records:read");
+    }
+
+    @Test
+    void eachBarCountsTheLinesOfTheSampleInItsTime() throws IOException {
+        List<Instant> times = Files.readAllLines(Path.of("../docs/sample/debian-packages.log")).stream()
+                .map(line -> Instant.parse(line.replaceFirst("^\\D*(\\S+) (\\S{8}).*", "$1T$2Z")))
+                .toList();
+        open("/#/topics/packages");
+        JsonNode range =
+                browser.run("[...document.querySelectorAll('.range input')].map(field => Date.parse(field.value))");
+        List<String> bars = barCounts();
+        long widthMs = (range.get(1).longValue() - range.get(0).longValue()) / bars.size();
+
+        for (int i = 0; i < bars.size(); i++) {
+            Instant from = Instant.ofEpochMilli(range.get(0).longValue() + i * widthMs);
+            if (from.isBefore(Instant.now()) && from.plusMillis(widthMs).isAfter(started)) {
+                continue; // the tour and other tests add records here
+            }
+            long lines = times.stream()
+                    .filter(time -> !time.isBefore(from) && time.isBefore(from.plusMillis(widthMs)))
+                    .count();
+            assertThat(bars.get(i).replace(",", "")).as("from %s", from).startsWith(lines + " record");
+        }
+        assertThat(bars).hasSizeGreaterThan(10);
+        assertThat(browser.run("document.querySelectorAll('.bars .possible').length")
+                        .intValue())
+                .isZero();
+    }
+
+    @Test
+    void newestFirstRecordsFillTheirOwnDaysWhenClocksChangeAndTheAxisFitsThem() {
+        createTopic("reversed");
+        for (String time :
+                List.of("05-20T12:00", "03-29T22:30", "03-29T21:30", "03-29T21:30", "03-29T21:30", "03-20T12:00")) {
+            write("reversed", "{timestamp: '2026-" + time + ":00Z'}");
+        }
+
+        browser.open(URI.create(url + "/#/topics/reversed"), 1200, 900, "Europe/Berlin");
+
+        assertThat(browser.run("[...document.querySelectorAll('.bars button:has(i)')].map(bar => bar.title).join('; ')")
+                        .textValue())
+                .isEqualTo(
+                        "20 Mar 2026: 1 record; 29 Mar 2026: 3 records; 30 Mar 2026: 1 record; 20 May 2026: 1 record");
+        assertThat(browser.text(".scale")).isEqualToNormalizingWhitespace("4 2 0");
+        assertThat(browser.run("Math.max(...[...document.querySelectorAll('.bars i')].map(bar => bar.offsetHeight))"
+                                + " / document.querySelector('.bars').clientHeight")
+                        .doubleValue())
+                .isBetween(0.74, 0.76);
+    }
+
+    @Test
+    void topicBeyondTheLimitsHasHatchedBarsAndAnExportThatNamesTheCommand(@TempDir Path downloads) throws IOException {
+        createTopic("large");
+        // 80 MB in batches that each reach over the whole time line. A histogram reads only 64 MiB of them.
+        for (int i = 0; i < 80; i++) {
+            send(
+                    "POST",
+                    "/topics/large/records:batch",
+                    "{entries: ['01', '30'].map(day => ({id: day, timestamp: `2026-05-${day}T12:00:00Z`,"
+                            + " value: {type: 'STRING', data: day === '01' ? 'x'.repeat(1e6) : 'tea'}}))}");
+        }
+
+        open("/#/topics/large?from=2026-07-01T00:00:00Z&to=2026-07-02T00:00:00Z");
+
+        assertThat(barCounts()).allMatch(bar -> bar.matches("\\d+ to \\d+ records"));
+        assertThat(browser.run("getComputedStyle(document.querySelector('.bars .possible')).backgroundImage")
+                        .textValue())
+                .startsWith("repeating-linear-gradient");
+        assertThat(browser.text(".legend")).startsWith("Hatched");
+
+        choose("input[type=date]", "2026-05-01");
+        export("jsonl", downloads);
+
+        assertThat(Files.size(downloaded(downloads, "large-incomplete.jsonl"))).isBetween(49_000_000L, 50_000_000L);
+        assertThat(browser.text(".export"))
+                .contains(
+                        "49 committed records",
+                        "ends at 50 MB",
+                        "tidemark read --url='" + url
+                                + "' --from='2026-05-01T00:00:00.000Z' --to='2026-05-02T00:00:00.000Z' --format='jsonl' -- 'large'");
+        send("DELETE", "/topics/large", "undefined");
+    }
+
+    @Test
+    void exportHasTheSelectedRecordsWithoutFormulas(@TempDir Path downloads) throws IOException {
+        createTopic("cells", 6);
+        writeThreeDays("cells");
+        write(
+                "cells",
+                "{timestamp: '2026-05-02T13:00:00Z', partition_id: 5, key: {type: 'STRING', data: '@me'},"
+                        + " value: {type: 'STRING', data: '=1+1,\"é\"\\n'}}");
+        open("/#/topics/cells?from=2026-05-02T00:00:00Z&to=2026-05-03T00:00:00Z");
+
+        export("csv", downloads);
+        export("jsonl", downloads);
+
+        assertThat(Files.readString(downloaded(downloads, "cells.csv"))).isEqualTo("\ufeff" + """
+                    time,partition,offset,key,value\r
+                    2026-05-02T12:00:00.000Z,0,1,"","tea"\r
+                    2026-05-02T13:00:00.000Z,5,0,"'@me","'=1+1,""é""
+                    "\r
+                    """);
+        assertThat(Files.readAllLines(downloaded(downloads, "cells.jsonl")))
+                .map(line -> StrictJsonMapper.read(line).at("/value/data").textValue())
+                .containsExactly("tea", "=1+1,\"é\"\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1200, 375})
+    void keyStaysOnOneLineBesideLongValuesAndMarkupStaysText(int width) {
+        String topic = "keys-" + width;
+        createTopic(topic, 6);
+        write(
+                topic,
+                "{key: {type: 'STRING', data: 'customer-41'}, value: {type: 'STRING', data: '<b>x</b>'.repeat(999)},"
+                        + " headers: [{name: 'h'.repeat(200), text: '<b>web</b>'}]}");
+
+        browser.open(URI.create(url + "/#/topics/" + topic), width, 900);
+
+        assertThat(browser.run("document.querySelector('.key .text').getClientRects().length")
+                        .intValue())
+                .isOne();
+        assertThat(browser.run("document.documentElement.scrollWidth").intValue())
+                .isLessThanOrEqualTo(width);
+        assertThat(browser.text(".records tbody")).contains("customer-41", "<b>x</b>", "<b>web</b>");
+    }
+
+    @Test
+    void abortedRecordsAreMarkedInEveryViewAndNotExported(@TempDir Path downloads) {
+        createTopic("undone");
+        writeThreeDays("undone");
+        JsonNode producer = browser.run(
+                request("POST", "/producers", "{transactional_id: 'undo'}") + ".then(answer => answer.json())");
+        write(
+                "undone",
+                "{..." + producer + ", transactional_id: 'undo', base_sequence: 0, partition_id: 0,"
+                        + " timestamp: '2026-05-04T12:00:00Z', value: {type: 'STRING', data: 'coffee'}}");
+        open("/#/topics/undone");
+        assertThat(browser.text(".records tbody")).contains("coffee").doesNotContain("aborted");
+        send("POST", "/transactions/undo:end", "{..." + producer + ", committed: false}");
+        String partition =
+                request("GET", "/topics/undone/partitions/0", "undefined") + ".then(answer => answer.json())";
+        ConditionWaiter.until(
+                () -> browser.run(partition).path("last_stable_offset").intValue(), offset -> offset == 5);
+
+        for (String view : List.of("", MAY)) {
+            open("/#/topics/undone" + view);
+            assertThat(browser.run(ROWS + ".map(row => row.lastChild.textContent).sort().join()")
+                            .textValue())
+                    .isEqualTo("abortedcoffee,tea,tea,tea");
+        }
+        export("csv", downloads);
+        assertThat(downloaded(downloads, "undone.csv"))
+                .content(StandardCharsets.UTF_8)
+                .contains("tea")
+                .doesNotContain("coffee");
+    }
+
+    @Test
+    void lastFifteenMinutesSelectsOnlyRecentRecords() {
+        createTopic("recent");
+        for (int minutes : List.of(5, 16, 600)) {
+            write(
+                    "recent",
+                    "{timestamp: '"
+                            + Instant.now()
+                                    .minus(Duration.ofMinutes(minutes))
+                                    .toString()
+                                    .substring(0, 19) + "Z', value: {type: 'STRING', data: 'ago " + minutes + "'}}");
+        }
+        open("/#/topics/recent");
+
+        browser.click("button[title='Select the last 15 minutes']");
+
+        awaitText(STATUS, "1 record, oldest first");
+        awaitText(CAPTION, ": 1 record");
+        assertThat(browser.text(".records tbody")).contains("ago 5");
+    }
+
+    @Test
+    void settingsShowRetentionAndDeleteATopicOnlyAfterItsNameIsTyped() {
+        open("/");
+        send("POST", "/topics", "{topic_name: 'doomed', configs: [{name: 'retention.ms', value: '129600000'}]}");
+        open("/#/topics/doomed");
+        browser.click("#tab-4");
+        assertThat(browser.text(".subtitle")).endsWith("records kept for 36 hours");
+        assertThat(browser.text(".configs"))
+                .containsPattern("retention.ms\\s+129600000\\s+set")
+                .containsPattern("cleanup.policy\\s+delete\\s+default");
+
+        browser.click(".deletion > button");
+        browser.type("doom");
+        browser.press("Enter");
+        assertThat(browser.run("document.querySelector('.danger').disabled").booleanValue())
+                .isTrue();
+        assertThat(status("GET", "/topics/doomed", "undefined")).isEqualTo(200);
+        browser.type("ed");
+        browser.click(".danger");
+
+        browser.await("document.querySelector('h1').textContent === 'Topics'");
+        assertThat(status("GET", "/topics/doomed", "undefined")).isEqualTo(404);
     }
 
     @Test
@@ -139,15 +354,27 @@ class WebPageIT {
     }
 
     @Test
-    void liveViewShowsNewRecords() {
-        open("/#/topics/packages");
+    void liveViewShowsOnlyNewRecordsOfSixPartitionsWhateverTheirTimes() {
+        createTopic("live", 6);
+        writeThreeDays("live");
+        open("/#/topics/live");
         browser.click("button[aria-pressed='false'].quiet-button");
-        browser.await("document.querySelector('[role=tabpanel] [role=status]').textContent.startsWith('Waiting')");
-        // The live view misses records that are written before its stream has begun. So the test writes records until
-        // one appears.
-        browser.await("fetch('/v3/clusters/local/topics/packages/records', {method: 'POST', headers:"
-                + " {'Content-Type': 'application/json'}, body: JSON.stringify({value: {type: 'STRING', data: 'live'}})})"
-                + " && " + ROWS + ".some(row => row.textContent.endsWith('live'))");
+        awaitText(STATUS, "Waiting");
+
+        for (int partition = 0; partition < 6; partition++) {
+            write(
+                    "live",
+                    "{partition_id: " + partition
+                            + ", timestamp: '2020-01-01T00:00:00Z', value: {type: 'STRING', data: 'new'}}");
+        }
+
+        awaitText(STATUS, "6 new records");
+        assertThat(browser.run(ROWS + ".map(row => row.cells[1].textContent).sort().join('; ')")
+                        .textValue())
+                .isEqualTo("0, 3; 1, 0; 2, 0; 3, 0; 4, 0; 5, 0");
+        assertThat(copiedCommand()).contains("text/event-stream", "page_token=latest");
+        browser.click("button[aria-pressed='true'].quiet-button");
+        awaitText(STATUS, "Stopped after 6 new records");
     }
 
     @Test
@@ -181,14 +408,27 @@ class WebPageIT {
     }
 
     private static void createTopic(String topic) {
-        open("/");
-        send("POST", "/topics", "{topic_name: '" + topic + "', configs: [{name: 'retention.ms', value: '-1'}]}");
+        createTopic(topic, 1);
+    }
+
+    private static void createTopic(String topic, int partitions) {
+        open("/#/groups");
+        send(
+                "POST",
+                "/topics",
+                "{topic_name: '" + topic + "', partitions_count: " + partitions
+                        + ", configs: [{name: 'retention.ms', value: '-1'}]}");
+    }
+
+    private static void write(String topic, String record) {
+        send("POST", "/topics/" + topic + "/records", record);
     }
 
     private static void writeThreeDays(String topic) {
         for (int day = 1; day <= 3; day++) {
-            String record = "{timestamp: '2026-05-0" + day + "T12:00:00Z', value: {type: 'STRING', data: 'tea'}}";
-            send("POST", "/topics/" + topic + "/records", record);
+            String record = "{partition_id: 0, timestamp: '2026-05-0" + day
+                    + "T12:00:00Z', value: {type: 'STRING', data: 'tea'}}";
+            write(topic, record);
         }
     }
 
@@ -209,18 +449,51 @@ class WebPageIT {
     }
 
     @Test
-    void copiedCurlCommandReadsTheSelectedRecords() throws Exception {
-        open("/#/topics/packages?from=2025-06-24T00:00:00Z&to=2025-06-25T00:00:00Z");
-        browser.run("navigator.clipboard.writeText = async (text) => { window.copied = text; }");
+    void copiedCurlCommandReadsTheRecordsOfTheTable() throws Exception {
+        String text = "it's $(echo a) & [b] 1+1";
+        createTopic("copied", 6);
+        send(
+                "POST",
+                "/topics/copied/records:batch",
+                "{entries: [...Array(240).keys()].map(i => ({id: `${i}`, partition_id: i % 6,"
+                        + " timestamp: Date.UTC(2026, 4, 1 + i), value: {type: 'STRING', data: i % 5 ? 'tea' : \""
+                        + text + "\"}}))}");
 
-        browser.click("#panel-0 .toolbar button:last-child");
+        open("/#/topics/copied");
+        assertThatCopiedCommandReadsTheTable(100);
+        open("/#/topics/copied" + MAY);
+        assertThatCopiedCommandReadsTheTable(31);
+        browser.press("/");
+        browser.type(text);
+        awaitText(STATUS, "7 matching");
+        assertThatCopiedCommandReadsTheTable(7);
+        choose("select[aria-label=Partition]", "0");
+        awaitText(STATUS, "2 matching");
+        assertThatCopiedCommandReadsTheTable(2);
+        choose("#panel-0 input[type=number]", "35");
+        awaitText(STATUS, "5 records");
+        assertThatCopiedCommandReadsTheTable(5);
+    }
 
-        browser.await("window.copied");
-        String command = browser.run("window.copied").textValue();
-        assertThat(command).startsWith("curl ").contains("from=2025-06-24");
-        Process curl = new ProcessBuilder("sh", "-c", command).start();
-        assertThat(curl.getInputStream()).asString(StandardCharsets.UTF_8).contains("KafkaRecordList", "2025-06-24");
+    private static void assertThatCopiedCommandReadsTheTable(int rows) throws Exception {
+        Process curl = new ProcessBuilder("sh", "-c", copiedCommand()).start();
+        List<JsonNode> pages = new ObjectMapper()
+                .readerFor(JsonNode.class)
+                .<JsonNode>readValues(curl.getInputStream())
+                .readAll();
         assertThat(curl.waitFor()).isZero();
+        assertThat(pages.stream()
+                        .flatMap(page -> page.path("data").valueStream())
+                        .map(record -> record.path("partition_id") + ", " + record.path("offset")))
+                .hasSize(rows)
+                .containsExactlyInAnyOrderElementsOf(texts(ROWS + ".map(row => row.cells[1].textContent)"));
+    }
+
+    private static String copiedCommand() {
+        browser.run("window.copied = ''; navigator.clipboard.writeText = async (text) => { window.copied = text; }");
+        browser.click("#panel-0 .toolbar button:last-child");
+        browser.await("window.copied");
+        return browser.run("window.copied").textValue();
     }
 
     @Test
@@ -244,6 +517,34 @@ class WebPageIT {
                 .isLessThanOrEqualTo(375);
     }
 
+    private static List<String> barCounts() {
+        return texts("[...document.querySelectorAll('.bars button')].map(bar => bar.title.split(': ').at(-1))");
+    }
+
+    private static List<String> texts(String array) {
+        return browser.run(array).valueStream().map(JsonNode::textValue).toList();
+    }
+
+    private static void awaitText(String selector, String text) {
+        ConditionWaiter.until(() -> browser.text(selector), shown -> shown.contains(text));
+    }
+
+    private static void choose(String selector, String value) {
+        browser.run("(field => { field.value = '" + value + "'; field.dispatchEvent(new Event('change')); })"
+                + "(document.querySelector('" + selector + "'))");
+    }
+
+    private static void export(String format, Path downloads) {
+        browser.saveDownloadsIn(downloads);
+        choose("select[aria-label=Export]", format);
+        awaitText(".export", "Exported");
+    }
+
+    private static Path downloaded(Path downloads, String name) {
+        return ConditionWaiter.until(
+                () -> downloads.resolve(name), file -> file.toFile().length() > 0);
+    }
+
     private static void open(String view) {
         browser.open(URI.create(url + view), 1200, 900);
     }
@@ -254,9 +555,16 @@ class WebPageIT {
      * @param body the request body as JavaScript source code, such as an object literal
      */
     private static void send(String method, String path, String body) {
-        String script = "fetch('/v3/clusters/local" + path + "', {method: '" + method + "', body: JSON.stringify("
-                + body + "), headers: {'Content-Type': 'application/json'}}).then(answer => answer.status)";
-        int status = ConditionWaiter.until(() -> browser.run(script).intValue(), answer -> answer != 503);
-        assertThat(status).as(path).isBetween(200, 201);
+        assertThat(status(method, path, body)).as(path).isBetween(200, 207);
+    }
+
+    private static int status(String method, String path, String body) {
+        String script = request(method, path, body) + ".then(answer => answer.status)";
+        return ConditionWaiter.until(() -> browser.run(script).intValue(), answer -> answer != 503);
+    }
+
+    private static String request(String method, String path, String body) {
+        return "fetch('/v3/clusters/local" + path + "', {method: '" + method + "', body: JSON.stringify(" + body
+                + "), headers: {'Content-Type': 'application/json'}})";
     }
 }

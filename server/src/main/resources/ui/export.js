@@ -1,0 +1,69 @@
+/** Writes the committed records of a query into a file. */
+
+import { quote } from './api.js';
+import { count, iso, size } from './format.js';
+import { rangePages } from './reader.js';
+
+/** The browser keeps the whole file in memory. */
+const MAX_BYTES = 50_000_000;
+
+/** Spreadsheets run a cell that begins like this. */
+const FORMULA = /^(\s*[=+\-@＝＋－＠]|[\t\r])/;
+
+const FORMATS = {
+  jsonl: { type: 'application/x-ndjson', header: '', line: (record) => `${JSON.stringify(record)}\n` },
+  csv: {
+    type: 'text/csv',
+    // Without the byte order mark, Excel does not read the file as UTF-8.
+    header: '\ufefftime,partition,offset,key,value\r\n',
+    line: (record) => `${[iso(record.timestamp), record.partition_id, record.offset, cell(record.key), cell(record.value)].join(',')}\r\n`,
+  },
+};
+
+function cell({ data }) {
+  const text = data ?? '';
+  return `"${FORMULA.test(text) ? "'" : ''}${text.replaceAll('"', '""')}"`;
+}
+
+/**
+ * Returns a file, and a report for the user. If the file is full, the result also has a command that reads all records.
+ *
+ * @param query the parameters `from`, `to`, `partition` and `contains` of a range
+ * @param format jsonl or csv
+ */
+export async function exportRecords(topic, query, format, { signal, progress, maxBytes = MAX_BYTES } = {}) {
+  const { type, header, line } = FORMATS[format];
+  const encoder = new TextEncoder();
+  const parts = [encoder.encode(header)];
+  let bytes = parts[0].length;
+  let written = 0;
+  let hasGaps = false;
+  const result = (note, command) => ({
+    file: new File(parts, `${topic}${command || hasGaps ? '-incomplete' : ''}.${format}`, { type }),
+    report: `Exported ${count(written, 'committed record')}.`
+      + `${hasGaps ? ' Some are missing: they are too large for HTTP, or were deleted during the export.' : ''}${note}`,
+    command,
+  });
+  for await (const page of rangePages(topic, { ...query, isolation_level: 'read_committed' }, signal)) {
+    const whole = page.data.filter((record) => !record.too_large);
+    hasGaps ||= whole.length < page.data.length || Boolean(page.lost?.length);
+    for (const record of whole) {
+      const part = encoder.encode(line(record));
+      bytes += part.length;
+      if (bytes > maxBytes) {
+        return result(` There are more, but an export ends at ${size(maxBytes)}. This command reads all:`, readCommand(topic, query, format));
+      }
+      parts.push(part);
+      written += 1;
+    }
+    progress?.(written);
+  }
+  return result('');
+}
+
+function readCommand(topic, { from, to, partition, contains }, format) {
+  const options = Object.entries({ url: location.origin, from, to, partition, grep: contains, format })
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `--${name}=${quote(value)}`);
+  return `tidemark read ${options.join(' ')} -- ${quote(topic)}`;
+}
