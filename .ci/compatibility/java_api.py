@@ -24,7 +24,7 @@ PLUMBING = (
     "servers()",
     "internalTopicWriter()",
     "newRecords()",
-    "newIntervalWriter(io.tidemark.concurrent.Scheduler)",
+    "newIntervalWriter(java.util.concurrent.Executor)",
 )
 LAYOUT = "io.tidemark.layout."
 

@@ -66,6 +66,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -199,9 +200,11 @@ public final class Tidemark {
     /**
      * Creates the object with which a server appends the requests of Kafka clients, once in each
      * {@link TidemarkSettings#commitInterval}. Only for Tidemark's own server; it may change in any release.
+     *
+     * @param threads run the appends, never on the calling thread
      */
-    public IntervalWriter newIntervalWriter(Scheduler scheduler) {
-        return intervalWriters.apply(scheduler);
+    public IntervalWriter newIntervalWriter(Executor threads) {
+        return intervalWriters.apply(Scheduler.on(threads));
     }
 
     private List<ResultOrError<BatchAppendResult>> announce(

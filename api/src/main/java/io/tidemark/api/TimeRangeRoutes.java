@@ -24,7 +24,6 @@ import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
-import io.tidemark.range.TimeRange;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RequestDeadline;
 import java.time.Instant;
@@ -119,7 +118,8 @@ final class TimeRangeRoutes {
         return new RangeSelection(
                 request.topic(),
                 Set.copyOf(parameters.numbers("partition")),
-                new TimeRange(from, to),
+                from,
+                to,
                 parameters
                         .choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS)
                         .orElse(IsolationLevel.READ_UNCOMMITTED));

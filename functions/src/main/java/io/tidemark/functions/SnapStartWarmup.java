@@ -10,7 +10,6 @@ import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
@@ -61,8 +60,10 @@ public final class SnapStartWarmup {
         String partition = TOPICS + "/t/partitions/0";
         call(new AdminHandler(service), post(TOPICS, "{\"topic_name\":\"t\",\"partitions_count\":1}"));
         call(produce, post(TOPICS + "/t/records", "{\"value\":{\"type\":\"JSON\",\"data\":{\"a\":1}}}"));
-        for (CompressionCodec codec : CompressionCodec.values()) {
-            call(produce, post(partition + "/records", codec));
+        NewRecord line = new NewRecord(
+                environment.clock().millis(), Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
+        for (Bytes batch : BatchWriter.inEachCodec(List.of(line))) {
+            call(produce, post(partition + "/records", batch));
         }
         call(new OffsetLookupHandler(service), get(partition + "/offset", "offset_type=timestamp&timestamp=0"));
         call(new FetchHandler(service), get(partition + "/records", "offset=0"));
@@ -118,10 +119,7 @@ public final class SnapStartWarmup {
         return event;
     }
 
-    private APIGatewayV2HTTPEvent post(String path, CompressionCodec codec) {
-        NewRecord line = new NewRecord(
-                environment.clock().millis(), Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
-        Bytes batch = BatchWriter.write(List.of(line), codec, Optional.empty(), false);
+    private static APIGatewayV2HTTPEvent post(String path, Bytes batch) {
         APIGatewayV2HTTPEvent event = event("POST", path, "", Map.of("content-type", "application/octet-stream"));
         event.setBody(Base64.getEncoder().encodeToString(batch.toByteArray()));
         event.setIsBase64Encoded(true);

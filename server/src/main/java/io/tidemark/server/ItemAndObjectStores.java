@@ -2,16 +2,14 @@ package io.tidemark.server;
 
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.StoreLimitVariables;
-import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.migration.Migration;
-import io.tidemark.store.ItemKey;
+import io.tidemark.record.UnreadableDataException;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
-import io.tidemark.store.aws.MissingCredentials;
 import io.tidemark.store.embedded.DataDirectoryException;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.nio.file.Path;
@@ -31,9 +29,6 @@ public record ItemAndObjectStores(
         implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ItemAndObjectStores.class);
 
-    private static final ItemKey ANY_ITEM = new ItemKey("T", "-");
-    private static final String ANY_OBJECT = "data/-";
-
     /**
      * Opens the stores for a server. Converts a data directory of an earlier release. A table is only checked, because
      * other processes may use it.
@@ -50,7 +45,7 @@ public record ItemAndObjectStores(
                 stores.checkLayout(environment);
             }
             return stores;
-        } catch (StoreUnavailableException | UnreadableItemException e) {
+        } catch (StoreUnavailableException | UnreadableDataException e) {
             stores.close();
             throw new StartupException(String.valueOf(e.getMessage()), e);
         } catch (StartupException | RuntimeException e) {
@@ -97,7 +92,7 @@ public record ItemAndObjectStores(
                     ? openDirectory.apply(directory.path())
                     : EmbeddedStore.inMemory();
             return new ItemAndObjectStores(store.objects(), store.items(), Optional.of(store), store::close);
-        } catch (DataDirectoryException | UnreadableItemException e) {
+        } catch (DataDirectoryException | UnreadableDataException e) {
             throw new StartupException(Optional.ofNullable(e.getMessage()).orElse("no data directory"), e);
         }
     }
@@ -106,22 +101,12 @@ public record ItemAndObjectStores(
             throws StartupException {
         AwsStores stores = AwsStores.open(settings.withLimits(limits()), environment.random());
         try {
-            // Reads from both stores once, to find a wrong name or a missing permission. Otherwise, the user would see
-            // the error only at the first request.
-            stores.items().get(ANY_ITEM);
-            stores.objects().get(ANY_OBJECT, 0, 1);
+            stores.checkAccess();
             return new ItemAndObjectStores(stores.objects(), stores.items(), Optional.empty(), stores::close);
         } catch (StoreUnavailableException e) {
             stores.close();
-            Optional<String> credentials = MissingCredentials.explain(e);
-            if (credentials.isPresent()) {
-                LOG.debug("no AWS credentials found", e);
-                throw new StartupException(credentials.get(), e);
-            }
-            throw new StartupException(
-                    "table " + settings.table() + " and bucket " + settings.bucket() + " cannot be used: "
-                            + e.getMessage(),
-                    e);
+            LOG.debug("the stores on AWS cannot be used", e);
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -153,7 +138,7 @@ public record ItemAndObjectStores(
      * Checks that this release can read the data.
      *
      * @throws StartupException if the data needs a migration
-     * @throws UnreadableItemException if its layout is newer than this release
+     * @throws UnreadableDataException if its layout is newer than this release
      */
     public void checkLayout(RuntimeEnvironment environment) throws StartupException {
         if (new Migration(items, environment).layout() == 1) {

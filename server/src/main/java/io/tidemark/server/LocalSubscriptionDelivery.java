@@ -8,13 +8,9 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.record.RequestDeadline;
-import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -48,9 +44,6 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         return thread;
     });
 
-    /** Changed partitions that are waiting to be checked for undelivered records. */
-    private final Set<PartitionId> changed = ConcurrentHashMap.newKeySet();
-
     private volatile Optional<SubscriptionService> subscriptions = Optional.empty();
     private volatile Optional<ScheduledFunctionInvoker> schedule = Optional.empty();
 
@@ -75,18 +68,9 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         if (isActive) {
             SubscriptionService all = tidemark.subscriptions();
             subscriptions = Optional.of(all);
-            tidemark.newRecords().onSubscribedChange(this::changed);
+            tidemark.newRecords().onSubscribedChange(all.wakingOn(this::run, this::deliver));
             schedule = Optional.of(new ScheduledFunctionInvoker(wake, invocations, Optional.of(SCHEDULE)));
             run(() -> all.wakeAll(this::deliver));
-        }
-    }
-
-    private void changed(PartitionId partition) {
-        if (changed.add(partition)) {
-            run(() -> {
-                changed.remove(partition);
-                subscriptions.orElseThrow().wake(List.of(partition), this::deliver);
-            });
         }
     }
 

@@ -5,7 +5,6 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
-import io.tidemark.store.metered.ListPrices;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Clock;
@@ -105,7 +104,7 @@ final class StoreMetrics implements AutoCloseable {
         Duration elapsed = Duration.between(oldest.time(), clock.instant());
         // In the first moments after the start, a single request would look like a high rate.
         Duration period = elapsed.compareTo(SAMPLE_INTERVAL) < 0 ? SAMPLE_INTERVAL : elapsed;
-        return ListPrices.perMonth(ListPrices.dollars(meter.reading().minus(oldest.usage())), period);
+        return meter.reading().minus(oldest.usage()).dollarsPerMonth(period);
     }
 
     @Override

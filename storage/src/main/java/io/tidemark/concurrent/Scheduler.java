@@ -11,8 +11,14 @@ public interface Scheduler extends Executor {
     /** Runs the task after the delay. No thread waits for it meanwhile. */
     void schedule(Duration delay, Runnable task);
 
-    /** Returns a scheduler that uses real time, and these threads. They must not run a task on the calling thread. */
+    /**
+     * Returns a scheduler that uses these threads. They must not run a task on the calling thread. It uses real time,
+     * unless the threads are already a scheduler with its own time.
+     */
     static Scheduler on(Executor threads) {
+        if (threads instanceof Scheduler scheduler) {
+            return scheduler;
+        }
         return new Scheduler() {
             @Override
             public void execute(Runnable task) {

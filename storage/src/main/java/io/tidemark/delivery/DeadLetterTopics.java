@@ -7,7 +7,6 @@ import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
@@ -95,7 +94,7 @@ final class DeadLetterTopics {
         headers.add(header(OFFSET, Long.toString(delivered.sourceOffset())));
         headers.add(header(ERROR, error));
         NewRecord letter = new NewRecord(Math.max(-1, record.timestampMs()), record.key(), record.value(), headers);
-        Bytes batch = BatchWriter.write(List.of(letter), CompressionCodec.UNCOMPRESSED, Optional.empty(), false);
+        Bytes batch = BatchWriter.plain(List.of(letter), Optional.empty());
         PartitionBatch target = new PartitionBatch(new TopicPartition(topic, 0), batch);
         return produce.apply(new ProduceRequest(Optional.empty(), List.of(target)))
                 .get(0);

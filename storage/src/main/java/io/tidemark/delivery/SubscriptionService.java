@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -304,6 +305,22 @@ public final class SubscriptionService {
      */
     public void wake(List<PartitionId> changed, Consumer<SubscriptionAndPartition> start) {
         starter.wake(changed, start);
+    }
+
+    /**
+     * Returns a listener that runs {@link #wake} on these threads for a changed partition, and does not wait for it.
+     * Changes of a partition that arrive before its task begins share that task.
+     */
+    public Consumer<PartitionId> wakingOn(Executor threads, Consumer<SubscriptionAndPartition> start) {
+        Set<PartitionId> waiting = ConcurrentHashMap.newKeySet();
+        return partition -> {
+            if (waiting.add(partition)) {
+                threads.execute(() -> {
+                    waiting.remove(partition);
+                    wake(List.of(partition), start);
+                });
+            }
+        };
     }
 
     /** Like {@link #wake}, for the keys of changed items. Ignores items that are not the head of a partition. */

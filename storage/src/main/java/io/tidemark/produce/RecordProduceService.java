@@ -11,7 +11,6 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
-import io.tidemark.record.KeyPartitioner;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.RecordError;
@@ -157,10 +156,7 @@ public final class RecordProduceService {
     }
 
     private static int chosen(NewRecord newRecord, Topic topic, int keyless) {
-        return newRecord
-                .key()
-                .map(key -> KeyPartitioner.partitionFor(key, topic.partitionCount()))
-                .orElse(keyless);
+        return newRecord.partitionByKey(topic.partitionCount()).orElse(keyless);
     }
 
     private ResultOrError<PendingBatch> batch(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {

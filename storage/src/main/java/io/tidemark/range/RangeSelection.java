@@ -4,6 +4,7 @@ import io.tidemark.log.IsolationLevel;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -15,6 +16,16 @@ import java.util.stream.IntStream;
 public record RangeSelection(TopicName topic, Set<Integer> partitions, TimeRange times, IsolationLevel isolation) {
     public RangeSelection {
         partitions = Set.copyOf(partitions);
+    }
+
+    /** Selects the timestamps from {@code fromMs} up to, but not including, {@code toMs}. A missing bound is no limit. */
+    public RangeSelection(
+            TopicName topic,
+            Set<Integer> partitions,
+            Optional<Long> fromMs,
+            Optional<Long> toMs,
+            IsolationLevel isolation) {
+        this(topic, partitions, new TimeRange(fromMs, toMs), isolation);
     }
 
     /** Returns the numbers of the selected partitions, in ascending order. */

@@ -3,6 +3,7 @@ package io.tidemark.record;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -15,6 +16,18 @@ public final class BatchWriter {
             new ProducerFields(RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH, RecordBatch.NO_SEQUENCE);
 
     private BatchWriter() {}
+
+    /** Like {@link #write}, without compression and outside a transaction. */
+    public static Bytes plain(List<NewRecord> records, Optional<ProducerIdAndSequence> producer) {
+        return write(records, CompressionCodec.UNCOMPRESSED, producer, false);
+    }
+
+    /** Writes the records once with each codec, without a producer. */
+    public static List<Bytes> inEachCodec(List<NewRecord> records) {
+        return Stream.of(CompressionCodec.values())
+                .map(codec -> write(records, codec, Optional.empty(), false))
+                .toList();
+    }
 
     /**
      * Writes one record batch (format 2) with base offset 0 and CreateTime timestamps. Uses the default compression

@@ -2,6 +2,7 @@ package io.tidemark.record;
 
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * A record that a client wants to append.
@@ -16,6 +17,14 @@ public record NewRecord(long timestampMs, Optional<Bytes> key, Optional<Bytes> v
         if (timestampMs < -1) {
             throw new IllegalArgumentException("timestamp " + timestampMs + " is below -1");
         }
+    }
+
+    /**
+     * Returns the partition that Kafka's default partitioner chooses for the key: a number from 0 to
+     * {@code partitionCount - 1}. Empty if the record has no key.
+     */
+    public Optional<Integer> partitionByKey(int partitionCount) {
+        return key.map(bytes -> Utils.toPositive(Utils.murmur2(bytes.toByteArray())) % partitionCount);
     }
 
     /** Returns the total size of the record's key, value and headers, in bytes. */

@@ -154,6 +154,15 @@ public final class StoredBatch {
     }
 
     /**
+     * Returns true for a marker that commits, and false for one that aborts.
+     *
+     * @throws java.util.NoSuchElementException if the batch has no {@link #transactionResult}
+     */
+    public boolean commits() {
+        return transactionResult().orElseThrow() == TransactionResult.COMMIT;
+    }
+
+    /**
      * Returns the producer id, epoch and sequence of an idempotent batch. Returns empty for other batches and for
      * transaction markers.
      */

@@ -19,12 +19,14 @@ import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +60,25 @@ final class SubscriptionServiceTest {
         env.passes(Duration.ofMinutes(1));
 
         assertThat(env.calls).containsExactly(List.of("a"));
+    }
+
+    @Test
+    void changesOfAPartitionShareATaskUntilItBegins() {
+        env.subscribe();
+        env.append(0, "a");
+        PartitionId partition = env.log.topic().partition(0);
+        List<Runnable> tasks = new ArrayList<>();
+        List<SubscriptionAndPartition> starts = new ArrayList<>();
+        Consumer<PartitionId> listener = subscriptions.wakingOn(tasks::add, starts::add);
+
+        listener.accept(partition);
+        listener.accept(partition);
+        assertThat(tasks).hasSize(1);
+        tasks.get(0).run();
+        listener.accept(partition);
+
+        assertThat(starts).extracting(SubscriptionAndPartition::partition).containsExactly(partition);
+        assertThat(tasks).hasSize(2);
     }
 
     @Test

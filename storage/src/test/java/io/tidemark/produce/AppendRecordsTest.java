@@ -10,7 +10,6 @@ import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
-import io.tidemark.record.KeyPartitioner;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.RecordHeader;
@@ -25,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.junit.jupiter.api.Test;
 
 final class AppendRecordsTest {
@@ -62,7 +62,8 @@ final class AppendRecordsTest {
 
         for (int i = 0; i < 50; i++) {
             assertThat(value(answers.get(i)).partition())
-                    .isEqualTo(KeyPartitioner.partitionFor(Bytes.utf8("key-" + i), PARTITIONS));
+                    .isEqualTo(BuiltInPartitioner.partitionForKey(
+                            Bytes.utf8("key-" + i).toByteArray(), PARTITIONS));
         }
     }
 

@@ -5,11 +5,10 @@ import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
-import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.UnreadableDataException;
 import io.tidemark.store.StoreUnavailableException;
 import java.lang.System.Logger.Level;
 import java.util.Map;
@@ -108,15 +107,9 @@ public final class HttpApi {
         if (failure instanceof HttpErrorException e) {
             return e.problem();
         }
-        if (failure instanceof CorruptBatchException e) {
-            LOG.log(Level.ERROR, "A stored batch cannot be read, path=" + head.path(), e);
-            return HttpErrorConverter.problem(
-                    new KafkaErrorDetails(e.error(), "A stored batch cannot be read: " + e.getMessage()));
-        }
-        if (failure instanceof UnreadableItemException e) {
-            LOG.log(Level.ERROR, "A stored item cannot be read, path=" + head.path(), e);
-            return HttpErrorConverter.problem(
-                    new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage())));
+        if (failure instanceof UnreadableDataException e) {
+            LOG.log(Level.ERROR, "Stored data cannot be read, path=" + head.path(), e);
+            return HttpErrorConverter.problem(e.asStoredDataError());
         }
         if (failure instanceof StoreUnavailableException e) {
             LOG.log(Level.WARNING, "A store is unavailable, path=" + head.path(), e);

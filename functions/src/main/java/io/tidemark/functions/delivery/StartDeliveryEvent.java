@@ -1,9 +1,6 @@
 package io.tidemark.functions.delivery;
 
-import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
-import io.tidemark.topic.SubscriptionName;
-import io.tidemark.topic.TopicId;
 import java.util.Map;
 import java.util.Optional;
 
@@ -35,10 +32,9 @@ public final class StartDeliveryEvent {
         if (!event.containsKey(TOPIC_ID)) {
             return Optional.empty();
         }
-        PartitionId partition = new PartitionId(
-                TopicId.parse(String.valueOf(event.get(TOPIC_ID))),
-                Integer.parseInt(String.valueOf(event.get(PARTITION))));
-        return Optional.of(
-                new SubscriptionAndPartition(partition, new SubscriptionName(String.valueOf(event.get(SUBSCRIPTION)))));
+        return Optional.of(SubscriptionAndPartition.parse(
+                String.valueOf(event.get(TOPIC_ID)),
+                String.valueOf(event.get(PARTITION)),
+                String.valueOf(event.get(SUBSCRIPTION))));
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.cli.load;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.InputRecord;
-import io.tidemark.record.KeyPartitioner;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,10 +37,7 @@ final class BatchSender implements AutoCloseable {
 
     /** Each run must choose the same partition, so only the key and the number of the record decide. */
     void add(InputRecord input) {
-        int partition = input.record()
-                .key()
-                .map(key -> KeyPartitioner.partitionFor(key, partitions.size()))
-                .orElse((int) (records % partitions.size()));
+        int partition = input.record().partitionByKey(partitions.size()).orElse((int) (records % partitions.size()));
         partitions.get(partition).add(input);
         records++;
     }

@@ -8,7 +8,6 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.StoredBatch;
@@ -53,7 +52,7 @@ final class PartitionWriter {
 
     /** Returns the request that appends one batch. */
     static ApiCall append(String path, List<NewRecord> records, Optional<ProducerIdAndSequence> sequence) {
-        Bytes batch = BatchWriter.write(records, CompressionCodec.UNCOMPRESSED, sequence, false);
+        Bytes batch = BatchWriter.plain(records, sequence);
         return new ApiCall("POST", path, Map.of("Content-Type", "application/octet-stream"), batch, true);
     }
 

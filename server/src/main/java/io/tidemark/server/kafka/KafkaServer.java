@@ -5,7 +5,6 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.Tidemark;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.MemoryBudget;
-import io.tidemark.concurrent.Scheduler;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.kafka.admin.Broker;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -83,7 +82,7 @@ public final class KafkaServer implements AutoCloseable {
         this.servers = servers;
         this.workers = new WorkerPool(MAX_WORKERS, task -> daemon(task, "kafka-worker"));
         this.appenders = new WorkerPool(MAX_APPENDS, task -> daemon(task, "kafka-append"));
-        this.writer = tidemark.newIntervalWriter(Scheduler.on(appenders));
+        this.writer = tidemark.newIntervalWriter(appenders);
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "kafka-timer"));
         this.groups = new EmbeddedGroupCoordinator(tidemark, servers, settings, workers, timer, offsetMemory);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(

@@ -1,7 +1,9 @@
 package io.tidemark.store.aws;
 
+import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
+import io.tidemark.store.StoreUnavailableException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -31,6 +33,10 @@ public final class AwsStores implements AutoCloseable {
     /** S3 closes idle connections after about 5 seconds. A put must not use a connection that S3 is just closing. */
     private static final Duration S3_IDLE = Duration.ofSeconds(4);
 
+    private static final ItemKey ANY_ITEM = new ItemKey("T", "-");
+    private static final String ANY_OBJECT = "data/-";
+
+    private final AwsSettings settings;
     private final SdkHttpClient dynamoHttp;
     private final SdkHttpClient s3Http;
     private final DynamoDbClient dynamo;
@@ -41,6 +47,7 @@ public final class AwsStores implements AutoCloseable {
 
     private AwsStores(AwsSettings settings, RandomGenerator random) {
         AwsSettings.AwsCallLimits limits = settings.limits();
+        this.settings = settings;
         this.dynamoHttp = connectionPool(limits, DYNAMO_IDLE);
         this.s3Http = connectionPool(limits, S3_IDLE);
         this.dynamo =
@@ -79,6 +86,23 @@ public final class AwsStores implements AutoCloseable {
      */
     public static AwsStores open(AwsSettings settings, RandomGenerator random) {
         return new AwsStores(settings, random);
+    }
+
+    /**
+     * Reads once from both stores, to find a wrong name, missing credentials or a missing right before the first request.
+     *
+     * @throws StoreUnavailableException with one line for the operator as its message
+     */
+    public void checkAccess() {
+        try {
+            items.get(ANY_ITEM);
+            objects.get(ANY_OBJECT, 0, 1);
+        } catch (StoreUnavailableException e) {
+            String reason = MissingCredentials.explain(e)
+                    .orElse("table " + settings.table() + " and bucket " + settings.bucket() + " cannot be used: "
+                            + e.getMessage());
+            throw new StoreUnavailableException(e.effect(), e.kind(), reason, e);
+        }
     }
 
     public ItemStore items() {

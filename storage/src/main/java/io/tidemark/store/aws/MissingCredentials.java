@@ -17,7 +17,7 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
  * Explains why the AWS SDK has found no credentials. Its own message lists every place where it has searched, which
  * hides the one that the user has set up.
  */
-public final class MissingCredentials {
+final class MissingCredentials {
     private static final String OF_THE_SDK = "Unable to load credentials from any of the providers";
     private static final String NOTHING_SET_UP =
             "no AWS credentials found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE";
@@ -28,7 +28,7 @@ public final class MissingCredentials {
      * Returns one line for the user, or empty if the call has failed for another reason. Asks each source of
      * credentials that is set up once more, to get its own error.
      */
-    public static Optional<String> explain(RuntimeException failure) {
+    static Optional<String> explain(RuntimeException failure) {
         if (!String.valueOf(failure.getMessage()).contains(OF_THE_SDK)) {
             return Optional.empty();
         }

@@ -1,5 +1,7 @@
 package io.tidemark.store.metered;
 
+import java.time.Duration;
+
 /**
  * How many requests the stores got, and how much data they read and wrote. All numbers are totals since the
  * {@link StoreUsageCounter} was created. {@link #minus} computes the usage between two readings.
@@ -87,6 +89,11 @@ public record StoreUsage(
         ObjectWrites minus(ObjectWrites earlier) {
             return new ObjectWrites(puts - earlier.puts, bytes - earlier.bytes, deletes - earlier.deletes);
         }
+    }
+
+    /** Returns what a month costs in US dollars, at {@link ListPrices}, if each {@code period} has this usage. */
+    public double dollarsPerMonth(Duration period) {
+        return ListPrices.perMonth(ListPrices.dollars(this), period);
     }
 
     /** Returns the usage since the {@code earlier} totals were taken. */

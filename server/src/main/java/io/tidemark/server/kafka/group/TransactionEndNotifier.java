@@ -81,8 +81,6 @@ final class TransactionEndNotifier {
     }
 
     static TransactionResult result(StoredBatch marker) {
-        return marker.transactionResult().orElseThrow() == io.tidemark.record.TransactionResult.COMMIT
-                ? TransactionResult.COMMIT
-                : TransactionResult.ABORT;
+        return marker.commits() ? TransactionResult.COMMIT : TransactionResult.ABORT;
     }
 }
