@@ -34,6 +34,10 @@ final class ModuleRules {
             "server/src/main/java/io/tidemark/server/LocalServer.java uses io.tidemark.cli.Main",
             "server/src/main/java/io/tidemark/server/AuditCommand.java uses io.tidemark.cli.Main");
 
+    /** Only a text in an answer: the server reports a failure under the name that it has on Lambda. */
+    private static final String ERROR_TYPE = "server/src/main/java/io/tidemark/server/http/LambdaInvokeApi.java uses"
+            + " io.tidemark.functions.MaintenanceFailedException";
+
     private ModuleRules() {}
 
     /** Returns each use of a forbidden type. The argument has the text of each file, by its path. */
@@ -47,6 +51,7 @@ final class ModuleRules {
             }
         }));
         violations.removeAll(FORWARDS);
+        violations.remove(ERROR_TYPE);
         return violations;
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.functions;
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.background.IncompleteMaintenanceException;
 import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.functions.invocation.LambdaCalls;
@@ -27,6 +28,10 @@ public final class MaintenanceHandler implements RequestHandler<Map<String, Obje
     public Map<String, Object> handleRequest(Map<String, Object> event, Context context) {
         // If an operator sends the JSON value null as event, Lambda passes a null reference.
         Map<String, Object> fields = Objects.requireNonNullElse(event, Map.of());
-        return invocations.run(job.name(), LambdaCalls.of(context), call -> job.run(fields, call));
+        try {
+            return invocations.run(job.name(), LambdaCalls.of(context), call -> job.run(fields, call));
+        } catch (IncompleteMaintenanceException e) {
+            throw new MaintenanceFailedException(e);
+        }
     }
 }

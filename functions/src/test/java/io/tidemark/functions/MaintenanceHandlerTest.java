@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
-import io.tidemark.api.background.MaintenanceFailedException;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
@@ -92,7 +91,9 @@ class MaintenanceHandlerTest {
                 .withMessageContaining("topics");
         assertThatThrownBy(() -> later.handleRequest(
                         Map.of("topics", List.of("nothing")), FixedLambdaContext.with(Duration.ofMinutes(1))))
-                .isInstanceOf(MaintenanceFailedException.class)
+                .returns(
+                        "io.tidemark.functions.MaintenanceFailedException",
+                        failure -> failure.getClass().getName())
                 .hasMessageContaining("\"topic_name\":\"nothing\"");
     }
 

@@ -35,6 +35,8 @@ class InvokeMaintenanceIT {
             HttpResponse<String> wrong = invoke(server.url(), "{\"steps\":[\"polish\"]}");
             assertThat(wrong.headers().firstValue("X-Amz-Function-Error")).hasValue("Unhandled");
             assertThat(wrong.body()).contains("polish");
+            assertThat(invoke(server.url(), "{\"topics\":[\"nothing\"]}").body())
+                    .contains("\"errorType\":\"io.tidemark.functions.MaintenanceFailedException\"");
         }
     }
 

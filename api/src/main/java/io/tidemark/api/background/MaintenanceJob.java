@@ -85,7 +85,7 @@ public final class MaintenanceJob implements Job {
         Map<String, Object> answer = toJson(report, texts(event, "steps"));
         warning.ifPresent(text -> answer.put("warning", text));
         if (!report.failed().isEmpty()) {
-            throw new MaintenanceFailedException(
+            throw new IncompleteMaintenanceException(
                     "maintenance failed for some partitions: " + StrictJsonMapper.text(answer));
         }
         return answer;

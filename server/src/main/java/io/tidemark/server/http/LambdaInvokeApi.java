@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.background.IncompleteMaintenanceException;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
@@ -144,13 +145,20 @@ final class LambdaInvokeApi {
                     e);
             ObjectNode error = MAPPER.createObjectNode()
                     .put("errorMessage", Objects.requireNonNullElse(e.getMessage(), ""))
-                    .put("errorType", e.getClass().getName());
+                    .put("errorType", errorType(e));
             Stream.of(e.getStackTrace())
                     .limit(MAX_STACK_LINES)
                     .map(line -> "at " + line)
                     .forEach(error.putArray("stackTrace")::add);
             return ApiReply.json(200, error).with(Map.of("x-amz-function-error", "Unhandled"));
         }
+    }
+
+    /** Returns the name that the same failure has on Lambda. */
+    private static String errorType(RuntimeException failure) {
+        return failure instanceof IncompleteMaintenanceException
+                ? "io.tidemark.functions.MaintenanceFailedException"
+                : failure.getClass().getName();
     }
 
     /** Returns an error in the format of Lambda's API. Clients of AWS read the error's type from the header. */
