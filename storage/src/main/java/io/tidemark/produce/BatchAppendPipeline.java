@@ -97,7 +97,9 @@ final class BatchAppendPipeline {
     }
 
     /** Checks the producers, and stores the batches in one object, in list order. Call {@link #commit} next. */
-    void checkAndStore(List<PendingBatch> batches) {
+    void checkAndStore(List<PendingBatch> flushed) {
+        flushed.forEach(batch -> batch.inheritedError().ifPresent(batch::fail));
+        List<PendingBatch> batches = unanswered(flushed);
         for (PendingBatch batch : batches) {
             if (usedSequences.get(UsedSequence.of(batch)).isPresent()) {
                 usedSequences.remove(UsedSequence.of(batch));

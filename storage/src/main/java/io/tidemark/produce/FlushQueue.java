@@ -260,10 +260,23 @@ final class FlushQueue {
         }
     }
 
-    private static void finish(List<Entry> entries, Optional<Throwable> thrown) {
+    private void finish(List<Entry> entries, Optional<Throwable> thrown) {
         for (Entry entry : entries) {
             entry.batch().queuePosition().ifPresent(ProducerBatchOrderEnforcer.QueuePosition::leave);
             entry.request().batchFinished(entry.batch().answer().isPresent() ? Optional.empty() : thrown);
         }
+        PartitionId partition = entries.get(0).batch().partition();
+        if (mustRefuseWaitingBatch(partition)) {
+            // The client sends its failed batch again soon. If the batches behind it still waited then, the retry would
+            // queue behind them and fail too, again and again.
+            makeDue(partition);
+            startFlushIfDue();
+        }
+    }
+
+    private synchronized boolean mustRefuseWaitingBatch(PartitionId partition) {
+        return Optional.ofNullable(waiting.get(partition)).stream()
+                .flatMap(Deque::stream)
+                .anyMatch(entry -> entry.batch().inheritedError().isPresent());
     }
 }

@@ -171,6 +171,11 @@ final class PendingBatch {
         return queuePosition;
     }
 
+    /** Returns the error with which this batch must fail, because its producer's previous batch has failed. */
+    Optional<KafkaErrorDetails> inheritedError() {
+        return queuePosition.flatMap(ProducerBatchOrderEnforcer.QueuePosition::inheritedError);
+    }
+
     Optional<BatchReference.InObject> reference() {
         return reference;
     }

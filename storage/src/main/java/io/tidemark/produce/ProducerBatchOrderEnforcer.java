@@ -78,6 +78,11 @@ final class ProducerBatchOrderEnforcer {
             return previous.isEmpty() || previous.get().end().isDone();
         }
 
+        /** Returns the error with which this batch must fail, if the previous batch has already ended with one. */
+        Optional<KafkaErrorDetails> inheritedError() {
+            return previous.flatMap(before -> before.end().getNow(Optional.empty()));
+        }
+
         /**
          * Returns whether this batch can be added to a head update without overtaking the producer's previous batch.
          *
@@ -90,7 +95,7 @@ final class ProducerBatchOrderEnforcer {
          */
         boolean mayFollow(List<PendingBatch> batches) {
             if (isFirst()) {
-                return previous.flatMap(before -> before.end().join()).isEmpty();
+                return inheritedError().isEmpty();
             }
             // Search backwards, because the previous batch is usually among the last of a long list.
             for (int i = batches.size() - 1; i >= 0; i--) {

@@ -16,6 +16,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.InitProducerIdParameters;
@@ -24,10 +25,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -202,6 +208,43 @@ final class IntervalWriterTest {
             assertThat(server.values(2)).isEmpty();
         });
         assertThat(server.values(2)).containsExactly("kafka.0");
+    }
+
+    /** Like librdkafka without idempotence: it sends without waiting for answers, and pauses after an error. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void steadyProducerRecoversFromOneFailureAndKeepsItsOrder(boolean failsUpload) throws InterruptedException {
+        int records = 200;
+        NavigableSet<Integer> unsent = new ConcurrentSkipListSet<>();
+        List<Integer> refused = new CopyOnWriteArrayList<>();
+        AtomicReference<Instant> pauseEnd = new AtomicReference<>(Instant.MIN);
+        IntConsumer send = record -> {
+            var unused = server.send("a", 1, plain("v" + record, 1)).thenAccept(answer -> {
+                if (answer instanceof ResultOrError.Failure) {
+                    refused.add(record);
+                    unsent.add(record);
+                    pauseEnd.set(server.env.now().plusMillis(100));
+                }
+            });
+        };
+        server.run(() -> {
+            server.becomeBusy();
+            server.calls.fail(call ->
+                    refused.isEmpty() && (failsUpload ? call.kind() == CallType.PUT_OBJECT : call.isHeadUpdate()));
+            for (int tick = 0; tick < 2 * records; tick++) {
+                if (tick < records) {
+                    unsent.add(tick);
+                }
+                while (!unsent.isEmpty() && server.env.now().isAfter(pauseEnd.get())) {
+                    send.accept(unsent.pollFirst());
+                }
+                server.time.sleep(Duration.ofMillis(10));
+            }
+        });
+
+        assertThat(refused).isNotEmpty().doesNotHaveDuplicates();
+        assertThat(server.values(1))
+                .isEqualTo(IntStream.range(0, records).mapToObj(i -> "v" + i + ".0").toList());
     }
 
     @Test
