@@ -244,7 +244,9 @@ final class IntervalWriterTest {
 
         assertThat(refused).isNotEmpty().doesNotHaveDuplicates();
         assertThat(server.values(1))
-                .isEqualTo(IntStream.range(0, records).mapToObj(i -> "v" + i + ".0").toList());
+                .isEqualTo(IntStream.range(0, records)
+                        .mapToObj(i -> "v" + i + ".0")
+                        .toList());
     }
 
     @Test
