@@ -15,6 +15,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,6 +24,9 @@ import org.junit.jupiter.api.Test;
 class NoContentReplyTest {
     private static final String TOPIC = "/v3/clusters/test/topics/logs";
     private static final Map<String, String> JSON = Map.of("content-type", "application/json");
+
+    /** Only a server has consumer groups, and event streams that can have ended. */
+    private static final Set<String> ONLY_FROM_A_SERVER = Set.of("deleteConsumerGroup", "listRecords");
 
     private final AdminHandler admin = admin();
 
@@ -51,6 +55,7 @@ class NoContentReplyTest {
                                 .filter(operation ->
                                         operation.node().at("/responses").has("204"))
                                 .map(OpenApiChecker.Operation::id)
+                                .filter(id -> !ONLY_FROM_A_SERVER.contains(id))
                                 .toList());
     }
 
