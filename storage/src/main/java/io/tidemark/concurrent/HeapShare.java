@@ -15,6 +15,8 @@ public enum HeapShare {
     KAFKA_RESPONSES(12),
     /** Records in Fetch responses that are not sent yet. Most of them are outside the heap. */
     KAFKA_FETCHED_RECORDS(8),
+    /** HTTP connections, unfinished heads, and pipelined requests. */
+    HTTP_CONNECTIONS(32),
     /** The heads of open HTTP requests, small bodies, and their replies. */
     HTTP_REQUESTS(32),
     /** The first part of large HTTP bodies that wait for memory. */

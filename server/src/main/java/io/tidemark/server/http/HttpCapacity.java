@@ -8,6 +8,7 @@ import java.util.List;
 /**
  * What the HTTP port may use at a time, and how long it waits for others.
  *
+ * @param connections for the connections, and for what they have received before a request starts
  * @param requests for the heads of all open requests, for small bodies, and for their replies
  * @param waitingUploads for the first part of large bodies that wait for {@code uploads}
  * @param uploads for large bodies, from the time they are received until they are handled
@@ -16,6 +17,7 @@ import java.util.List;
  * @param tick the unit of the times for which the server waits for a client or for memory
  */
 record HttpCapacity(
+        MemoryBudget connections,
         MemoryQueue requests,
         MemoryQueue waitingUploads,
         MemoryQueue uploads,
@@ -27,6 +29,7 @@ record HttpCapacity(
     /** Returns the limits for a heap of this size. */
     static HttpCapacity ofHeap(long heapBytes, Duration tick) {
         return new HttpCapacity(
+                new MemoryBudget("http_connections", HeapShare.HTTP_CONNECTIONS.bytesOf(heapBytes)),
                 new MemoryQueue("http_requests", HeapShare.HTTP_REQUESTS.bytesOf(heapBytes)),
                 new MemoryQueue("http_waiting_uploads", HeapShare.HTTP_WAITING_UPLOADS.bytesOf(heapBytes)),
                 new MemoryQueue("http_uploads", HeapShare.HTTP_UPLOADS.bytesOf(heapBytes)),
@@ -36,7 +39,7 @@ record HttpCapacity(
     }
 
     List<MemoryBudget> budgets() {
-        return List.of(requests.budget(), waitingUploads.budget(), uploads.budget(), replies.budget());
+        return List.of(connections, requests.budget(), waitingUploads.budget(), uploads.budget(), replies.budget());
     }
 
     long usedBytes() {

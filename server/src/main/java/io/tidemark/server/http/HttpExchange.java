@@ -41,7 +41,7 @@ final class HttpExchange {
             HttpError.unavailable("The server is busy: it has no memory for this request now. Send it again.");
 
     /** An estimate of the objects that an open request needs, beside its head and body. */
-    private static final int OVERHEAD_BYTES = 2 * 1024;
+    static final int OVERHEAD_BYTES = 2 * 1024;
 
     /** How many ticks a client may send nothing, while other requests need its memory. */
     private static final int MAX_SENDER_STALL = 2;
@@ -355,7 +355,8 @@ final class HttpExchange {
         ticksWithoutProgress = 0;
     }
 
-    private void end() {
+    /** Ends the exchange: its response is sent, or its connection is closed. */
+    void end() {
         // A worker thread still needs the memory. It is released when the reply arrives.
         if (state != State.WORKING) {
             release();
@@ -370,16 +371,22 @@ final class HttpExchange {
         headMemory.set(0);
     }
 
-    /** Tells the exchange that a tick has passed. It gives up if it waits too long for its client or for memory. */
-    void tick() {
-        onEventLoop(() -> {
-            long now = body.sizeBytes() + sender.sentBytes();
-            ticksWithoutProgress = now == progress ? ticksWithoutProgress + 1 : 0;
-            progress = now;
-            if (!ended.isDone()) {
-                giveUpIfStuck();
-            }
-        });
+    /**
+     * Tells the exchange that a tick has passed. It gives up if it waits too long for its client or for memory.
+     *
+     * @return a future that completes when the tick is counted
+     */
+    CompletableFuture<Void> tick() {
+        return CompletableFuture.runAsync(
+                () -> {
+                    long now = body.sizeBytes() + sender.sentBytes();
+                    ticksWithoutProgress = now == progress ? ticksWithoutProgress + 1 : 0;
+                    progress = now;
+                    if (!ended.isDone()) {
+                        giveUpIfStuck();
+                    }
+                },
+                this::onEventLoop);
     }
 
     private void giveUpIfStuck() {

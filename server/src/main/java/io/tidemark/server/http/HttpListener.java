@@ -52,12 +52,14 @@ public final class HttpListener {
     private final HttpServer server;
     private final HttpRequestDispatcher requests;
     private final HttpAccessSettings access;
+    private final HttpConnections connections;
     private final Set<HttpExchange> open = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
 
     private HttpListener(int port, HttpAccessSettings access, HttpRequestDispatcher requests) {
         this.access = access;
         this.requests = requests;
+        this.connections = new HttpConnections(requests.capacity().connections());
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setEventLoopPoolSize(EVENT_LOOPS)
                 .setFileSystemOptions(new FileSystemOptions()
@@ -72,8 +74,9 @@ public final class HttpListener {
                         .setHttp2ClearTextEnabled(false)
                         .setMaxInitialLineLength(MAX_HEADER_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES))
+                .connectionHandler(connections::add)
                 .requestHandler(this::handle);
-        vertx.setPeriodic(requests.capacity().tick().toMillis(), timer -> tick());
+        scheduleTick();
     }
 
     /**
@@ -105,14 +108,25 @@ public final class HttpListener {
             return;
         }
         HttpExchange exchange = new HttpExchange(vertx.getOrCreateContext(), request, requests, access);
+        connections.begin(request.connection(), exchange);
         open.add(exchange);
         CompletableFuture<?> unused = exchange.ended().thenRun(() -> open.remove(exchange));
         exchange.start();
     }
 
-    /** Lets all open requests count the time for which they have waited. */
-    void tick() {
-        open.forEach(HttpExchange::tick);
+    /**
+     * Starts the pause before a tick only when the last one is counted. At a fixed rate, a server that was held up would
+     * count several ticks at once, and take its own delay for a stall of its clients.
+     */
+    private void scheduleTick() {
+        vertx.setTimer(requests.capacity().tick().toMillis(), timer -> {
+            CompletableFuture<?> unused = tick().whenComplete((counted, failure) -> scheduleTick());
+        });
+    }
+
+    /** Lets all open requests count the time for which they have waited. The future completes when all have. */
+    CompletableFuture<Void> tick() {
+        return CompletableFuture.allOf(open.stream().map(HttpExchange::tick).toArray(CompletableFuture<?>[]::new));
     }
 
     public URI url() {

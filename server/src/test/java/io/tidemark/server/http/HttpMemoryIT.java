@@ -1,6 +1,7 @@
 package io.tidemark.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
@@ -120,6 +121,64 @@ class HttpMemoryIT {
                 .isEqualTo("HTTP/1.1 503");
         assertThat(capacity.budgets()).allMatch(budget -> budget.usedBytes() <= budget.limitBytes());
         assertThat(server.send("POST", TOPIC + "/records", JSON, "{}").status()).isEqualTo(200);
+    }
+
+    @Test
+    void unfinishedHeadersCloseTheOldestIdleConnectionButNoOpenRequest() throws IOException {
+        Socket reader = beginFetch();
+        assertThat(reader.getInputStream().read()).isEqualTo('H');
+        Socket oldest = connect("");
+
+        for (int i = 0; i < 100; i++) {
+            connect("GET /healthz" + HEAD + "Cookie: " + "x".repeat(60_000));
+        }
+
+        assertThat(oldest.getInputStream().read()).isEqualTo(-1);
+        assertThat(server.send("POST", TOPIC + "/records", JSON, "{}").status()).isEqualTo(200);
+        assertThat(reader.getInputStream().readAllBytes().length).isGreaterThan(VALUE_BYTES);
+    }
+
+    @Test
+    void connectionAboveTheLimitTakesThePlaceOfTheOldestIdleOne() throws IOException {
+        capacity.connections().add(capacity.connections().limitBytes() - 2 * HttpConnections.CONNECTION_BYTES);
+        long takenBytes = capacity.connections().usedBytes();
+        Socket oldest = connect("");
+        Socket second = connect("");
+        connect("");
+
+        assertThat(oldest.getInputStream().read()).isEqualTo(-1);
+        second.getOutputStream().write(("GET /healthz" + HEAD + "\r\n").getBytes(StandardCharsets.UTF_8));
+        assertThat(new String(second.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .startsWith("HTTP/1.1 200");
+        capacity.connections().release(takenBytes);
+    }
+
+    @Test
+    void pipelinedRequestsAreAnsweredUntilTheyExceedTheLimit() throws IOException {
+        String small = "GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n";
+        Socket few = connect(small.repeat(99) + "GET /healthz" + HEAD + "\r\n");
+        assertThat(new String(few.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split("HTTP/1.1 200", -1))
+                .hasSize(101);
+
+        Socket stalled = connect("GET " + TOPIC + "/partitions/0/records?offset=0 HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        assertThat(stalled.getInputStream().read()).isEqualTo('H');
+        byte[] many = small.repeat(1_000).getBytes(StandardCharsets.UTF_8);
+        assertThatIOException().isThrownBy(() -> {
+            for (int i = 0; i < 500; i++) {
+                stalled.getOutputStream().write(many);
+            }
+        });
+    }
+
+    @Test
+    void replyIsDroppedIfItsClientLeavesInTheMiddleOfAPipelinedRequest() throws IOException {
+        try (Socket client =
+                connect("GET " + TOPIC + "/partitions/0/records?offset=0 HTTP/1.1\r\nHost: localhost\r\n\r\n" + "POST "
+                        + TOPIC + "/records" + HEAD + "Content-Length: 2\r\n\r\n{")) {
+            assertThat(client.getInputStream().read()).isEqualTo('H');
+        }
+
+        ConditionWaiter.holds("the reply is dropped", () -> used(capacity.replies()) == 0);
     }
 
     /** Starts readers that read only their first byte, until no further large reply fits into memory. */

@@ -96,7 +96,7 @@ public final class ServerApiHost implements ApiHost {
 
     void tick(int times) {
         for (int i = 0; i < times; i++) {
-            Objects.requireNonNull(listener).tick();
+            Objects.requireNonNull(listener).tick().join();
         }
     }
 

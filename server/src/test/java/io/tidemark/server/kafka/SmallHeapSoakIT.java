@@ -114,7 +114,12 @@ final class SmallHeapSoakIT {
                         .all()
                         .get();
 
-                ConditionWaiter.until(() -> usedBytes(url), atStart::equals);
+                // The HTTP client keeps the connections of uploads that were answered in time.
+                double keptConnections = CLIENTS * atStart.remove("http_connections");
+                ConditionWaiter.until(() -> usedBytes(url), used -> {
+                    Map<String, Double> others = new HashMap<>(used);
+                    return others.remove("http_connections") <= keptConnections && others.equals(atStart);
+                });
                 assertAppends(port);
                 assertThat(get(url, RECORDS + "/partitions/0/records?offset=0&limit=1")
                                 .statusCode())

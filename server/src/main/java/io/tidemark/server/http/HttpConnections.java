@@ -1,0 +1,188 @@
+package io.tidemark.server.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.tidemark.concurrent.MemoryBudget;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the memory that no {@link HttpExchange} counts: the connections, unfinished heads, and pipelined requests that
+ * wait for their turn. If it is used up, the connection that has been without a request for the longest time is closed.
+ * Vert.x runs all connections of a server on one event loop, and all methods run there.
+ */
+final class HttpConnections {
+    /** An estimate of the objects of a connection. */
+    static final int CONNECTION_BYTES = 4 * 1024;
+
+    /** An estimate of the objects of a parsed header, or of a part of a body. */
+    private static final int PART_BYTES = 128;
+
+    private static final Logger LOG = LoggerFactory.getLogger(HttpConnections.class);
+
+    private final MemoryBudget budget;
+
+    /** The connections without an open request, in the order in which they became so. */
+    private final Set<Connection> idle = new LinkedHashSet<>();
+
+    HttpConnections(MemoryBudget budget) {
+        this.budget = budget;
+    }
+
+    /** Starts to count a new connection. */
+    void add(HttpConnection accepted) {
+        // The API of Vert.x shows nothing of a request before it is its turn, so this reaches down to Netty.
+        Channel channel = channel(accepted);
+        String decoder = channel.pipeline().context(HttpRequestDecoder.class).name();
+        Connection connection = new Connection(channel);
+        channel.pipeline().addBefore(decoder, null, connection.new RawBytes()).addAfter(decoder, null, connection);
+        channel.closeFuture().addListener(closed -> connection.closed());
+        idle.add(connection);
+        connection.reserve(CONNECTION_BYTES);
+    }
+
+    /** Hands the next request of a connection over to its exchange. The connection stays open until that has ended. */
+    void begin(HttpConnection carrier, HttpExchange exchange) {
+        Connection connection = channel(carrier).pipeline().get(Connection.class);
+        if (connection != null) {
+            connection.begin(exchange);
+        }
+    }
+
+    private static Channel channel(HttpConnection connection) {
+        return ((ConnectionBase) connection).channel();
+    }
+
+    /** Counts the bytes of one connection. As a handler, it sees what the decoder has parsed. */
+    private final class Connection extends ChannelInboundHandlerAdapter {
+        private final Channel channel;
+
+        /** The size of each parsed request that has no exchange yet. */
+        private final Deque<Long> waiting = new ArrayDeque<>(1);
+
+        private final List<HttpExchange> exchanges = new ArrayList<>(1);
+        private long heldBytes;
+        private long unfinishedHeadBytes;
+        private boolean isInBody;
+        private boolean isReleased;
+
+        Connection(Channel channel) {
+            this.channel = channel;
+        }
+
+        /** Sees the bytes before the decoder does. */
+        private final class RawBytes extends ChannelInboundHandlerAdapter {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                if (!isInBody && message instanceof ByteBuf bytes) {
+                    unfinishedHeadBytes += 2L * bytes.readableBytes() + lines(bytes) * PART_BYTES;
+                }
+                context.fireChannelRead(message);
+                // Count afterwards, so that a request that arrives whole and starts at once needs no memory here.
+                count();
+            }
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof HttpRequest head) {
+                isInBody = true;
+                unfinishedHeadBytes = 0;
+                waiting.add(sizeBytes(head));
+            }
+            if (message instanceof HttpContent part && !waiting.isEmpty()) {
+                waiting.add(waiting.removeLast() + part.content().readableBytes() + PART_BYTES);
+            }
+            if (message instanceof LastHttpContent) {
+                isInBody = false;
+            }
+            context.fireChannelRead(message);
+        }
+
+        void begin(HttpExchange exchange) {
+            exchanges.add(exchange);
+            idle.remove(this);
+            waiting.poll();
+            CompletableFuture<?> unused = exchange.ended().thenRun(() -> end(exchange));
+        }
+
+        /** Vert.x does not tell the running request about the close if a pipelined one is only partly received. */
+        void closed() {
+            release();
+            List.copyOf(exchanges).forEach(HttpExchange::end);
+        }
+
+        private void end(HttpExchange exchange) {
+            exchanges.remove(exchange);
+            if (exchanges.isEmpty() && waiting.isEmpty() && !isReleased) {
+                idle.add(this);
+                count();
+            }
+        }
+
+        void count() {
+            long waitingBytes = waiting.stream().mapToLong(Long::longValue).sum();
+            reserve(CONNECTION_BYTES + unfinishedHeadBytes + waitingBytes);
+        }
+
+        /** Holds this many bytes in all. Closes idle connections to get them, and this one if that is not enough. */
+        void reserve(long bytes) {
+            while (!isReleased) {
+                if (budget.tryReserveWithinLimit(bytes - heldBytes)) {
+                    heldBytes = bytes;
+                    return;
+                }
+                (idle.isEmpty() ? this : idle.iterator().next()).close();
+            }
+        }
+
+        private void close() {
+            LOG.info("closing a connection: the memory for connections is full, client={}", channel.remoteAddress());
+            release();
+            // Close below Vert.x, which would first wait until the client has read its answers.
+            Future<?> unused = channel.pipeline().firstContext().close();
+        }
+
+        void release() {
+            isReleased = true;
+            idle.remove(this);
+            budget.release(heldBytes);
+            heldBytes = 0;
+        }
+    }
+
+    private static long lines(ByteBuf bytes) {
+        long lines = 0;
+        for (int i = bytes.readerIndex(); i < bytes.writerIndex(); i++) {
+            if (bytes.getByte(i) == '\n') {
+                lines++;
+            }
+        }
+        return lines;
+    }
+
+    private static long sizeBytes(HttpRequest head) {
+        long bytes = (long) HttpExchange.OVERHEAD_BYTES + head.uri().length();
+        for (Map.Entry<String, String> header : head.headers()) {
+            bytes += PART_BYTES + header.getKey().length() + header.getValue().length();
+        }
+        return bytes;
+    }
+}
