@@ -140,10 +140,10 @@ record RequestHandlerRegistryFactory(
                 new CreatePartitionsApi(topics, servers)::answer);
         served.addBlocking(
                 ApiKeys.DESCRIBE_CLUSTER, DescribeClusterRequest.class, new DescribeClusterApi(servers)::answer);
-        served.addBlocking(
+        served.add(
                 ApiKeys.FIND_COORDINATOR,
                 FindCoordinatorRequest.class,
-                new FindCoordinatorApi(servers.self(), groups::coordinatorOf)::answer);
+                new FindCoordinatorApi(servers.self(), groups::coordinatorOf, workers)::handle);
     }
 
     private void addConfigs(RequestHandlerRegistry served) {

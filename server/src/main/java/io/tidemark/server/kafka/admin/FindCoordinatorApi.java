@@ -1,9 +1,11 @@
 package io.tidemark.server.kafka.admin;
 
 import io.tidemark.server.kafka.network.ClientRequestContext;
-import java.util.ArrayList;
+import io.tidemark.server.kafka.network.KafkaReply;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -23,26 +25,43 @@ public final class FindCoordinatorApi {
     private static final int NO_NODE = -1;
 
     private final Broker broker;
-    private final Function<String, Optional<Broker>> groups;
+    private final Function<String, CompletableFuture<Optional<Broker>>> groups;
+    private final Executor workers;
 
     /**
      * Creates the handler of FindCoordinator requests.
      *
-     * @param groups returns the server that coordinates a group; empty if there is none at the moment
+     * @param groups finds the server that coordinates a group; empty if there is none at the moment
+     * @param workers calls {@code groups}, which can wait for the stores
      */
-    public FindCoordinatorApi(Broker broker, Function<String, Optional<Broker>> groups) {
+    public FindCoordinatorApi(
+            Broker broker, Function<String, CompletableFuture<Optional<Broker>>> groups, Executor workers) {
         this.broker = broker;
         this.groups = groups;
+        this.workers = workers;
     }
 
-    public AbstractResponse answer(FindCoordinatorRequest request, ClientRequestContext source) {
+    public CompletableFuture<KafkaReply> handle(FindCoordinatorRequest request, ClientRequestContext source) {
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(this::answer, workers)
+                .thenApply(KafkaReply::of);
+    }
+
+    private CompletableFuture<AbstractResponse> answer(FindCoordinatorRequest request) {
         byte type = request.data().keyType();
-        if (request.version() >= FIRST_VERSION_WITH_LIST) {
-            List<Coordinator> coordinators = new ArrayList<>();
-            request.data().coordinatorKeys().forEach(key -> coordinators.add(coordinator(key, type)));
-            return new FindCoordinatorResponse(new FindCoordinatorResponseData().setCoordinators(coordinators));
+        if (request.version() < FIRST_VERSION_WITH_LIST) {
+            return find(request.data().key(), type).thenApply(FindCoordinatorApi::withoutList);
         }
-        Coordinator found = coordinator(request.data().key(), type);
+        List<CompletableFuture<Coordinator>> found = request.data().coordinatorKeys().stream()
+                .map(key -> find(key, type))
+                .toList();
+        return CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> new FindCoordinatorResponse(new FindCoordinatorResponseData()
+                        .setCoordinators(
+                                found.stream().map(CompletableFuture::join).toList())));
+    }
+
+    private static AbstractResponse withoutList(Coordinator found) {
         return new FindCoordinatorResponse(new FindCoordinatorResponseData()
                 .setErrorCode(found.errorCode())
                 .setErrorMessage(found.errorMessage())
@@ -51,12 +70,15 @@ public final class FindCoordinatorApi {
                 .setPort(found.port()));
     }
 
-    private Coordinator coordinator(String key, byte type) {
-        Optional<Broker> found = switch (CoordinatorType.forId(type)) {
-            case TRANSACTION -> Optional.of(broker);
-            case GROUP -> groups.apply(key);
+    private CompletableFuture<Coordinator> find(String key, byte type) {
+        return switch (CoordinatorType.forId(type)) {
+            case TRANSACTION -> CompletableFuture.completedFuture(coordinator(key, Optional.of(broker)));
+            case GROUP -> groups.apply(key).thenApply(found -> coordinator(key, found));
             case SHARE -> throw new InvalidRequestException("This server has no share groups.");
         };
+    }
+
+    private static Coordinator coordinator(String key, Optional<Broker> found) {
         return found.map(server -> new Coordinator()
                         .setKey(key)
                         .setNodeId(server.id())

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -120,6 +121,13 @@ final class CoordinatorLeaderElection {
                                 .filter(server -> server.id() == token.nodeId())
                                 .findFirst())
                 : Optional.empty();
+    }
+
+    /** Returns a future that completes when this server has loaded a partition; at once if no load is about to end. */
+    CompletableFuture<Void> whenLoaded(int partition) {
+        return elected.contains(partition) && !failures.containsKey(partition)
+                ? partition(partition).whenLoaded()
+                : CompletableFuture.completedFuture(null);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter.Listener;
 
@@ -31,6 +32,7 @@ final class CoordinatorPartitionState {
     // The lock of this object guards the fields below.
     private int loads;
     private boolean isLoaded;
+    private CompletableFuture<Void> nextLoad = new CompletableFuture<>();
     private long markersReadTo;
 
     CoordinatorPartitionState(int number, MemoryBudget offsetBudget) {
@@ -116,6 +118,13 @@ final class CoordinatorPartitionState {
         coordinatorOffset = nextOffset;
         isLoaded = true;
         whenDone.run();
+        nextLoad.complete(null);
+        nextLoad = new CompletableFuture<>();
+    }
+
+    /** Returns a future that completes when the partition is loaded. Continue on an executor: a lock is held then. */
+    synchronized CompletableFuture<Void> whenLoaded() {
+        return isLoaded ? CompletableFuture.completedFuture(null) : nextLoad.copy();
     }
 
     synchronized boolean isLoaded() {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -53,6 +54,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
      * triggers a poll.
      */
     private static final Duration MARKER_POLL_INTERVAL = Duration.ofSeconds(10);
+
+    private static final Duration MAX_LOAD_WAIT = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedGroupCoordinator.class);
 
@@ -209,10 +212,16 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     /**
-     * Returns the server that coordinates a group; empty if that server is down and no other one has taken over yet.
+     * Finds the server that coordinates a group; empty if that server is down and no other one has taken over yet. Waits
+     * a while if this server is loading the group: librdkafka 2.0 asks only three times for the offsets of a
+     * transaction, and then hangs.
      */
-    public Optional<Broker> coordinatorOf(String groupId) {
-        return leaderElection.leader(partition(groupId).partition());
+    public CompletableFuture<Optional<Broker>> coordinatorOf(String groupId) {
+        int partition = partition(groupId).partition();
+        return leaderElection
+                .whenLoaded(partition)
+                .completeOnTimeout(null, MAX_LOAD_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApplyAsync(loaded -> leaderElection.leader(partition), workers);
     }
 
     /**
