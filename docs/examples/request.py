@@ -4,11 +4,13 @@
 usage: request.py METHOD URL [BODY]
 
 Takes the credentials and the region from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN and AWS_REGION.
+Exits with status 1 if the request or one of its records is refused.
 Needs Python 3.9 or later and nothing else.
 """
 
 import hashlib
 import hmac
+import json
 import os
 import sys
 import time
@@ -40,6 +42,11 @@ def signed(method, url, body):
     return headers
 
 
+def is_refused(report):
+    """The status is 200 or 207 also if a record was refused."""
+    return report.get("error_code", 200) != 200 or bool(report.get("failures"))
+
+
 def main(arguments):
     if len(arguments) not in (2, 3):
         sys.exit(__doc__)
@@ -47,9 +54,12 @@ def main(arguments):
     headers = {**signed(method, url, body), "content-type": "application/json"}
     try:
         with request.urlopen(request.Request(url, body or None, headers, method=method)) as answer:
-            print(answer.read().decode().rstrip())
+            text = answer.read().decode().rstrip()
     except error.HTTPError as answer:
         sys.exit(f"status {answer.code}: {answer.read().decode()}")
+    print(text)
+    if method == "POST" and any(is_refused(json.loads(line)) for line in text.split("\n") if line):
+        sys.exit("a record was refused")
 
 
 if __name__ == "__main__":

@@ -216,7 +216,8 @@ public final class RecordProduceService {
                         i,
                         KafkaError.MESSAGE_TOO_LARGE,
                         "the record has " + size + " bytes; the limit is " + ProduceLimits.MAX_RECORD_BYTES
-                                + ", because a larger record does not fit into an answer"));
+                                + ", because a larger record does not fit into an answer. Send it with a Kafka client,"
+                                + " to the Kafka port of a server."));
             }
         }
         return errors;

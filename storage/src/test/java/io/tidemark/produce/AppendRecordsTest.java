@@ -249,6 +249,7 @@ final class AppendRecordsTest {
 
         assertThat(value(answers.get(0)).offset()).isZero();
         assertRefused(answers.get(1), KafkaError.MESSAGE_TOO_LARGE);
+        assertThat(answers.get(1).toString()).contains("the limit is 4400000", "with a Kafka client");
         assertThat(value(answers.get(2)).offset()).isEqualTo(1);
     }
 
