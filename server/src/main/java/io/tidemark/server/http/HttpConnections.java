@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
 import io.tidemark.concurrent.MemoryBudget;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -35,6 +36,7 @@ final class HttpConnections {
     /** An estimate of the objects of a parsed header, or of a part of a body. */
     private static final int PART_BYTES = 128;
 
+    private static final byte LINE_END = '\n';
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnections.class);
 
     private final MemoryBudget budget;
@@ -102,6 +104,10 @@ final class HttpConnections {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
+            if (isReleased) {
+                ReferenceCountUtil.release(message);
+                return;
+            }
             if (message instanceof HttpRequest head) {
                 isInBody = true;
                 unfinishedHeadBytes = 0;
@@ -156,6 +162,9 @@ final class HttpConnections {
         private void close() {
             LOG.info("closing a connection: the memory for connections is full, client={}", channel.remoteAddress());
             release();
+            // Netty lets go of a closed connection only after it has read from all others. Drop the unfinished head
+            // now.
+            channel.pipeline().remove(HttpRequestDecoder.class);
             // Close below Vert.x, which would first wait until the client has read its answers.
             Future<?> unused = channel.pipeline().firstContext().close();
         }
@@ -170,10 +179,11 @@ final class HttpConnections {
 
     private static long lines(ByteBuf bytes) {
         long lines = 0;
-        for (int i = bytes.readerIndex(); i < bytes.writerIndex(); i++) {
-            if (bytes.getByte(i) == '\n') {
-                lines++;
-            }
+        int end = bytes.writerIndex();
+        for (int at = bytes.indexOf(bytes.readerIndex(), end, LINE_END);
+                at >= 0;
+                at = bytes.indexOf(at + 1, end, LINE_END)) {
+            lines++;
         }
         return lines;
     }
