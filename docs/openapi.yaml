@@ -2228,6 +2228,8 @@ components:
                 $ref: "#/components/schemas/KafkaError"
               kafka_error_code: {type: integer}
               record_errors: {type: array}
+              warning:
+                $ref: "#/components/schemas/Warning"
             additionalProperties: false
       additionalProperties: false
     ProducedBatch:

@@ -39,7 +39,7 @@ public final class ProduceReplyJson {
                 report.put("error_code", 200);
                 put(report, records.get(i), success.value());
             } else {
-                putProblem(report, answers.get(i));
+                putProblem(report, records.get(i), answers.get(i));
             }
             out.writeBytes(StrictJsonMapper.bytes(report));
             out.write('\n');
@@ -60,7 +60,7 @@ public final class ProduceReplyJson {
             if (answers.get(i) instanceof ResultOrError.Success<RecordAppendResult> success) {
                 put(successes.addObject().put("id", id), body.records().get(i), success.value());
             } else {
-                putProblem(failures.addObject().put("id", id), answers.get(i));
+                putProblem(failures.addObject().put("id", id), body.records().get(i), answers.get(i));
             }
         }
         return reports;
@@ -76,13 +76,18 @@ public final class ProduceReplyJson {
         record.value().ifPresent(value -> value.putInto(report.putObject("value")));
         List<String> warnings = new ArrayList<>(record.warnings());
         retentionWarning.apply(produced.timestampMs()).ifPresent(warnings::add);
+        putWarnings(report, warnings);
+    }
+
+    private static void putWarnings(ObjectNode report, List<String> warnings) {
         if (!warnings.isEmpty()) {
             report.put("warning", String.join(" ", warnings));
         }
     }
 
-    private static void putProblem(ObjectNode report, ResultOrError<RecordAppendResult> answer) {
+    private static void putProblem(ObjectNode report, NewRecordJson record, ResultOrError<RecordAppendResult> answer) {
         ResultOrError.Failure<RecordAppendResult> refused = (ResultOrError.Failure<RecordAppendResult>) answer;
         report.setAll(HttpErrorConverter.problem(refused.details()).toJson());
+        putWarnings(report, record.warnings());
     }
 }

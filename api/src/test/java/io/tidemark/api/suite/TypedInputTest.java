@@ -107,6 +107,20 @@ abstract class TypedInputTest {
     }
 
     @Test
+    void recordThatIsRefusedForItsMicrosecondsNamesTheUnit() {
+        String time = "\"timestamp\":1779292800000000";
+        JsonNode report = api.post(RECORDS, "{" + time + "}").json();
+        JsonNode failure = api.post(RECORDS + ":batch", "{\"entries\":[{\"id\":\"a\"," + time + "}]}")
+                .json()
+                .at("/failures/0");
+
+        assertThat(List.of(report, failure)).allSatisfy(answer -> {
+            assertThat(answer.path("kafka_error").asText()).isEqualTo("INVALID_TIMESTAMP");
+            assertThat(warning(answer)).contains("looks like microseconds");
+        });
+    }
+
+    @Test
     void recordWithADateAsItsNumberIsStoredWithBothWarnings() {
         JsonNode report = api.post(RECORDS, "{\"timestamp\":20260520}").json();
 
