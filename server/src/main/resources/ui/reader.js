@@ -1,11 +1,15 @@
 /**
- * The sources of the table. Each has `order`, `next()`, which returns some records and whether they are the last,
+ * The sources of the table. Each has `direction`, `next()`, which returns some records and whether they are the last,
  * and `command()`, which returns the curl command for the same records.
  */
 
 import { curlGet, get, post, topicPath, withQuery } from './api.js';
 
 export const AS_TEXT = { key_format: 'string', value_format: 'string' };
+
+/** A source goes along the offsets. That is the order of the times only if the records were written in it. */
+const FORWARD = { sign: 1, sorted: 'oldest first', unsorted: 'as written in each partition, not sorted by time' };
+const BACKWARD = { sign: -1, sorted: 'newest first', unsorted: 'last written in each partition first, not sorted by time' };
 
 /** Yields the pages of a range. A page can be empty before the end. */
 export async function* rangePages(topic, query, signal) {
@@ -21,7 +25,7 @@ export async function* rangePages(topic, query, signal) {
 export function range(topic, query, pageSize, signal) {
   const pages = rangePages(topic, { ...query, limit: pageSize }, signal);
   return {
-    order: 'oldest first',
+    direction: FORWARD,
     async next() {
       const { value: page } = await pages.next();
       return { records: page.data, isLast: !page.next_page_token };
@@ -34,21 +38,21 @@ export function range(topic, query, pageSize, signal) {
 export function fromOffset(topic, partition, offset, pageSize, signal) {
   const start = Math.max(offset, partition.log_start_offset);
   const records = forward(topic, partition.partition_id, start, partition.high_watermark, pageSize, signal);
-  return byOffsets(topic, records, 'oldest first', pageSize);
+  return byOffsets(topic, records, FORWARD, pageSize);
 }
 
 /** The records at the ends of the partitions. A range cannot be read backwards, so this reads by offset. */
 export function newest(topic, partitions, pageSize, signal) {
   const share = Math.ceil((2 * pageSize) / (partitions.length + 1));
   const sources = partitions.map((partition) => backward(topic, partition, share, signal));
-  return byOffsets(topic, newestOf(sources), 'newest first', pageSize);
+  return byOffsets(topic, newestOf(sources), BACKWARD, pageSize);
 }
 
-function byOffsets(topic, records, order, pageSize) {
+function byOffsets(topic, records, direction, pageSize) {
   const taken = new Map();
   let ahead;
   return {
-    order,
+    direction,
     async next() {
       const page = [];
       for (ahead ??= await records.next(); !ahead.done && page.length < pageSize; ahead = await records.next()) {

@@ -115,6 +115,8 @@ export class RecordTable {
     this.#enableExport();
     this.more.hidden = true;
     this.shown = 0;
+    this.isSorted = true;
+    this.lastTime = undefined;
     return this.#reading.signal;
   }
 
@@ -176,7 +178,17 @@ export class RecordTable {
     this.more.hidden = isLast;
     this.more.textContent = records.length < PAGE ? 'Search further' : 'Show more';
     const found = count(this.shown, this.search.value ? 'matching record' : 'record');
-    this.status.textContent = isLast && !this.shown ? 'No records here.' : `${found}${isLast ? '' : ' so far'}, ${this.source.order}`;
+    this.status.textContent = isLast && !this.shown ? 'No records here.' : `${found}${isLast ? '' : ' so far'}, ${this.#orderWith(records)}`;
+  }
+
+  /** Notes the times of further rows, and returns the words for the order of all rows. */
+  #orderWith(records) {
+    const { sign, sorted, unsorted } = this.source.direction;
+    for (const { timestamp } of records) {
+      this.isSorted &&= sign * (timestamp - (this.lastTime ?? timestamp)) >= 0;
+      this.lastTime = timestamp;
+    }
+    return this.isSorted ? sorted : unsorted;
   }
 
   #row(record) {

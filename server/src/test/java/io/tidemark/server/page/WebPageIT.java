@@ -175,6 +175,20 @@ class WebPageIT {
     }
 
     @Test
+    void tableClaimsAnOrderOfTimesOnlyIfItHasIt() {
+        createTopic("unsorted");
+        writeThreeDays("unsorted");
+        open("/#/topics/unsorted");
+        awaitText(STATUS, "3 records, newest first");
+
+        writeThreeDays("unsorted");
+        open("/#/topics/unsorted?from=2026-05-01T00:00:00Z&to=2026-05-04T00:00:00Z");
+        awaitText(STATUS, "6 records, as written in each partition, not sorted by time");
+        open("/#/topics/unsorted");
+        awaitText(STATUS, "6 records, last written in each partition first, not sorted by time");
+    }
+
+    @Test
     void topicBeyondTheLimitsHasHatchedBarsAndAnExportThatNamesTheCommand(@TempDir Path downloads) throws IOException {
         createTopic("large");
         // 80 MB in batches that each reach over the whole time line. A histogram reads only 64 MiB of them.
