@@ -3,6 +3,7 @@ package io.tidemark.cli;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.input.TypedTimes;
 import io.tidemark.cli.load.LoadCommand;
 import io.tidemark.cli.manage.GroupsCommand;
 import io.tidemark.cli.manage.SubscriptionsCommand;
@@ -15,18 +16,24 @@ import io.tidemark.server.StartupException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.time.DateTimeException;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * The command {@code tidemark}. It runs the command that the first argument names.
@@ -132,7 +139,11 @@ public final class Main {
         commands.forEach(parser::addSubcommand);
         layOutHelp(parser);
         // The word after an option is its value, whatever it looks like. Of a repeated option, the last value counts.
-        return parser.setExpandAtFiles(false)
+        return parser.registerConverter(
+                        ZoneId.class, converter(TypedTimes::zone, "a zone such as UTC, Europe/Berlin or +02:00"))
+                .registerConverter(
+                        Charset.class, converter(Charset::forName, "an encoding such as windows-1252 or UTF-16LE"))
+                .setExpandAtFiles(false)
                 .setAllowOptionsAsOptionParameters(true)
                 .setAllowSubcommandsAsOptionParameters(true)
                 .setOverwrittenOptionsAllowed(true)
@@ -140,6 +151,17 @@ public final class Main {
                 .setExecutionStrategy(Main::execute)
                 .setParameterExceptionHandler((problem, arguments) -> UsageErrors.report(problem))
                 .setExecutionExceptionHandler(Main::reportFailure);
+    }
+
+    /** picocli's own message for a wrong value names Java's classes. */
+    private static <T> ITypeConverter<T> converter(Function<String, T> parse, String expected) {
+        return text -> {
+            try {
+                return parse.apply(text);
+            } catch (DateTimeException | IllegalArgumentException e) {
+                throw new TypeConversionException("must be " + expected + ", not " + text);
+            }
+        };
     }
 
     private static void layOutHelp(CommandLine command) {

@@ -64,7 +64,8 @@ public final class Listing {
     private static List<String> table(List<? extends JsonNode> rows, List<String> columns) {
         List<List<String>> cells = new ArrayList<>();
         cells.add(columns.stream()
-                .map(name -> name.replaceAll("_(name|id|count)$", "")
+                .map(name -> name.replaceAll("_(name|id)$", "")
+                        .replaceAll("s?_count$", "s")
                         .replace('_', ' ')
                         .toUpperCase(Locale.ROOT))
                 .toList());

@@ -16,7 +16,10 @@ public final class InputOptions {
         LATER
     }
 
-    @Option(names = "--time", paramLabel = "FIELD", description = "the field with the time, such as sent or meta.sent")
+    @Option(
+            names = "--time",
+            paramLabel = "FIELD",
+            description = "the field with the time, such as sent or meta.sent; or two, such as date,time")
     Optional<String> time = Optional.empty();
 
     @Option(names = "--key", paramLabel = "FIELD", description = "the field that becomes the key of the record")

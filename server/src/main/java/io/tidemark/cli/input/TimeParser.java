@@ -35,6 +35,10 @@ final class TimeParser {
     private static final long EARLIEST_NUMBER_MS =
             Instant.parse("2001-01-01T00:00:00Z").toEpochMilli();
     private static final List<String> UNITS = List.of("seconds", "milliseconds", "microseconds", "nanoseconds");
+
+    /** Patterns of strftime or JavaScript. In Java, Y is the year of a numbered week, and D the day of the year. */
+    private static final Pattern FOREIGN_PATTERN = Pattern.compile("%[A-Za-z]|^(?!.*w).*Y|^(?=.*M).*D");
+
     private static final Pattern SPREADSHEET_DAYS = Pattern.compile("\\d{5}([.,]\\d+)?");
     private static final String MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec";
     private static final Duration MAX_STEP_BACK_WITHOUT_YEAR = Duration.ofDays(7);
@@ -65,6 +69,10 @@ final class TimeParser {
     }
 
     private static DateTimeFormatter formatter(String pattern) {
+        if (FOREIGN_PATTERN.matcher(pattern.replaceAll("'[^']*'", "")).find()) {
+            throw new InputException("--time-format takes a pattern of Java, such as 'dd/MM/yyyy HH:mm:ss'. The year is"
+                    + " yyyy, not YYYY or %Y, and the day is dd, not DD or %d.");
+        }
         try {
             return new DateTimeFormatterBuilder()
                     .parseCaseInsensitive()
@@ -185,7 +193,9 @@ final class TimeParser {
                 .whole(text)
                 .orElseThrow(
                         () -> new UnclearTimeException(
-                                "is not in a clear spelling. Give --time-format, such as 'yy/MM/dd HH:mm:ss', name another field with --time, or remove a row of totals or units."));
+                                TimeSpellings.isTimeOfDay(text)
+                                        ? "has no date. If another field has it, name both, as in --time date,time."
+                                        : "is not in a clear spelling. Give --time-format, such as 'yy/MM/dd HH:mm:ss', name another field with --time, or remove a row of totals or units."));
         Matcher groups = found.groups();
         LocalDateTime local = LocalDateTime.of(date(found), clock(groups));
         String abbreviation = groups.group("abbreviation");

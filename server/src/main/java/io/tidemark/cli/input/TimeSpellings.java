@@ -27,6 +27,7 @@ final class TimeSpellings {
     /** A time that goes on like this was only understood in part. */
     private static final String COMPLETE = "(?![:.]?\\d|[ T]\\d{1,2}[:.]\\d|T\\d)";
 
+    private static final Pattern TIME_OF_DAY = Pattern.compile(CLOCK + "(?: ?(?:[A-Z]{1,4}|[+-]\\d\\d(?::?\\d\\d)?))?");
     private static final Pattern NUMBER = Pattern.compile("\\d{9,19}(?:\\.\\d{1,9})?(?![\\w.])");
 
     /** Text that may be a date, in a spelling that is not clear. */
@@ -115,6 +116,10 @@ final class TimeSpellings {
 
     static boolean isNumber(String text) {
         return NUMBER.matcher(text).matches();
+    }
+
+    static boolean isTimeOfDay(String text) {
+        return TIME_OF_DAY.matcher(text).matches();
     }
 
     static boolean resemblesDate(String text, int position) {

@@ -66,16 +66,26 @@ public final class TypedTimes {
                     ? onCalendar(zoned.group(1), zone(zoned.group(2)), sameDayAs)
                     : onCalendar(text, clock.getZone(), sameDayAs);
         } catch (InputException | DateTimeException e) {
-            String hint = String.valueOf(e.getMessage()).contains("--dst")
-                    ? " The clocks changed at that time: add an offset, such as +01:00."
-                    : "";
             throw new InputException(InputException.quote(typed) + " is not a clear time since 1970. Write it like "
-                    + EXAMPLES + "." + hint);
+                    + EXAMPLES + "." + hint(String.valueOf(e.getMessage())));
         }
     }
 
-    private static ZoneId zone(String name) {
-        return ZoneId.of(name.contains("/") ? name : name.toUpperCase(Locale.ROOT));
+    private static String hint(String reason) {
+        if (reason.contains("--dst")) {
+            return " The clocks changed at that time: add an offset, such as +01:00.";
+        }
+        return reason.contains("--zone")
+                ? " An abbreviation can mean several zones: write an offset or a name, such as +02:00 or Europe/Berlin."
+                : "";
+    }
+
+    /** Returns the zone with this name or offset, in any letter case. Throws {@link DateTimeException} if none has it. */
+    public static ZoneId zone(String name) {
+        return ZoneId.of(ZoneId.getAvailableZoneIds().stream()
+                .filter(name::equalsIgnoreCase)
+                .findFirst()
+                .orElse(name.toUpperCase(Locale.ROOT)));
     }
 
     private Instant onCalendar(String text, ZoneId zone, Instant sameDayAs) {

@@ -125,7 +125,7 @@ public final class LoadCommand implements Callable<Integer> {
             long written =
                     notes.isFinished(file.fingerprint()) ? 0 : about(file.path(), () -> write(api, topic, notes, file));
             long known = file.content().summary().records() - written;
-            print("Wrote " + count(written) + " to " + topicName + "."
+            print((checked.size() == 1 ? "" : file.path() + ": ") + "Wrote " + count(written) + " to " + topicName + "."
                     + (known == 0 ? "" : " Already loaded: " + count(known) + "."));
         }
     }

@@ -112,8 +112,8 @@ public final class WriteCommand implements Runnable {
         } catch (IOException e) {
             throw new CommandFailure("Standard input cannot be read: " + e.getMessage());
         } catch (CommandFailure e) {
-            throw new CommandFailure(String.valueOf(e.getMessage()).replaceAll("\\.$", "") + ". The first " + written
-                    + " lines were written.");
+            throw new CommandFailure(
+                    String.valueOf(e.getMessage()).replaceAll("\\.$", "") + ". Lines written: " + written + ".");
         }
     }
 

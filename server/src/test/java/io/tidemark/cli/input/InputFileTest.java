@@ -152,6 +152,51 @@ class InputFileTest {
     }
 
     @Test
+    void dateAndTimeOfDayInTwoFieldsNeedAChoice() throws IOException {
+        Path file = write("a.csv", "Date,Time,v\n2024-03-09,8:15 PM,a\n");
+
+        assertThatThrownBy(() -> check(file))
+                .hasMessageContaining("line 2")
+                .hasMessageContaining("--time \"Date,Time\"");
+        assertThatThrownBy(() -> check(file, "--time=Time")).hasMessageContaining("--time date,time");
+        assertThatThrownBy(() -> check(file, "--time=Date,Hour")).hasMessageContaining("no field \"Hour\"");
+        assertThat(records(check(file, "--time=date, time")))
+                .singleElement()
+                .asString()
+                .startsWith("2024-03-09T20:15:00Z");
+        assertThat(records(check(file, "--time=Date")))
+                .singleElement()
+                .asString()
+                .startsWith("2024-03-09T00:00:00Z");
+        assertThatThrownBy(() -> check(write("b.csv", "d,t\n2024-03-09,8:15\n2024-03-09,\n"), "--time=d,t"))
+                .hasMessageContaining("line 3: the record has no time");
+    }
+
+    @Test
+    void wholeTimeNeedsNoChoiceBesideADurationAndItsNameMayHaveAComma() throws IOException {
+        Path file = write("a.csv", "\"sent, UTC\",length\n2024-03-09 08:15,3:20\n");
+
+        assertThat(records(check(file)))
+                .isEqualTo(records(check(file, "--time=sent, UTC")))
+                .singleElement()
+                .asString()
+                .startsWith("2024-03-09T08:15:00Z");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            dd/MM/yyyy | no field fits --time-format "dd/MM/yyyy"
+            d/M/YYYY   | not YYYY
+            D/M/yyyy   | not DD
+            %d/%m/%y   | a pattern of Java
+            """)
+    void timeFormatThatDoesNotFitIsNamedAsTheCause(String pattern, String message) throws IOException {
+        Path file = write("a.csv", "t,v\n5/6/2024,1\n");
+
+        assertThatThrownBy(() -> check(file, "--time-format=" + pattern)).hasMessageContaining(message);
+    }
+
+    @Test
     void logLinesWithoutATimeJoinTheRecordBefore() throws IOException {
         InputFile file = check(write("web", """
                 #Fields: date time

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ class TypedTimesTest {
         "2026-05-20 16:00 +0100, 2026-05-20T15:00:00Z",
         "2026-05-20 16:00 Asia/Tokyo, 2026-05-20T07:00:00Z",
         "2026-05-20t16:00:01.5z, 2026-05-20T16:00:01.500Z",
+        "2026-05-20 16:00 asia/tokyo, 2026-05-20T07:00:00Z",
         "16:30, 2026-05-22T14:30:00Z",
         "4:30 pm utc, 2026-05-21T16:30:00Z",
         "Yesterday, 2026-05-20T22:00:00Z",
@@ -54,5 +56,10 @@ class TypedTimesTest {
         assertThatThrownBy(() -> times.parse(typed))
                 .isInstanceOf(InputException.class)
                 .hasMessageContaining(TypedTimes.EXAMPLES);
+    }
+
+    @Test
+    void abbreviationOfAnotherZoneIsRefusedWithTheCause() {
+        assertThatThrownBy(() -> times.parse("2026-05-20 16:00 PDT")).hasMessageContaining("several zones");
     }
 }

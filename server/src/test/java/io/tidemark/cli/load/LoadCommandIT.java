@@ -113,6 +113,26 @@ class LoadCommandIT {
     }
 
     @Test
+    void resultOfEachFileHasItsName() throws IOException {
+        Path other = Files.writeString(directory.resolve("other.log"), "2024-03-10 a");
+        Path known = lines(2);
+        load("two", known);
+
+        assertThat(load("two", known, other.toString()).out())
+                .contains(known + ": Wrote 0 records to two. Already loaded", other + ": Wrote 1 record to two.");
+    }
+
+    @Test
+    void zoneHasAnyLetterCaseAndWrongValuesGetExamples() throws IOException {
+        assertThat(load("dry", lines(1), "--dry-run", "--zone=europe/berlin").out())
+                .contains("2024-03-09T07:15:00Z");
+        assertThat(load("dry", lines(1), "--zone=CEST").err())
+                .startsWith("tidemark: --zone must be a zone such as UTC, Europe/Berlin or +02:00, not CEST\n");
+        assertThat(load("dry", lines(1), "--encoding=ansi").err())
+                .startsWith("tidemark: --encoding must be an encoding such as windows-1252 or UTF-16LE, not ansi\n");
+    }
+
+    @Test
     void badLineInAnyFileWritesNothing() throws IOException {
         Path bad = Files.writeString(directory.resolve("bad.csv"), "t,v\n2024-03-09,1\nsoon,2\n");
 

@@ -42,6 +42,7 @@ class ManageCommandsIT {
         assertThat(run("groups lag a/b --format table")).containsPattern("sales +0 +1 +3 +2");
         assertThat(run("groups seek a/b sales --to latest")).contains("\"offset\":3");
         assertThat(run("groups seek a/b sales --to earliest")).contains("\"offset\":0");
+        assertThat(run("groups --format table")).containsPattern("STATE +CONSUMERS\n");
         assertThat(run("groups describe a/b --format table")).containsPattern("a/b +EMPTY");
         assertThat(run("groups")).contains("a/b");
 

@@ -117,7 +117,7 @@ class RecordCommandsIT {
         CommandResult result = withInput(lines, "write", "small");
 
         assertThat(result.status()).isEqualTo(1);
-        assertThat(result.err()).contains("line 3 was refused", "max.message.bytes", "The first 2 lines were written");
+        assertThat(result.err()).contains("line 3 was refused", "max.message.bytes", "Lines written: 2.");
         assertThat(run("read", "small", "--format=value")).containsExactly("a", "b");
     }
 
