@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark tail}: prints the newest records of all partitions. */
 @Command(
         name = "tail",
-        description = "print the newest records, and with -f also new ones",
+        description = "print the records that were written last, and with -f also new ones",
         footer = "  tidemark tail orders -n 20 -f")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TailCommand implements Runnable {

@@ -79,10 +79,10 @@ class HttpListenerIT {
 
     @Test
     void unknownHttpMethodReturns405() throws IOException {
-        for (String method : new String[] {"PUT", "OPTIONS", "DELETE", "PATCH", "TRACE", "X-OTHER"}) {
+        for (String method : new String[] {"PUT", "OPTIONS", "POST", "PATCH", "TRACE", "X-OTHER"}) {
             assertThat(request(method, READ, "").text())
                     .startsWith("HTTP/1.1 405")
-                    .contains("allow: GET");
+                    .contains("allow: DELETE, GET");
         }
         assertThat(request("HEAD", READ, "").body()).hasValue("");
     }
