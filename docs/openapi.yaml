@@ -1150,7 +1150,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/Consumer"
+                $ref: "#/components/schemas/GroupMember"
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/lags:
@@ -1437,6 +1437,13 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Consumer"
+    GroupMember:
+      description: One consumer. Generated Java clients cannot return a type with the name Consumer.
+      allOf:
+        - $ref: "#/components/schemas/Consumer"
+        - type: object
+          properties:
+            kind: {type: string}
     Consumer:
       type: object
       required: [kind, metadata, cluster_id, consumer_group_id, consumer_id, client_id, host]

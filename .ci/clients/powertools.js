@@ -22,7 +22,7 @@ async function main() {
   const server = http.createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const requests = on(server, "request");
-  await call("POST", topics, { topic_name: "powertools", partitions_count: 1 });
+  await call("POST", topics, { topic_name: "powertools", partitions_count: 1, configs: [{ name: "retention.ms", value: "-1" }] });
   await call("PUT", `${topics}/powertools/subscriptions/parser`, {
     function: `http://127.0.0.1:${server.address().port}/`,
   });
