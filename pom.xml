@@ -28,8 +28,6 @@
     <argLine/>
     <!-- JavaLangClash is off, because nested records have their outer name in front, as in Value.Number. MissingSummary is off, because the parameters of a record can be enough. -->
     <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone.options>
-    <!-- In test code, Error Prone looks only for errors. The profile "thorough" also looks for warnings. -->
-    <errorprone.test.options>-XepDisableAllWarnings</errorprone.test.options>
     <!-- -Djacoco.skip=false writes coverage reports. -->
     <jacoco.skip>true</jacoco.skip>
     <maven.compiler.release>17</maven.compiler.release>
@@ -161,8 +159,20 @@
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
+        <artifactId>tidemark-lake</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
         <artifactId>tidemark-server</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>tidemark-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
@@ -544,41 +554,17 @@
             </sortPom>
           </pom>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.15.0</version>
         <configuration>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${version.error-prone}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${version.nullaway}</version>
-            </path>
-          </annotationProcessorPaths>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile</arg>
             <arg>${warnings}</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
           </compilerArgs>
-          <compilerArgument>-Xplugin:ErrorProne ${errorprone.options}</compilerArgument>
-          <testCompilerArgument>-Xplugin:ErrorProne ${errorprone.test.options} ${errorprone.options}</testCompilerArgument>
+          <proc>none</proc>
           <showWarnings>true</showWarnings>
         </configuration>
       </plugin>
@@ -665,15 +651,83 @@
 
   <profiles>
     <profile>
-      <id>thorough</id>
-      <activation>
-        <property>
-          <name>tidemark.thorough</name>
-          <value>true</value>
-        </property>
-      </activation>
+      <!-- Checks the format, and compiles main and test code with Error Prone and NullAway. -->
+      <id>checks</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>validate</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Maven would not compile, and so not check, the classes of a build without this profile. -->
+                <id>unchecked-classes</id>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <phase>initialize</phase>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/</include>
+                        <include>test-classes/</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${version.error-prone}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${version.nullaway}</version>
+                </path>
+              </annotationProcessorPaths>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.options}</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Builds the product, and runs only the system tests. -DskipTests=false runs the other tests too. -->
+      <id>system-tests</id>
+      <modules>
+        <module>system-tests</module>
+      </modules>
       <properties>
-        <errorprone.test.options/>
+        <skipTests>true</skipTests>
       </properties>
     </profile>
   </profiles>

@@ -4,9 +4,9 @@ work=$(mktemp -d)
 pids=()
 trap 'kill "${pids[@]}" 2> /dev/null || true; wait; rm -rf "$work"' EXIT
 
-# The test libraries of the server contain the broker and the tools. KAFKA_CLASSPATH can name them without a build.
+# The libraries of the system tests contain the broker and the tools. KAFKA_CLASSPATH can name them without a build.
 if [ -z "${KAFKA_CLASSPATH:-}" ]; then
-  ./mvnw -q -B test-compile dependency:build-classpath -pl server -am -Dmdep.outputFile="$work/classpath"
+  ./mvnw -q -B test-compile dependency:build-classpath -Psystem-tests -pl system-tests -am -Dmdep.outputFile="$work/classpath"
   KAFKA_CLASSPATH=$(< "$work/classpath")
 fi
 printf '.level=SEVERE\n' > "$work/logging"

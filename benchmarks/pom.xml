@@ -80,6 +80,7 @@
               <version>${version.jmh}</version>
             </path>
           </annotationProcessorPaths>
+          <proc combine.self="override"/>
         </configuration>
       </plugin>
       <plugin>

@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 . benchmarks/kafka-tools.sh
 
-start slow java -Xmx4g -cp "server/target/test-classes:server/target/classes:$KAFKA_CLASSPATH" \
+start slow java -Xmx4g -cp "system-tests/target/test-classes:$KAFKA_CLASSPATH" \
   io.tidemark.server.kafka.SlowStoreServer
 await grep -q '^127.0.0.1:' "$work/slow.log"
 port=$(sed -n 's/^127.0.0.1://p' "$work/slow.log")

@@ -53,11 +53,6 @@
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-test-common-runtime</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
       <scope>test</scope>
       <!-- Tests use only the tool that prints segments. The broker already has the libraries that it needs. -->
@@ -127,6 +122,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
       <scope>test</scope>
@@ -154,23 +154,7 @@
               <includes>
                 <include>META-INF/services/*</include>
                 <include>releases/*.zip</include>
-                <include>io/tidemark/maintenance/CapturedLogMessages*.class</include>
-                <include>io/tidemark/migration/ReleasedSample*.class</include>
-                <include>io/tidemark/migration/release/*.class</include>
-                <include>io/tidemark/oracle/*.class</include>
-                <include>io/tidemark/simulation/*.class</include>
-                <include>io/tidemark/store/ConditionWaiter.class</include>
-                <include>io/tidemark/store/SeededTestRunner*.class</include>
-                <include>io/tidemark/store/SilencedLogger*.class</include>
-                <include>io/tidemark/store/aws/AwsTestReport.class</include>
-                <include>io/tidemark/store/aws/LocalStack*.class</include>
-                <include>io/tidemark/store/aws/NeedsAws*.class</include>
-                <include>io/tidemark/store/aws/AwsTestEndpoint.class</include>
-                <include>io/tidemark/store/aws/AwsConnectionFault*.class</include>
-                <include>io/tidemark/store/aws/FaultProxy*.class</include>
-                <include>io/tidemark/store/aws/ProxiedHttpRequest*.class</include>
-                <include>io/tidemark/store/embedded/AllItems*.class</include>
-                <include>io/tidemark/store/embedded/DirectoryContent*.class</include>
+                <include>io/tidemark/**</include>
               </includes>
             </configuration>
           </execution>

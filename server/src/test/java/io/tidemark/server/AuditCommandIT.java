@@ -113,24 +113,6 @@ class AuditCommandIT {
         assertThat(audit("--depth").status()).isEqualTo(2);
     }
 
-    @Test
-    void auditIsRejectedWhileServerUsesTheDataDirectory() throws Exception {
-        try (ServerProcess server =
-                ServerProcess.start("--port", "0", "--kafka-port", "0", "--data", data.toString())) {
-            HttpApiClient api = new HttpApiClient(server.url());
-
-            assertThat(audit("--data", data.toString()))
-                    .isEqualTo(new CommandResult(
-                            2,
-                            "",
-                            "tidemark: not audited: data directory " + data.toRealPath()
-                                    + " is in use by another process: stop it first\n"));
-            assertThat(api.get("/topics").status()).isEqualTo(200);
-            server.kill();
-        }
-        assertThat(audit("--data", data.toString()).status()).isZero();
-    }
-
     /**
      * Returns the file that stores the topic's only record. Finds it by the record's value, which repeats the topic
      * name.

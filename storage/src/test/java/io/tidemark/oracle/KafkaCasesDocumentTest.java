@@ -11,10 +11,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/kafka-cases.md and the tests in this package refer to the same case numbers, such as D34. */
+/** Checks that docs/kafka-cases.md and the comparisons with a broker refer to the same case numbers, such as D34. */
 class KafkaCasesDocumentTest {
     private static final Path PAGE = Path.of("..", "docs", "kafka-cases.md");
-    private static final Path TESTS = Path.of("src/test/java/io/tidemark/oracle");
+    private static final Path TESTS = Path.of("../system-tests/src/test/java/io/tidemark/oracle");
 
     @Test
     void everyKafkaCaseNumberInATestTagIsDocumented() throws IOException {

@@ -8,7 +8,7 @@ import io.tidemark.access.AccessStore;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.server.ServerProcess;
+import io.tidemark.server.FreePort;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.InterceptedItemStore;
@@ -92,7 +92,7 @@ public final class TestServer implements AutoCloseable {
 
     /** Starts a server that also lists itself under a bootstrap address. */
     static TestServer withBootstrapAddress() throws IOException {
-        int port = ServerProcess.freePort();
+        int port = FreePort.find();
         return new TestServer(port, settingsWithBootstrapPort(port));
     }
 

@@ -3,7 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cluster.ServerRegistry;
-import io.tidemark.server.ServerProcess;
+import io.tidemark.server.FreePort;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.FaultInjector;
@@ -92,7 +92,7 @@ final class ServerReplacementIT {
     /** The producer has the recovery setting of Java clients before 4.0. It knows only the first server. */
     @Test
     void olderClientFindsTheNewServerThroughTheBootstrapAddress() throws Exception {
-        int newPort = ServerProcess.freePort();
+        int newPort = FreePort.find();
         BrokerSettings settings = TestServer.settingsWithBootstrapPort(newPort);
         try (TestServer store = new TestServer()) {
             createTopic(store);

@@ -11,6 +11,7 @@ import static io.tidemark.server.kafka.LoginMessages.withToken;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.server.FreePort;
 import io.tidemark.server.ServerProcess;
 import io.tidemark.server.access.TestCertificates;
 import io.tidemark.server.access.TestIssuer;
@@ -64,7 +65,7 @@ class LoginFloodIT {
         certificates = new TestCertificates(directory);
         issuer = new TestIssuer(directory);
         data = directory.resolve("data");
-        port = ServerProcess.freePort();
+        port = FreePort.find();
         TestCertificates.Issued files = certificates.issue("server", TestCertificates.THIS_MACHINE);
         server = ServerProcess.startWithHeap(
                 HEAP,

@@ -8,7 +8,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,13 +31,6 @@ public final class ServerProcess implements AutoCloseable {
         this.process = process;
         this.out = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         this.errors = errors;
-    }
-
-    /** Returns a port that no process uses now. */
-    public static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     /** Starts the server with these command-line options. */
@@ -76,8 +68,10 @@ public final class ServerProcess implements AutoCloseable {
     /** Unpacks the release archive into the directory, and starts the server with the start script in it. */
     public static ServerProcess startFromArchive(Path directory, String... options)
             throws IOException, InterruptedException {
-        File[] archives = new File("target").listFiles((folder, name) -> name.endsWith(".tar.gz"));
-        assertThat(archives).as("archives in target: run ./mvnw package first").hasSize(1);
+        File[] archives = new File("../server/target").listFiles((folder, name) -> name.endsWith(".tar.gz"));
+        assertThat(archives)
+                .as("archives in server/target: run ./mvnw package first")
+                .hasSize(1);
         Process tar = new ProcessBuilder("tar", "-xzf", archives[0].getAbsolutePath(), "--strip-components=1")
                 .directory(directory.toFile())
                 .inheritIO()

@@ -122,6 +122,30 @@ class LocalServerIT {
     }
 
     @Test
+    void auditIsRejectedWhileServerUsesTheDataDirectory() throws Exception {
+        try (ServerProcess server =
+                ServerProcess.start("--port", "0", "--kafka-port", "0", "--data", data.toString())) {
+            HttpApiClient api = new HttpApiClient(server.url());
+            assertThat(api.post("/topics", "{\"topic_name\":\"orders\"}").status())
+                    .isEqualTo(201);
+            assertThat(api.post("/topics/orders/records", "{\"value\":{\"type\":\"JSON\",\"data\":1}}")
+                            .status())
+                    .isEqualTo(200);
+
+            assertThat(CommandResult.of("audit", "--data", data.toString()))
+                    .isEqualTo(new CommandResult(
+                            2,
+                            "",
+                            "tidemark: not audited: data directory " + data.toRealPath()
+                                    + " is in use by another process: stop it first\n"));
+            assertThat(api.get("/topics").status()).isEqualTo(200);
+            server.kill();
+        }
+        assertThat(CommandResult.of("audit", "--data", data.toString()).status())
+                .isZero();
+    }
+
+    @Test
     void serverReportsThatItsPortIsInUse() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String port = "" + taken.getLocalPort();

@@ -30,8 +30,8 @@ final class FrozenServerIT {
     @ValueSource(strings = {"classic", "consumer"})
     void processingStaysExactlyOnceAfterFrozenCoordinatorResumes(String protocol) throws Exception {
         AwsSettings stores = AwsTestEndpoint.newStores();
-        int firstPort = ServerProcess.freePort();
-        int secondPort = ServerProcess.freePort();
+        int firstPort = FreePort.find();
+        int secondPort = FreePort.find();
         String addresses = "127.0.0.1:" + firstPort + ",127.0.0.1:" + secondPort;
         // The AWS emulator has only one thread. A server that freezes in the middle of a request could block that
         // thread, and with it the other server. The proxy prevents this by buffering whole requests and responses.

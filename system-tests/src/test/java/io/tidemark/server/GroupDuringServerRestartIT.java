@@ -35,7 +35,7 @@ final class GroupDuringServerRestartIT {
     @ParameterizedTest
     @FieldSource("PROTOCOLS")
     void recordsAreProcessedExactlyOnceDespiteServerRestarts(String protocol) throws Exception {
-        int port = ServerProcess.freePort();
+        int port = FreePort.find();
         String address = "127.0.0.1:" + port;
         ServerProcess server = start(port);
         try (TopicCopyChecker checker = new TopicCopyChecker(address);

@@ -3,6 +3,7 @@ package io.tidemark.server.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.tidemark.server.FreePort;
 import io.tidemark.server.ServerProcess;
 import io.tidemark.server.http.RawHttpClient;
 import io.tidemark.store.ConditionWaiter;
@@ -26,7 +27,7 @@ class StartScriptIT {
     private static final Path SCRIPT =
             Path.of("..", "tidemark").toAbsolutePath().normalize();
     private static final String JAVA = System.getProperty("java.home");
-    private static final Path BUILT = Path.of("target", "local");
+    private static final Path BUILT = Path.of("..", "server", "target", "local");
 
     @TempDir
     private Path directory;
@@ -152,7 +153,7 @@ class StartScriptIT {
 
     @Test
     void serverStartsFromReleaseArchiveWithoutABuildAndWithTheSameLibraries() throws Exception {
-        String kafkaPort = Integer.toString(ServerProcess.freePort());
+        String kafkaPort = Integer.toString(FreePort.find());
         try (ServerProcess server = ServerProcess.startFromArchive(
                 directory,
                 "--in-memory",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.server.FreePort;
 import io.tidemark.server.ServerProcess;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.SeededTestRunner;
@@ -76,7 +77,7 @@ final class SmallHeapSoakIT {
 
     @Test
     void allMemoryIsFreeAgainAfterRudeClients() throws Exception {
-        int port = ServerProcess.freePort();
+        int port = FreePort.find();
         ExecutorService threads = Executors.newCachedThreadPool();
         try (ServerProcess server = ServerProcess.startWithHeap(
                 "256m", "--port", "0", "--kafka-port", "" + port, "--data", data.toString())) {
