@@ -40,6 +40,18 @@ class MigrateCommandTest {
                 .isZero();
     }
 
+    @Test
+    void directoryOfLayout3NeedsNoMigrationAndNoCopy() throws IOException {
+        Path data = ReleasedSample.killed(3, directory).data();
+
+        assertThat(run("migrate", data))
+                .isEqualTo(new CommandResult(0, "The data has layout 3, the newest. There is nothing to do.\n", ""));
+        assertThat(data.resolve("before-upgrade")).doesNotExist();
+        assertThat(CommandResult.of("audit", "--data", data.toString(), "--deep", "--topic", "visits")
+                        .status())
+                .isZero();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void dryRunAndAuditWriteNoByte(int layout) throws IOException {

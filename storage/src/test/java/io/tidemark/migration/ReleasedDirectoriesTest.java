@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Tidemark;
+import io.tidemark.layout.BatchReference;
+import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.Item;
@@ -18,6 +21,7 @@ import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -33,7 +37,7 @@ class ReleasedDirectoriesTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"1,false", "1,true", "2,false", "2,true"})
+    @CsvSource({"1,false", "1,true", "2,false", "2,true", "3,false", "3,true"})
     void migratedDirectoryAnswersLikeItsReleaseAndWorkGoesOn(int layout, boolean killed) throws IOException {
         ReleasedSample sample =
                 killed ? ReleasedSample.killed(layout, directory) : ReleasedSample.stopped(layout, directory);
@@ -74,6 +78,31 @@ class ReleasedDirectoriesTest {
         assertThat(kinds(AllItems.in(ReleasedSample.stopped(2, directory).data())))
                 .contains("T", "X", "D", "V", "N due", "N purge", "N producer-ids", "N run", "N sweep")
                 .contains("P H", "P B", "P S", "P I1", "P A", "P C", "P Y", "P V");
+    }
+
+    @Test
+    void sampleOfLayout3HasEveryKindOfItem() throws IOException {
+        assertThat(kinds(AllItems.in(ReleasedSample.stopped(3, directory).data())))
+                .contains("T", "X", "D", "V", "U", "L")
+                .contains("N layout", "N due", "N purge", "N producer-ids", "N run", "N sweep")
+                .contains("P H", "P B", "P S", "P I1", "P A", "P C", "P Y", "P V");
+    }
+
+    @Test
+    void sampleOfLayout3HasRunsOfSeveralBatchesInATailAndInAPage() throws IOException {
+        List<BatchReference> inTails = new ArrayList<>();
+        List<BatchReference> inPages = new ArrayList<>();
+        AllItems.in(ReleasedSample.stopped(3, directory).data()).forEach((key, item) -> {
+            if (PartitionHead.partitionOf(key).isPresent()) {
+                inTails.addAll(PartitionHead.decode(key, item).tail());
+            } else if (key.sortKey().startsWith("B#")) {
+                inPages.addAll(BatchReferencePage.decode(key, item).references());
+            }
+        });
+
+        assertThat(List.of(inTails, inPages))
+                .allSatisfy(references -> assertThat(references)
+                        .anyMatch(reference -> reference instanceof BatchReference.Run run && run.hasSeveralBatches()));
     }
 
     private static List<String> kinds(Map<ItemKey, Item> items) {

@@ -16,7 +16,7 @@ import java.util.zip.ZipInputStream;
  * A data directory that a release has written, and what that release answered about it. See {@code
  * storage/src/test/releases/README.md}.
  */
-public record ReleasedSample(Path data, List<String> answers) {
+public record ReleasedSample(int layout, Path data, List<String> answers) {
 
     /** Unpacks the directory as a clean stop has left it. */
     public static ReleasedSample stopped(int layout, Path into) throws IOException {
@@ -30,7 +30,7 @@ public record ReleasedSample(Path data, List<String> answers) {
                 }
             }
         }
-        return new ReleasedSample(into.resolve("data"), Files.readAllLines(into.resolve("answers.txt")));
+        return new ReleasedSample(layout, into.resolve("data"), Files.readAllLines(into.resolve("answers.txt")));
     }
 
     /** Unpacks the directory as {@code kill -9} has left it. */

@@ -24,7 +24,7 @@ class ReleasedTablesOnAwsIT {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 3})
     void migratedTableAnswersLikeItsReleaseAndWorkGoesOn(int layout) throws IOException {
         ReleasedSample sample = ReleasedSample.stopped(layout, directory);
         try (AwsStores stores = AwsTestEndpoint.open(AwsTestEndpoint.newStores());

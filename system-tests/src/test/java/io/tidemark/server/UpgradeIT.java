@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cli.CommandResult;
 import io.tidemark.migration.ReleasedSample;
+import io.tidemark.server.access.SecureServer;
+import io.tidemark.server.http.SecureHttpClient;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.aws.AwsTestEndpoint;
@@ -42,11 +44,43 @@ class UpgradeIT {
     void serverKeepsTheGroupOffsetsOfLayout2() throws Exception {
         try (ServerProcess server =
                 start("--data", ReleasedSample.stopped(2, directory).data().toString())) {
-            HttpApiClient.StatusAndBody lags = new HttpApiClient(server.url()).get("/consumer-groups/billing/lags");
-
-            assertThat(lags.json().at("/data/0/current_offset").asLong())
-                    .as(lags.body())
+            assertThat(currentOffset(new HttpApiClient(server.url()), "billing"))
                     .isEqualTo(7);
+        }
+    }
+
+    @Test
+    void serverKeepsTheGroupsAndTheReplicationFactorOfLayout3() throws Exception {
+        try (ServerProcess server =
+                start("--data", ReleasedSample.killed(3, directory).data().toString())) {
+            HttpApiClient api = new HttpApiClient(server.url());
+
+            assertThat(currentOffset(api, "billing")).isEqualTo(7);
+            assertThat(currentOffset(api, "shipping")).isEqualTo(4);
+            assertThat(api.get("/topics/consumed")
+                            .json()
+                            .path("replication_factor")
+                            .asInt())
+                    .isEqualTo(3);
+            assertThat(server.errors()).doesNotContain("converting");
+        }
+    }
+
+    @Test
+    void usersOfLayout3LogInAndTheirAclsApply(@TempDir Path certificates) throws Exception {
+        StorageBackend data = new StorageBackend.Directory(
+                ReleasedSample.stopped(3, directory).data());
+        try (SecureServer server = SecureServer.start(certificates, options -> options.withLocation(data))) {
+            SecureHttpClient nobody = SecureHttpClient.of(server);
+            SecureHttpClient shop = nobody.with("Authorization", SecureHttpClient.basic("shop", "password of shop"));
+            SecureHttpClient admin = nobody.with("Authorization", SecureHttpClient.basic("admin", "password of admin"));
+
+            assertThat(shop.get(EVENTS.substring(1)).body()).contains("large large");
+            assertThat(shop.get("topics/shop.secrets/partitions/0/records?offset=0")
+                            .statusCode())
+                    .isEqualTo(403);
+            assertThat(shop.get("topics/orders").statusCode()).isEqualTo(403);
+            assertThat(admin.get("topics/orders").statusCode()).isEqualTo(200);
         }
     }
 
@@ -97,6 +131,12 @@ class UpgradeIT {
             assertThat(CommandResult.of("migrate", location).out()).startsWith("Migrated from layout 1 to layout 3");
             assertThat(CommandResult.of("migrate", location).out()).contains("nothing to do");
         }
+    }
+
+    private static long currentOffset(HttpApiClient api, String group) throws IOException, InterruptedException {
+        HttpApiClient.StatusAndBody lags = api.get("/consumer-groups/" + group + "/lags");
+        assertThat(lags.status()).as(lags.body()).isEqualTo(200);
+        return lags.json().at("/data/0/current_offset").asLong();
     }
 
     private static ServerProcess start(String... location) throws IOException {

@@ -38,6 +38,9 @@ public final class SampleWriter {
     /** Has transactions in every state. */
     public static final String PAYMENTS = "payments";
 
+    /** Has runs of several batches, and a table that lacks the last run. Only samples from layout 3 on have it. */
+    public static final String VISITS = "visits";
+
     static final List<Long> LOOKUPS = List.of(-3L, -1L, 0L, 1_205L, 1_420L, 1_610L, 1_790L, 2_150L, 2_400L, 9_000L);
 
     private static final Producer NO_PRODUCER = new Producer(-1, (short) -1);
@@ -160,7 +163,8 @@ public final class SampleWriter {
     }
 
     /**
-     * Stores the answers of the release, and the item files as a kill would leave them. Call it while the store is open.
+     * Stores the answers of the release, and the item files and the manifest as a kill would leave them. Call it while
+     * the store is open.
      *
      * @param sample the directory that contains the data directory {@code data}
      */
@@ -168,8 +172,8 @@ public final class SampleWriter {
         Files.write(sample.resolve("answers.txt"), Answers.of(api, now.toEpochMilli()));
         Path killed = Files.createDirectory(sample.resolve("killed"));
         try (Stream<Path> files = Files.list(sample.resolve("data"))) {
-            for (Path file :
-                    files.filter(path -> path.toString().contains("items.mv")).toList()) {
+            for (Path file : files.filter(path -> path.toString().contains("items.mv") || path.endsWith("manifest"))
+                    .toList()) {
                 Files.copy(file, killed.resolve(file.getFileName()));
             }
         }
@@ -195,7 +199,8 @@ public final class SampleWriter {
         return call.startsWith("put ") || call.startsWith("update ");
     }
 
-    private void pass(Duration time) {
+    /** Moves the clock. */
+    public void pass(Duration time) {
         now = now.plus(time);
     }
 

@@ -1,0 +1,63 @@
+package io.tidemark.lake;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Tidemark;
+import io.tidemark.migration.ReleasedSample;
+import io.tidemark.migration.release.SampleWriter;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.embedded.EmbeddedStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.apache.iceberg.BaseTable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens the Iceberg table that a release has written. It has 12 of the 15 records of its topic. */
+class ReleasedTableTest {
+    @Test
+    void tableOfLayout3KeepsItsRowsAndGetsTheMissingOnesOnce(@TempDir Path directory) throws IOException {
+        ReleasedSample sample = ReleasedSample.stopped(3, directory);
+        DirectoryCatalog catalog = new DirectoryCatalog(sample.data().resolve("tables"));
+        assertThat(rows(catalog)).containsExactlyInAnyOrderElementsOf(firstRows(12));
+
+        try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
+            Clock clock = sample.clock();
+            RuntimeEnvironment environment = new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run);
+            Tidemark log = new Tidemark(store.objects(), store.items(), environment);
+
+            LakeReport report = new Lake(log, catalog, clock).run(() -> true);
+
+            assertThat(report.failedTables()).isEmpty();
+            assertThat(report.rows()).isEqualTo(3);
+        }
+        assertThat(rows(catalog)).containsExactlyInAnyOrderElementsOf(firstRows(15));
+    }
+
+    /** Returns offset, timestamp, id and city of each row. */
+    private static List<List<Object>> rows(DirectoryCatalog catalog) {
+        List<List<Object>> rows = new ArrayList<>();
+        LakeFixture.forEachRow(
+                new BaseTable(catalog.open(SampleWriter.VISITS), SampleWriter.VISITS, report -> {}),
+                row -> rows.add(List.of(
+                        row.getField("kafka_offset"),
+                        ((OffsetDateTime) row.getField("kafka_timestamp"))
+                                .toInstant()
+                                .toEpochMilli(),
+                        row.getField("id"),
+                        row.getField("city"))));
+        return rows;
+    }
+
+    private static List<List<Object>> firstRows(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(id -> List.<Object>of((long) id, 1_000 + 100L * id, (long) id, "city " + id))
+                .toList();
+    }
+}
