@@ -2,12 +2,20 @@
 # Applies the module of a release with a mock of AWS, and plans the upgrade to this module. Fails if the plan destroys a
 # resource, other than the alarms and the dashboard that the changelog names. Needs the git history.
 #
-#   infra/check-upgrade.sh COMMIT...
+#   infra/check-upgrade.sh [COMMIT...]
+#
+# Without arguments, it checks each release in .ci/releases.txt.
 set -euo pipefail
 cd "$(dirname "$0")"
 init=()
 # shellcheck source=/dev/null
 . ./offline.sh
+
+if (($# == 0)); then
+    releases=$(grep -o '^[^# ]\{1,\}' ../.ci/releases.txt)
+    # shellcheck disable=SC2086 # one argument for each line
+    set -- $releases
+fi
 
 projects=$(mktemp -d)
 trap 'rm -rf "$projects"' EXIT

@@ -1,9 +1,17 @@
-"""Fails if this clone breaks a program that works with a release in releases.txt. See CONTRIBUTING.md."""
+"""Fails if this clone breaks a program that works with a release in .ci/releases.txt. See CONTRIBUTING.md.
+
+usage: check.py [--full]
+
+Each release has passed this check, so it offers all that the earlier ones did. Only --full compares with those too.
+"""
 
 from __future__ import annotations
 
 import subprocess
 import sys
+import zipfile
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from functools import cache
 from pathlib import Path
 
@@ -18,33 +26,47 @@ ROOT = HERE.parent.parent
 JAR = "server/target/local/server.jar"
 
 
-def main() -> int:
+def main(full: bool) -> int:
+    releases = releases_to_compare((ROOT / ".ci/releases.txt").read_text(encoding="utf-8"), full)
     current = contract_of(ROOT)
-    breaks = {"brought-back.txt": Contract(set(lines_of("brought-back.txt"))).broken_by(current)}
-    for release in lines_of("releases.txt"):
+    unlisted = java_api.differences_from_list(ROOT / JAR, java_api.LIST.read_text(encoding="utf-8"))
+    report(java_api.LIST.name, unlisted)
+    is_broken = False
+    for release in releases:
         tree = unpack(release)
-        breaks[release] = contract_of(tree).broken_by(current) + java_api.breaks(tree / JAR, ROOT / JAR)
-    for source, lines in breaks.items():
-        print(f"compatibility: {source}: {'BROKEN' if lines else 'kept'}")
-        for line in lines:
-            print(f"  {line}")
-    if any(breaks.values()):
+        breaks = contract_of(tree).broken_by(current) + java_api.breaks(tree / JAR, ROOT / JAR)
+        report(release, breaks)
+        is_broken |= bool(breaks)
+    if is_broken:
         print('compatibility: keep the old form beside the new one; see "Two promises to users" in CONTRIBUTING.md')
-        return 1
-    return 0
+    return 1 if is_broken or unlisted else 0
+
+
+def releases_to_compare(listing: str, full: bool) -> list[str]:
+    lines = [line.split() for line in listing.splitlines() if line.strip() and not line.startswith("#")]
+    for release, *marks in lines:
+        if marks not in ([], ["upgrade-only"]):
+            sys.exit(f'compatibility: in .ci/releases.txt, only "upgrade-only" can follow {release}')
+    releases = [release for release, *marks in lines if not marks]
+    if not releases:
+        sys.exit("compatibility: .ci/releases.txt has no release to compare with")
+    return releases if full else releases[-1:]
+
+
+def report(source: str, problems: list[str]) -> None:
+    print(f"compatibility: {source}: {'BROKEN' if problems else 'kept'}")
+    for problem in problems:
+        print(f"  {problem}")
 
 
 def contract_of(tree: Path) -> Contract:
-    """Reads routes, flags and the Terraform module. The start script also builds the jar."""
-
-    @cache
-    def run(*arguments: str) -> str:
-        return subprocess.run([tree / "tidemark", *arguments], stdout=subprocess.PIPE, text=True, check=True).stdout
-
+    """Reads routes, flags and the Terraform module, and builds the jar."""
+    with command_line(tree) as run:
+        commands = flags.read(lambda words: run(*words, "--help"))
     module = sorted(tree.glob("infra/modules/tidemark/*.tf"))
     parts = [
         http_api.read((tree / "docs/openapi.yaml").read_text(encoding="utf-8")),
-        flags.read(lambda words: run(*words, "--help")),
+        commands,
         terraform.read("\n".join(file.read_text(encoding="utf-8") for file in module)),
     ]
     whole = Contract()
@@ -54,6 +76,37 @@ def contract_of(tree: Path) -> Contract:
         whole.offers |= part.offers
         whole.demands |= part.demands
     return whole
+
+
+@contextmanager
+def command_line(tree: Path) -> Iterator[Callable[..., str]]:
+    """Gives a function that returns the output of a command. One JVM runs all commands, because there are dozens."""
+
+    def run_script(*arguments: str) -> str:
+        return subprocess.run([tree / "tidemark", *arguments], stdout=subprocess.PIPE, text=True, check=True).stdout
+
+    run_script("local", "--help")  # builds the jar
+    with zipfile.ZipFile(tree / JAR) as jar:
+        has_main = "io/tidemark/cli/Main.class" in jar.namelist()
+    if not has_main:
+        # In release e2b9b7cb, the script chooses the class of a command.
+        yield cache(run_script)
+        return
+    java = [java_api.tool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+    command = [*java, "-cp", java_api.class_path(tree / JAR), str(HERE / "PrintHelp.java")]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+
+        def run_in_jvm(*arguments: str) -> str:
+            assert process.stdin and process.stdout
+            print(*arguments, file=process.stdin, flush=True)
+            output = ""
+            for line in process.stdout:
+                if line == "\0\n":
+                    return output
+                output += line
+            sys.exit(f"compatibility: tidemark {' '.join(arguments)} has failed in {tree}")
+
+        yield cache(run_in_jvm)
 
 
 def unpack(release: str) -> Path:
@@ -71,10 +124,5 @@ def unpack(release: str) -> Path:
     return tree
 
 
-def lines_of(name: str) -> list[str]:
-    lines = (HERE / name).read_text(encoding="utf-8").splitlines()
-    return [line.strip() for line in lines if line.strip() and not line.startswith("#")]
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(full=sys.argv[1:] == ["--full"]))

@@ -8,6 +8,7 @@ import unittest
 from collections.abc import Callable
 from pathlib import Path
 
+import check
 import flags
 import http_api
 import java_api
@@ -91,6 +92,14 @@ JAVA = {
     "Store": "public interface Store { void put(); }",
     "Internal": "public class Internal { public void run() {} }",
 }
+
+JAVA_TYPES = """# a comment
+io.tidemark.Batches
+io.tidemark.Request
+io.tidemark.Result
+io.tidemark.Store
+io.tidemark.Tidemark
+"""
 
 
 def changed(text: str, old: str, new: str) -> str:
@@ -199,12 +208,41 @@ class CompatibilityTest(unittest.TestCase):
         )
         self.assertEqual(breaks, [])
 
-    def java_breaks(self, *changes: tuple[str, str, str]) -> list[str]:
-        sources = dict(JAVA)
-        for name, old, new in changes:
-            sources[name] = changed(sources[name], old, new)
+    def test_java_type_that_becomes_reachable_fails_until_it_is_listed(self) -> None:
+        sources = java_with(("Batches", "public int size", "public Internal more() { return null; } public int size"))
         with tempfile.TemporaryDirectory() as folder:
-            return java_api.breaks(build(Path(folder, "old"), JAVA), build(Path(folder, "new"), sources))
+            jar = build(Path(folder, "new"), sources)
+            (message,) = java_api.differences_from_list(jar, JAVA_TYPES)
+            self.assertRegex(message, r"^io\.tidemark\.Internal .* add it to \.ci/compatibility/java-types\.txt")
+            self.assertEqual(java_api.differences_from_list(jar, JAVA_TYPES + "io.tidemark.Internal\n"), [])
+
+    def test_listed_java_type_that_cannot_be_reached_fails(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            jar = build(Path(folder, "new"), java_with(("Tidemark", ", Store store", "")))
+            (message,) = java_api.differences_from_list(jar, JAVA_TYPES)
+            self.assertIn("io.tidemark.Store can no longer be reached", message)
+
+    def test_only_the_full_check_compares_with_older_releases(self) -> None:
+        listing = "# oldest first\nv1 upgrade-only\nv2\n\nv3\n"
+        self.assertEqual(check.releases_to_compare(listing, full=False), ["v3"])
+        self.assertEqual(check.releases_to_compare(listing, full=True), ["v2", "v3"])
+
+    def test_list_of_releases_with_an_unknown_mark_or_nothing_to_compare_is_refused(self) -> None:
+        for listing in ("v1\nv2 new\n", "v1 upgrade-only\n"):
+            with self.subTest(listing=listing), self.assertRaisesRegex(SystemExit, "releases.txt"):
+                check.releases_to_compare(listing, full=False)
+
+    def java_breaks(self, *changes: tuple[str, str, str]) -> list[str]:
+        with tempfile.TemporaryDirectory() as folder:
+            return java_api.breaks(build(Path(folder, "old"), JAVA), build(Path(folder, "new"), java_with(*changes)))
+
+
+def java_with(*changes: tuple[str, str, str]) -> dict[str, str]:
+    """Returns the Java sources with changes. Each has the name of a type, an old text and the new text."""
+    sources = dict(JAVA)
+    for name, old, new in changes:
+        sources[name] = changed(sources[name], old, new)
+    return sources
 
 
 def build(folder: Path, sources: dict[str, str]) -> Path:

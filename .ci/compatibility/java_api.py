@@ -1,4 +1,4 @@
-"""Finds the Java types that the promise covers, and compares them with japicmp."""
+"""Finds the Java types that the promise covers. Compares them with their list, and with a release by japicmp."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
+LIST = HERE / "java-types.txt"
 
 ENTRANCES = {
     "io.tidemark.Tidemark",
@@ -47,6 +48,21 @@ def breaks(old_jar: Path, new_jar: Path) -> list[str]:
     if not found:
         raise SystemExit(f"compatibility: japicmp failed\n{result.stderr}")
     return sorted(set(re.split(r"(?<=[A-Z_]{5}),", reasons.splitlines()[0])))
+
+
+def differences_from_list(jar: Path, listing: str) -> list[str]:
+    """Returns what to do about each type that is only among the promised types of the jar, or only in the list."""
+    listed = {line.strip() for line in listing.splitlines() if line.strip() and not line.startswith("#")}
+    promised = promised_types(jar)
+    path = LIST.relative_to(ROOT)
+    return [
+        f"{name} can now be reached from a promised type. If users need it in every later release, add it to {path}."
+        " If only a server or a function needs it, keep it out of the public signatures of promised types."
+        for name in sorted(promised - listed)
+    ] + [
+        f"{name} can no longer be reached. If a release offered it, bring it back. Otherwise remove it from {path}."
+        for name in sorted(listed - promised)
+    ]
 
 
 def promised_types(jar: Path) -> set[str]:

@@ -82,6 +82,9 @@ import java.util.function.Supplier;
  * <p>Operations on records return one result for each partition or record: a value or a Kafka error. If a store does
  * not respond, the error is KAFKA_STORAGE_ERROR. If it is unknown whether the records were appended, the error is
  * REQUEST_TIMED_OUT.
+ *
+ * <p>Add nothing here that only a host needs, such as the server or a function. Every later release must keep a new
+ * public method, and all types that it reaches; see {@code docs/java.md}.
  */
 public final class Tidemark {
     private final TopicAdmin topics;
