@@ -3,8 +3,8 @@ package io.tidemark.store;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -15,7 +15,7 @@ public final class ConditionWaiter {
      */
     public static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long MAX_PAUSE_MS = 100;
 
     private ConditionWaiter() {}
 
@@ -24,20 +24,30 @@ public final class ConditionWaiter {
      * {@link #PATIENCE}.
      */
     public static <T> T until(Supplier<T> value, Predicate<T> condition) {
-        return until(value, condition, () -> "timeout, the value is still " + value.get());
+        return until(value, condition, last -> "timeout, the value is still " + last);
     }
 
-    private static <T> T until(Supplier<T> value, Predicate<T> condition, Supplier<String> failure) {
+    private static <T> T until(Supplier<T> value, Predicate<T> condition, Function<T, String> failure) {
         long start = System.nanoTime();
         while (true) {
             T current = value.get();
             if (condition.test(current)) {
                 return current;
             }
-            if (System.nanoTime() - start > PATIENCE.toNanos()) {
-                throw new AssertionError(failure.get());
+            long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+            if (waitedMs > PATIENCE.toMillis()) {
+                throw new AssertionError(failure.apply(current));
             }
-            LockSupport.parkNanos(STEP_NANOS);
+            pause(waitedMs);
+        }
+    }
+
+    /** Sleeps for a tenth of the time waited so far. So a short wait ends soon, and a long one needs little CPU. */
+    private static void pause(long waitedMs) {
+        try {
+            Thread.sleep(Math.min(1 + waitedMs / 10, MAX_PAUSE_MS));
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
         }
     }
 
@@ -47,7 +57,7 @@ public final class ConditionWaiter {
      * @param what describes the condition in the error message
      */
     public static void holds(String what, BooleanSupplier condition) {
-        boolean unused = until(condition::getAsBoolean, value -> value, () -> "timeout, not yet true: " + what);
+        boolean unused = until(condition::getAsBoolean, value -> value, last -> "timeout, not yet true: " + what);
     }
 
     /** Waits until the latch has counted down to zero. */

@@ -10,11 +10,9 @@ import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -74,7 +72,6 @@ final class ExpiredServerHeartbeatIT {
     }
 
     private static boolean isHeartbeatOverdue(RawClient client) {
-        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         AbstractRequest request = new ListGroupsRequest.Builder(new ListGroupsRequestData()).build();
         return errors(client, request).contains(Errors.NOT_COORDINATOR);
     }

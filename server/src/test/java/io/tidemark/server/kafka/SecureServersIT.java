@@ -189,19 +189,18 @@ class SecureServersIT {
 
     private static void awaitOwnClientsReachBothServers() {
         for (Running node : List.of(first, second)) {
-            ConditionWaiter.holds("the server's own client is a super user on both servers", () -> {
-                try (Admin admin = Admin.create(node.server().ownClientConfigs())) {
-                    return catchThrowable(() -> assertThat(
-                                            admin.describeLogDirs(admin.describeCluster().nodes().get().stream()
-                                                            .map(Node::id)
-                                                            .toList())
-                                                    .allDescriptions()
-                                                    .get())
-                                    .hasSize(2))
-                            == null;
-                }
-            });
+            try (Admin admin = Admin.create(node.server().ownClientConfigs())) {
+                ConditionWaiter.holds(
+                        "the server's own client is a super user on both servers",
+                        () -> catchThrowable(() -> assertSuperUserOnBothServers(admin)) == null);
+            }
         }
+    }
+
+    private static void assertSuperUserOnBothServers(Admin admin) throws Exception {
+        List<Integer> ids =
+                admin.describeCluster().nodes().get().stream().map(Node::id).toList();
+        assertThat(admin.describeLogDirs(ids).allDescriptions().get()).hasSize(2);
     }
 
     @Test

@@ -104,8 +104,6 @@ final class MirrorMakerIT {
 
         private static Map<TopicPartition, OffsetAndMetadata> committed(Admin admin, String group) {
             try {
-                // Poll slowly, to leave CPU time for MirrorMaker.
-                Thread.sleep(200);
                 return admin.listConsumerGroupOffsets(group)
                         .partitionsToOffsetAndMetadata()
                         .get();

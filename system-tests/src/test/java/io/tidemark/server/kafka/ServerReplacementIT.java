@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -65,24 +66,28 @@ final class ServerReplacementIT {
             int port = TestServer.port(leaving);
             awaitCoordinators(port, List.of(1));
             try (KafkaServer staying = store.another(MultiServerGroupsIT.SHARED, StoreInterceptor.NONE)) {
-                ConditionWaiter.holds(
-                        "both are listed", () -> metadata(port).brokers().size() == 2);
+                await(
+                        port,
+                        "both are listed",
+                        client -> metadata(client).brokers().size() == 2);
 
                 leaving.leave();
 
                 assertThat(store.process().servers().all())
                         .extracting(ServerRegistry.Server::nodeId)
                         .containsExactly(2);
-                assertThat(metadata(port).brokers()).extracting(Node::id).containsExactly(2);
-                assertThat(leaders(metadata(port))).containsOnly(2);
-                assertThat(coordinators(port, CoordinatorType.TRANSACTION)).containsOnly(2);
-                assertThat(call(
-                                        port,
-                                        new DescribeGroupsRequest.Builder(
-                                                        new DescribeGroupsRequestData().setGroups(GROUPS))
-                                                .build())
-                                .errorCounts())
-                        .containsOnlyKeys(Errors.NOT_COORDINATOR);
+                try (RawClient late = new RawClient(port)) {
+                    assertThat(metadata(late).brokers()).extracting(Node::id).containsExactly(2);
+                    assertThat(leaders(metadata(late))).containsOnly(2);
+                    assertThat(coordinators(late, CoordinatorType.TRANSACTION)).containsOnly(2);
+                    assertThat(call(
+                                            late,
+                                            new DescribeGroupsRequest.Builder(
+                                                            new DescribeGroupsRequestData().setGroups(GROUPS))
+                                                    .build())
+                                    .errorCounts())
+                            .containsOnlyKeys(Errors.NOT_COORDINATOR);
+                }
                 awaitCoordinators(port, List.of(2));
                 awaitCoordinators(TestServer.port(staying), List.of(2));
             }
@@ -147,12 +152,13 @@ final class ServerReplacementIT {
 
     /** librdkafka takes every other error for permanent, and fails the records that wait for a new leader. */
     @Test
-    void metadataHasLeaderNotAvailableWhileTheTableFails() {
+    void metadataHasLeaderNotAvailableWhileTheTableFails() throws IOException {
         FaultInjector faults = new FaultInjector();
-        try (TestServer server = new TestServer(NetworkLimits.DEFAULT, faults)) {
+        try (TestServer server = new TestServer(NetworkLimits.DEFAULT, faults);
+                RawClient client = new RawClient(server.port())) {
             faults.fail(call -> true);
 
-            assertThat(call(server.port(), new MetadataRequest.Builder(List.of("orders"), false).build())
+            assertThat(call(client, new MetadataRequest.Builder(List.of("orders"), false).build())
                             .errorCounts())
                     .containsOnlyKeys(Errors.LEADER_NOT_AVAILABLE);
         }
@@ -167,16 +173,17 @@ final class ServerReplacementIT {
                 KafkaServer late = store.another(MultiServerGroupsIT.SHARED, faults)) {
             int port = TestServer.port(late);
             awaitCoordinators(port, List.of(1));
-            try (KafkaServer other = store.another(MultiServerGroupsIT.SHARED, StoreInterceptor.NONE)) {
+            try (KafkaServer other = store.another(MultiServerGroupsIT.SHARED, StoreInterceptor.NONE);
+                    RawClient toLate = new RawClient(port);
+                    RawClient toOther = new RawClient(TestServer.port(other))) {
                 faults.fail(call -> call.kind() == StoreCall.CallType.UPDATE);
-                ConditionWaiter.holds("the heartbeat is overdue", () -> !servesGroup(port, "a"));
+                ConditionWaiter.holds("the heartbeat is overdue", () -> !servesGroup(toLate, "a"));
                 faults.heal();
 
                 ConditionWaiter.holds(
                         "each group has a coordinator",
                         () -> GROUPS.stream()
-                                .allMatch(group ->
-                                        servesGroup(port, group) || servesGroup(TestServer.port(other), group)));
+                                .allMatch(group -> servesGroup(toLate, group) || servesGroup(toOther, group)));
             }
         }
     }
@@ -189,23 +196,32 @@ final class ServerReplacementIT {
         }
     }
 
-    private static boolean servesGroup(int port, String group) {
+    private static boolean servesGroup(RawClient client, String group) {
         Map<Errors, Integer> errors = call(
-                        port,
+                        client,
                         new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(List.of(group)))
                                 .build())
                 .errorCounts();
         return errors.containsKey(Errors.GROUP_ID_NOT_FOUND);
     }
 
-    private static void awaitCoordinators(int port, List<Integer> ids) {
-        List<Integer> unused = ConditionWaiter.until(() -> coordinators(port, CoordinatorType.GROUP), ids::containsAll);
+    private static void awaitCoordinators(int port, List<Integer> ids) throws IOException {
+        await(
+                port,
+                "the coordinators are " + ids,
+                client -> ids.containsAll(coordinators(client, CoordinatorType.GROUP)));
     }
 
-    private static List<Integer> coordinators(int port, CoordinatorType type) {
+    private static void await(int port, String what, Predicate<RawClient> condition) throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            ConditionWaiter.holds(what, () -> condition.test(client));
+        }
+    }
+
+    private static List<Integer> coordinators(RawClient client, CoordinatorType type) {
         FindCoordinatorRequestData request =
                 new FindCoordinatorRequestData().setKeyType(type.id()).setCoordinatorKeys(GROUPS);
-        return ((FindCoordinatorResponse) call(port, new FindCoordinatorRequest.Builder(request).build()))
+        return ((FindCoordinatorResponse) call(client, new FindCoordinatorRequest.Builder(request).build()))
                 .coordinators().stream().map(Coordinator::nodeId).toList();
     }
 
@@ -216,12 +232,19 @@ final class ServerReplacementIT {
                 .toList();
     }
 
-    private static MetadataResponse metadata(int port) {
-        return (MetadataResponse) call(port, MetadataRequest.Builder.allTopics().build());
+    private static MetadataResponse metadata(int port) throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            return metadata(client);
+        }
     }
 
-    private static AbstractResponse call(int port, AbstractRequest request) {
-        try (RawClient client = new RawClient(port)) {
+    private static MetadataResponse metadata(RawClient client) {
+        return (MetadataResponse)
+                call(client, MetadataRequest.Builder.allTopics().build());
+    }
+
+    private static AbstractResponse call(RawClient client, AbstractRequest request) {
+        try {
             return client.call(request);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
