@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -40,8 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the server avoids unnecessary store calls, and writes objects in parallel. */
 final class StoreCallsIT {
-    private static final int TIMEOUT_SECONDS = 60;
-
     /** Counts the server's store calls by kind, such as GET or PUT. */
     private static final class CallCounter implements StoreInterceptor {
         private final Map<CallType, Integer> calls = new ConcurrentHashMap<>();
@@ -68,40 +66,63 @@ final class StoreCallsIT {
     }
 
     /**
-     * Blocks the first write of an object until a second one has begun. So the test fails if the server writes one
-     * object after the other.
+     * Holds the first upload until the thread of the second upload can get no further. A server that does not keep the
+     * order has then appended the later batch. A server that uploads one object after the other never gets there.
      */
-    private static final class ParallelWrites implements StoreInterceptor {
-        private final CountDownLatch begun = new CountDownLatch(2);
+    private static final class SlowFirstUpload implements StoreInterceptor {
+        private final AtomicInteger begun = new AtomicInteger();
+        private final CompletableFuture<Thread> secondUploader = new CompletableFuture<>();
 
         @Override
         public <T> T intercept(StoreCall call, Supplier<T> action) {
-            if (call.kind() == CallType.PUT_OBJECT) {
-                begun.countDown();
-                try {
-                    assertThat(begun.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-                } catch (InterruptedException e) {
-                    throw new AssertionError(e);
-                }
+            int number = call.kind() == CallType.PUT_OBJECT ? begun.incrementAndGet() : 0;
+            if (number == 1) {
+                ConditionWaiter.holds("a second object is stored", secondUploader::isDone);
+                ConditionWaiter.until(
+                        secondUploader.join()::getState,
+                        state -> state != Thread.State.RUNNABLE && state != Thread.State.BLOCKED);
             }
-            return action.get();
+            T result = action.get();
+            if (number == 2) {
+                secondUploader.complete(Thread.currentThread());
+            }
+            return result;
         }
     }
 
-    @Test
-    void batchesOfAProducerStayInOrderWhenTheyAreUploadedInParallel() throws Exception {
-        try (TestServer server = new TestServer(NetworkLimits.DEFAULT, new ParallelWrites())) {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void batchesOfAProducerStayInOrderWhenTheyAreUploadedInParallel(boolean isIdempotent) throws Exception {
+        SlowFirstUpload uploads = new SlowFirstUpload();
+        // Each record has its own batch and its own request. A slow machine must not cause a retry.
+        Map<String, Object> configs =
+                Map.of("batch.size", 1, "linger.ms", 0, "enable.idempotence", isIdempotent, "request.timeout.ms", (int)
+                        ConditionWaiter.PATIENCE.toMillis());
+        try (TestServer server = new TestServer(NetworkLimits.DEFAULT, uploads);
+                KafkaProducer<String, String> producer = server.producer(configs)) {
             List<Future<RecordMetadata>> sent = new ArrayList<>();
-            // Each record has its own batch and its own request.
-            try (KafkaProducer<String, String> producer = server.producer(Map.of("batch.size", 1, "linger.ms", 0))) {
-                for (int i = 0; i < 20; i++) {
-                    sent.add(producer.send(new ProducerRecord<>("parallel", 0, "key", "value-" + i)));
-                }
+            sent.add(producer.send(new ProducerRecord<>("parallel", 0, "key", "value-0")));
+            // Requests that arrive together would share the first object.
+            ConditionWaiter.holds("the first upload has begun", () -> uploads.begun.get() == 1);
+            for (int i = 1; i < 20; i++) {
+                sent.add(producer.send(new ProducerRecord<>("parallel", 0, "key", "value-" + i)));
             }
+
             for (int i = 0; i < sent.size(); i++) {
                 assertThat(sent.get(i).get().offset()).isEqualTo(i);
             }
+            // A retry could repair a wrong order, or cause the second upload.
+            assertThat(retries(producer)).as("records that were sent again").isEqualTo(0.0);
         }
+    }
+
+    private static Object retries(KafkaProducer<String, String> producer) {
+        return producer.metrics().values().stream()
+                .filter(metric -> metric.metricName().group().equals("producer-metrics")
+                        && metric.metricName().name().equals("record-retry-total"))
+                .findFirst()
+                .orElseThrow()
+                .metricValue();
     }
 
     @Test
@@ -116,7 +137,7 @@ final class StoreCallsIT {
             for (int i = 0; i < 10; i++) {
                 producer.send(new ProducerRecord<>("tail", 0, "key", "x".repeat(1_000 * i)))
                         .get();
-                assertThat(consumer.poll(Duration.ofSeconds(TIMEOUT_SECONDS))).hasSize(1);
+                assertThat(consumer.poll(ConditionWaiter.PATIENCE)).hasSize(1);
             }
         }
         assertThat(calls.count(CallType.PUT_OBJECT)).isEqualTo(10);
@@ -137,7 +158,7 @@ final class StoreCallsIT {
             int before = 0;
             for (int i = 0; i <= 16 * seals; i++) {
                 producer.send(new ProducerRecord<>("tail", 0, "key", "value")).get();
-                assertThat(consumer.poll(Duration.ofSeconds(TIMEOUT_SECONDS))).hasSize(1);
+                assertThat(consumer.poll(ConditionWaiter.PATIENCE)).hasSize(1);
                 before = i == 0 ? calls.count() : before;
             }
 
