@@ -43,8 +43,12 @@ class HttpLimitsIT {
     private RawHttpClient http;
 
     @BeforeEach
-    void start() throws IOException {
-        server = new ServerApiHost().started();
+    void start() {
+        start(new ServerApiHost());
+    }
+
+    private void start(ServerApiHost host) {
+        server = host.started();
         ApiReply done = ApiReply.binary(Bytes.utf8("done"));
         server.dispatcher()
                 .add(Map.of(
@@ -82,6 +86,9 @@ class HttpLimitsIT {
 
     @Test
     void requestsWithUnfinishedBodiesDoNotDelayOtherRequests() throws Exception {
+        // Without ticks, the server closes no stalled request. A request that waits for one would never be answered.
+        server.close();
+        start(new ServerApiHost(HttpCapacity.ofHeap(768L << 20, Duration.ofHours(1)), List.of()));
         byte[] part = (UPLOAD + HEAD + "Content-Length: 5000000\r\n\r\n" + "x".repeat(1_000))
                 .getBytes(StandardCharsets.ISO_8859_1);
         List<Socket> unfinished = new ArrayList<>();
@@ -91,12 +98,10 @@ class HttpLimitsIT {
                 unfinished.add(socket);
                 socket.getOutputStream().write(part);
             }
-            long begin = System.nanoTime();
             assertThat(get(QUICK).body()).hasValue("done");
             assertThat(http.send(UPLOAD + HEAD + "Content-Length: 4000000\r\n\r\n" + "x".repeat(4_000_000))
                             .body())
                     .hasValue("done");
-            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
         } finally {
             for (Socket socket : unfinished) {
                 socket.close();

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -108,8 +109,11 @@ final class JavaClientIT {
 
     @Test
     void waitingConsumerReceivesRecordsAppendedByAnyProcess() throws Exception {
+        // A fetch waits for a minute, and a poll only half as long. So a record arrives only if it wakes the fetch.
+        Map<String, Object> configs = Map.of("fetch.max.wait.ms", 60_000, "request.timeout.ms", 180_000);
+        Duration pollTime = Duration.ofSeconds(30);
         try (Admin admin = server.admin();
-                KafkaConsumer<String, String> consumer = server.consumer(Map.of("fetch.max.wait.ms", 5_000))) {
+                KafkaConsumer<String, String> consumer = server.consumer(configs)) {
             admin.createTopics(List.of(new NewTopic("news", 1, (short) 3)))
                     .all()
                     .get();
@@ -121,12 +125,16 @@ final class JavaClientIT {
             try (KafkaProducer<String, String> producer = server.producer(Map.of())) {
                 producer.send(new ProducerRecord<>("news", "own")).get();
             }
-            assertThat(consumer.poll(TIMEOUT)).extracting(ConsumerRecord::value).containsExactly("own");
+            assertThat(consumer.poll(pollTime))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("own");
 
             appendByAnotherProcess("news", "other");
-            assertThat(consumer.poll(Duration.ofSeconds(15)))
+            assertThat(consumer.poll(pollTime))
                     .extracting(ConsumerRecord::value)
                     .containsExactly("other");
+            // A normal close would wait for the next fetch.
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
         }
     }
 
