@@ -142,21 +142,15 @@ class AwsCredentialsIT {
 
     private ServerProcess start(String... variables) throws IOException {
         String url = "http://127.0.0.1:" + aws.getAddress().getPort();
-        List<String> command = new ArrayList<>(List.of(
-                "env",
-                "-i",
-                "HOME=" + home,
-                "AWS_REGION=us-east-1",
-                "AWS_EC2_METADATA_DISABLED=true",
-                "AWS_ENDPOINT_URL=" + url));
-        command.addAll(List.of(variables));
-        int java = command.size();
-        command.addAll(ServerJavaCommand.of(
+        List<String> environment =
+                new ArrayList<>(List.of("HOME=" + home, "AWS_REGION=us-east-1", "AWS_ENDPOINT_URL=" + url));
+        environment.addAll(List.of(variables));
+        List<String> command = new ArrayList<>(ServerJavaCommand.of(
                 "--port", "0", "--kafka-port", "0", "--table", "log", "--bucket", "log", "--endpoint", url));
         // The server can resolve no other name, so it cannot reach the real AWS by mistake.
         Path hosts = Files.writeString(home.resolve("hosts"), "127.0.0.1 localhost\n");
-        command.add(java + 1, "-Djdk.net.hosts.file=" + hosts);
-        return ServerProcess.run(command);
+        command.add(1, "-Djdk.net.hosts.file=" + hosts);
+        return ServerProcess.runWithOnly(environment, command);
     }
 
     private void answer(HttpExchange exchange) throws IOException {

@@ -7,21 +7,20 @@ import io.tidemark.store.aws.AwsTestEndpoint;
 import io.tidemark.store.aws.NeedsAws;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands in docs/tour.md against a server on DynamoDB and S3, and checks their output. */
 @NeedsAws
 class DocumentationCommandsOnAwsIT {
-    private static final String SCRIPT = "../tidemark";
+    private static Path script;
 
-    /** Builds the server up front, to keep build messages out of the output that the tests check. */
     @BeforeAll
-    static void build() throws IOException, InterruptedException {
-        try (ServerProcess help = ServerProcess.run(List.of(SCRIPT, "local", "--help"))) {
-            assertThat(help.status()).isZero();
-        }
+    static void unpack(@TempDir Path directory) throws IOException, InterruptedException {
+        script = ServerProcess.unpackArchive(directory);
     }
 
     @Test
@@ -53,7 +52,7 @@ class DocumentationCommandsOnAwsIT {
 
     private static ServerProcess on(AwsSettings stores) throws IOException {
         return ServerProcess.run(List.of(
-                SCRIPT,
+                script.toString(),
                 "local",
                 "--port",
                 "0",

@@ -44,7 +44,9 @@ final class FrozenServerIT {
             List<TopicCopier> copiers = List.of(one, other);
             for (int round = 0; round < ROUNDS; round++) {
                 checker.awaitCopies(200, copiers);
-                boolean isFirst = checker.coordinatorPort().orElseThrow() == firstPort;
+                boolean isFirst = ConditionWaiter.until(checker::coordinatorPort, OptionalInt::isPresent)
+                                .orElseThrow()
+                        == firstPort;
                 ServerProcess coordinator = isFirst ? first : second;
                 int otherPort = isFirst ? secondPort : firstPort;
                 coordinator.signal("STOP");

@@ -3,6 +3,7 @@ package io.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.store.ConditionWaiter;
+import io.tidemark.store.aws.AwsTestEndpoint;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -55,19 +56,31 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Starts the server in an environment without AWS credentials. */
     static ServerProcess startWithoutCredentials(String... options) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                "env",
-                "-i",
-                "AWS_EC2_METADATA_DISABLED=true",
-                "AWS_CONFIG_FILE=/dev/null",
-                "AWS_SHARED_CREDENTIALS_FILE=/dev/null"));
-        command.addAll(ServerJavaCommand.of(options));
-        return run(command);
+        return runWithOnly(
+                List.of("AWS_CONFIG_FILE=/dev/null", "AWS_SHARED_CREDENTIALS_FILE=/dev/null"),
+                ServerJavaCommand.of(options));
+    }
+
+    /** Runs a command that inherits no environment variables and no credentials. A variable is {@code NAME=value}. */
+    static ServerProcess runWithOnly(List<String> variables, List<String> command) throws IOException {
+        List<String> words = new ArrayList<>(List.of("env", "-i"));
+        AwsTestEndpoint.withLongTimeouts(Map.of("AWS_EC2_METADATA_DISABLED", "true"))
+                .forEach((name, value) -> words.add(name + "=" + value));
+        words.addAll(variables);
+        words.addAll(command);
+        return run(words);
     }
 
     /** Unpacks the release archive into the directory, and starts the server with the start script in it. */
     public static ServerProcess startFromArchive(Path directory, String... options)
             throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(unpackArchive(directory).toString(), "local"));
+        command.addAll(List.of(options));
+        return run(command);
+    }
+
+    /** Unpacks the release archive into the directory, and returns the start script in it. */
+    public static Path unpackArchive(Path directory) throws IOException, InterruptedException {
         File[] archives = new File("../server/target").listFiles((folder, name) -> name.endsWith(".tar.gz"));
         assertThat(archives)
                 .as("archives in server/target: run ./mvnw package first")
@@ -77,25 +90,21 @@ public final class ServerProcess implements AutoCloseable {
                 .inheritIO()
                 .start();
         assertThat(tar.waitFor()).as("exit status of tar").isZero();
-
-        List<String> command =
-                new ArrayList<>(List.of(directory.resolve("tidemark").toString(), "local"));
-        command.addAll(List.of(options));
-        return run(command);
+        return directory.resolve("tidemark");
     }
 
     /**
      * Runs a command that starts the server, such as the start script. The command uses the same JDK as this process,
-     * and gets test credentials for AWS.
+     * and gets test credentials and long timeouts for AWS.
      */
     static ServerProcess run(List<String> command) throws IOException {
         Path errors = Files.createTempFile("tidemark", ".err");
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
         builder.environment()
-                .putAll(Map.of(
+                .putAll(AwsTestEndpoint.withLongTimeouts(Map.of(
                         "JAVA_HOME", System.getProperty("java.home"),
                         "AWS_ACCESS_KEY_ID", "test",
-                        "AWS_SECRET_ACCESS_KEY", "test"));
+                        "AWS_SECRET_ACCESS_KEY", "test")));
         return new ServerProcess(builder.start(), errors);
     }
 

@@ -277,7 +277,7 @@ class DeploymentPackageIT {
     }
 
     private static Map<String, String> environment(String handler) {
-        return Map.ofEntries(
+        return AwsTestEndpoint.withLongTimeouts(Map.ofEntries(
                 Map.entry("QUARKUS_LAMBDA_HANDLER", handler),
                 Map.entry("AWS_LAMBDA_FUNCTION_NAME", "shipped-" + handler),
                 Map.entry("TIDEMARK_STORE", "aws"),
@@ -285,9 +285,7 @@ class DeploymentPackageIT {
                 Map.entry("TIDEMARK_BUCKET", stores.bucket()),
                 Map.entry("TIDEMARK_ENDPOINT", stores.endpoint().orElseThrow().toString()),
                 Map.entry("TIDEMARK_CLUSTER_ID", "shipped"),
-                Map.entry("TIDEMARK_STORE_ATTEMPT_MS", "20000"),
-                Map.entry("TIDEMARK_STORE_CALL_MS", "60000"),
-                Map.entry("TIDEMARK_METRICS_NAMESPACE", "Tidemark"));
+                Map.entry("TIDEMARK_METRICS_NAMESPACE", "Tidemark")));
     }
 
     private static void create(String topic, String config) {

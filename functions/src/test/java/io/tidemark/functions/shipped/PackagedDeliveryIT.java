@@ -94,7 +94,7 @@ class PackagedDeliveryIT {
         return PackagedFunction.start(
                 shipped,
                 PackagedFunction.HANDLER,
-                Map.of(
+                AwsTestEndpoint.withLongTimeouts(Map.of(
                         "QUARKUS_LAMBDA_HANDLER",
                         handler,
                         "TIDEMARK_STORE",
@@ -108,7 +108,7 @@ class PackagedDeliveryIT {
                         "TIDEMARK_DELIVER_FUNCTION",
                         DELIVER,
                         "AWS_ENDPOINT_URL_LAMBDA",
-                        lambda));
+                        lambda)));
     }
 
     private static Topic subscribedTopicWithOneRecord(AwsSettings settings) {

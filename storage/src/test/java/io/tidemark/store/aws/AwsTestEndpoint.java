@@ -4,6 +4,8 @@ import io.tidemark.store.aws.AwsSettings.AwsCallLimits;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -30,6 +32,17 @@ public final class AwsTestEndpoint {
             new AwsCallLimits(Duration.ofSeconds(10), Duration.ofSeconds(40), Duration.ofSeconds(60), 3, 128);
 
     private AwsTestEndpoint() {}
+
+    /**
+     * Returns the environment variables of a server or a function, with the longest timeouts that it accepts for AWS.
+     * On a busy machine, the emulator and the first call of a new process need longer than the defaults allow.
+     */
+    public static Map<String, String> withLongTimeouts(Map<String, String> variables) {
+        Map<String, String> all =
+                new HashMap<>(Map.of("TIDEMARK_STORE_ATTEMPT_MS", "20000", "TIDEMARK_STORE_CALL_MS", "60000"));
+        all.putAll(variables);
+        return all;
+    }
 
     /** Returns the URL of the AWS emulator, or an empty result if there is none. */
     public static Optional<URI> found() {
