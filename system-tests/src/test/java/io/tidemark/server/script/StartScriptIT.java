@@ -12,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -24,25 +26,38 @@ import org.xml.sax.InputSource;
  * necessary.
  */
 class StartScriptIT {
-    private static final Path SCRIPT =
-            Path.of("..", "tidemark").toAbsolutePath().normalize();
+    private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     private static final String JAVA = System.getProperty("java.home");
-    private static final Path BUILT = Path.of("..", "server", "target", "local");
+    private static final List<String> MODULES = List.of("storage", "api", "lake", "server");
+
+    /** The classes that the script names to the compiler. */
+    private static final List<String> ENTRY_POINTS = List.of(
+            "server/src/main/java/io/tidemark/cli/Main.java",
+            "server/src/main/java/io/tidemark/server/AuditCommand.java",
+            "server/src/main/java/io/tidemark/testing/TidemarkServer.java");
+
+    private static final String VERSION_OF_CLONE = "9.8.7-SNAPSHOT";
+
+    private static Path builtScript;
+    private static Path built;
 
     @TempDir
     private Path directory;
 
     private record ScriptResult(int status, String out) {}
 
-    /** Runs the script once to compile the server, so that no test has to wait for the build. */
+    /** Lets the script build a small clone, with the real Maven and the real compiler. */
     @BeforeAll
-    static void scriptRunsTheServer(@TempDir Path elsewhere) throws Exception {
-        ScriptResult ended = run(List.of(SCRIPT.toString(), "local", "--help"), elsewhere, JAVA);
+    static void scriptRunsTheServer(@TempDir Path parent, @TempDir Path elsewhere) throws Exception {
+        builtScript = smallClone(parent);
+        built = builtScript.resolveSibling("server/target/local");
+
+        ScriptResult ended = run(List.of(builtScript.toString(), "local", "--help"), elsewhere, JAVA);
 
         assertThat(ended.status()).as(ended.out()).isZero();
-        assertThat(ended.out()).contains("usage: tidemark local");
+        assertThat(ended.out()).contains("getting the libraries", "compiling the server", "usage: tidemark local");
 
-        ScriptResult audit = run(List.of(SCRIPT.toString(), "audit"), elsewhere, JAVA);
+        ScriptResult audit = run(List.of(builtScript.toString(), "audit"), elsewhere, JAVA);
 
         assertThat(audit)
                 .isEqualTo(new ScriptResult(2, "tidemark: not audited: there is no data directory .tidemark\n"));
@@ -50,22 +65,24 @@ class StartScriptIT {
 
     @Test
     void startScriptIsValidPosixShell() throws Exception {
-        assertThat(run(List.of("sh", "-n", SCRIPT.toString()), "")).isEqualTo(new ScriptResult(0, ""));
+        assertThat(run(List.of("sh", "-n", builtScript.toString()), "")).isEqualTo(new ScriptResult(0, ""));
     }
 
     @Test
     void startScriptWithoutCommandPrintsItsUsage() throws Exception {
-        assertThat(run(List.of(SCRIPT.toString()), JAVA).out()).startsWith("usage: tidemark COMMAND");
-        assertThat(run(List.of(SCRIPT.toString()), JAVA).status()).isEqualTo(2);
-        assertThat(run(List.of(SCRIPT.toString(), "--help"), JAVA).status()).isZero();
-        assertThat(run(List.of(SCRIPT.toString(), "remote"), JAVA))
+        assertThat(run(List.of(builtScript.toString()), JAVA))
+                .satisfies(ended -> assertThat(ended.status()).isEqualTo(2))
+                .satisfies(ended -> assertThat(ended.out()).startsWith("usage: tidemark COMMAND"));
+        assertThat(run(List.of(builtScript.toString(), "--help"), JAVA).status())
+                .isZero();
+        assertThat(run(List.of(builtScript.toString(), "remote"), JAVA))
                 .satisfies(ended -> assertThat(ended.status()).isEqualTo(2))
                 .satisfies(ended -> assertThat(ended.out()).startsWith("tidemark: unknown command remote\nusage:"));
     }
 
     @Test
     void startScriptWorksThroughSymbolicLinksAndFromAnyDirectory() throws Exception {
-        Path link = Files.createSymbolicLink(directory.resolve("link"), SCRIPT);
+        Path link = Files.createSymbolicLink(directory.resolve("link"), builtScript);
         Path second = Files.createSymbolicLink(directory.resolve("second link"), Path.of("link"));
         Path java = java("17.0.1", "echo \"in $(pwd -P)\"; for word; do echo \"[$word]\"; done");
 
@@ -76,7 +93,7 @@ class StartScriptIT {
         assertThat(ended.out().lines())
                 .startsWith("in " + directory.toRealPath())
                 .endsWith("[io.tidemark.cli.Main]", "[local]", "[--data]", "[my data]")
-                .contains("[" + BUILT.toRealPath() + "/server.jar:" + BUILT.toRealPath() + "/lib/*]");
+                .contains("[" + built.toRealPath() + "/server.jar:" + built.toRealPath() + "/lib/*]");
     }
 
     @Test
@@ -84,20 +101,20 @@ class StartScriptIT {
         Path old = java("16.0.2", "exit 9");
         Path ancient = java("1.8.0_402", "exit 9");
 
-        assertThat(run(List.of(SCRIPT.toString(), "local"), old.toString()))
+        assertThat(run(List.of(builtScript.toString(), "local"), old.toString()))
                 .isEqualTo(
                         new ScriptResult(1, "tidemark: " + old + "/bin/java is Java 16: Java 17 or later is needed\n"));
-        assertThat(run(List.of(SCRIPT.toString(), "local"), ancient.toString()))
+        assertThat(run(List.of(builtScript.toString(), "local"), ancient.toString()))
                 .isEqualTo(new ScriptResult(
                         1, "tidemark: " + ancient + "/bin/java is Java 1: Java 17 or later is needed\n"));
-        assertThat(run(List.of(SCRIPT.toString(), "local"), directory + "/none"))
+        assertThat(run(List.of(builtScript.toString(), "local"), directory + "/none"))
                 .isEqualTo(new ScriptResult(
                         1, "tidemark: JAVA_HOME is " + directory + "/none, but there is no bin/java in it\n"));
     }
 
     @Test
     void nextStartRecompilesIfSourceChangedDuringTheBuild() throws Exception {
-        Path script = fakeClone();
+        Path script = fakeClone(directory);
         String editing = java("17.0.1", compiler("sleep 1; touch storage/src/main/java/Source.java; sleep 1"))
                 .toString();
         String idle = java("17.0.1", compiler("true")).toString();
@@ -113,7 +130,7 @@ class StartScriptIT {
 
     @Test
     void secondCommandWaitsForTheBuildOfTheFirstAndUsesIt() throws Exception {
-        Path script = fakeClone();
+        Path script = fakeClone(directory);
         Path java = java("17.0.1", compiler("until [ -f finish ]; do sleep 0.1; done"));
         try {
             Path first = startInBackground(script, java, "compiling the server");
@@ -131,7 +148,7 @@ class StartScriptIT {
 
     @Test
     void buildThatWasKilledDoesNotBlockTheNext() throws Exception {
-        Path script = fakeClone();
+        Path script = fakeClone(directory);
         String killing = java("17.0.1", compiler("kill -9 $PPID")).toString();
         String idle = java("17.0.1", compiler("true")).toString();
 
@@ -143,12 +160,8 @@ class StartScriptIT {
 
     @Test
     void versionIsThatOfThePom() throws Exception {
-        String version = XPathFactory.newInstance()
-                .newXPath()
-                .evaluate("/*/*[local-name()='version']", new InputSource("../pom.xml"));
-
-        assertThat(run(List.of(SCRIPT.toString(), "--version"), JAVA))
-                .isEqualTo(new ScriptResult(0, "tidemark " + version + "\n"));
+        assertThat(run(List.of(builtScript.toString(), "--version"), JAVA))
+                .isEqualTo(new ScriptResult(0, "tidemark " + VERSION_OF_CLONE + "\n"));
     }
 
     @Test
@@ -172,14 +185,14 @@ class StartScriptIT {
                     .hasValue(200);
             assertThat(server.errors()).hasLineCount(1).contains("there are no logins");
         }
-        assertThat(directory.resolve("lib").toFile().list((folder, name) -> !name.startsWith("tidemark-")))
+        assertThat(librariesIn(directory))
                 .as("the libraries of the archive, compared with those of the script")
-                .containsExactlyInAnyOrder(BUILT.resolve("lib").toFile().list());
+                .containsExactlyInAnyOrder(librariesIn(built));
     }
 
     @Test
     void startScriptFailsIfOnlyAJreIsInstalled() throws Exception {
-        Path script = fakeClone();
+        Path script = fakeClone(directory);
 
         ScriptResult ended = run(
                 List.of(script.toString(), "local"),
@@ -191,7 +204,7 @@ class StartScriptIT {
 
     @Test
     void startScriptPrintsMavenErrorsIfDownloadFails() throws Exception {
-        Path script = fakeClone();
+        Path script = fakeClone(directory);
         executable(script.resolveSibling("mvnw"), "echo 'no route to host'; exit 1");
 
         ScriptResult ended =
@@ -216,16 +229,52 @@ class StartScriptIT {
         ConditionWaiter.holds(text, () -> contentOf(file.toFile()).contains(text));
     }
 
+    private static String[] librariesIn(Path home) {
+        return home.resolve("lib").toFile().list((folder, name) -> !name.startsWith("tidemark-"));
+    }
+
+    /**
+     * Creates a clone with the real POMs, but only the sources of the entry points. Its Maven adds the jars of this build
+     * to the libraries, so the other classes need not be compiled again. Returns its start script.
+     */
+    private static Path smallClone(Path parent) throws Exception {
+        Path script = fakeClone(parent);
+        List<String> files = new ArrayList<>(ENTRY_POINTS);
+        MODULES.forEach(module -> files.add(module + "/pom.xml"));
+        for (String file : files) {
+            Files.createDirectories(script.resolveSibling(file).getParent());
+            Files.copy(PROJECT.resolve(file), script.resolveSibling(file), StandardCopyOption.REPLACE_EXISTING);
+        }
+        // With a version of its own, the clone cannot print the one in these jars by mistake.
+        Path pom = PROJECT.resolve("pom.xml");
+        String version = XPathFactory.newInstance()
+                .newXPath()
+                .evaluate(
+                        "/*/*[local-name()='version']",
+                        new InputSource(pom.toUri().toString()));
+        Files.writeString(
+                script.resolveSibling("pom.xml"),
+                Files.readString(pom).replaceFirst(Pattern.quote(version), VERSION_OF_CLONE));
+        executable(script.resolveSibling("mvnw"), """
+            '%1$s/mvnw' "$@"
+            for module in %2$s; do
+                cp '%1$s'/$module/target/tidemark-$module-%3$s.jar server/target/local/lib.new
+            done\
+            """.formatted(PROJECT, String.join(" ", MODULES), version));
+        return script;
+    }
+
     /** Creates a clone without sources, whose Maven does nothing. Returns its start script. */
-    private Path fakeClone() throws IOException {
-        Path root = Files.createDirectory(directory.resolve("my clone"));
-        for (String module : List.of("storage", "api", "lake", "server")) {
+    private static Path fakeClone(Path parent) throws IOException {
+        Path root = Files.createDirectory(parent.resolve("my clone"));
+        for (String module : MODULES) {
             Files.createDirectories(root.resolve(module).resolve("src/main/java"));
             Files.createFile(root.resolve(module).resolve("pom.xml"));
         }
         Files.createDirectories(root.resolve("server/src/main/resources"));
         Files.createFile(root.resolve("pom.xml"));
-        Path script = Files.copy(SCRIPT, root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
+        Path script =
+                Files.copy(PROJECT.resolve("tidemark"), root.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
         executable(root.resolve("mvnw"), "echo BUILD SUCCESS");
         return script;
     }
