@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import io.tidemark.concurrent.DaemonThreadFactory;
 import io.tidemark.store.RuntimeEnvironment;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -36,14 +37,8 @@ public final class ProductionRuntimeEnvironment {
                 IDLE_THREAD.toSeconds(),
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                ProductionRuntimeEnvironment::thread,
+                new DaemonThreadFactory("tidemark-store"),
                 new ThreadPoolExecutor.CallerRunsPolicy());
-    }
-
-    private static Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "tidemark-store");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private static void pause(Duration duration) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Tidemark;
+import io.tidemark.concurrent.DaemonThreadFactory;
 import io.tidemark.lake.Lake;
 import io.tidemark.lake.LakeReport;
 import io.tidemark.store.RuntimeEnvironment;
@@ -64,7 +65,7 @@ public final class TablesHandler implements RequestHandler<Object, Map<String, O
                 clock,
                 new SecureRandom(),
                 time -> LockSupport.parkNanos(time.toNanos()),
-                Executors.newCachedThreadPool(TablesHandler::daemon));
+                Executors.newCachedThreadPool(new DaemonThreadFactory("tidemark-store")));
         this.metricsNamespace = optional(variables, "TIDEMARK_METRICS_NAMESPACE");
         this.metricLines = metricLines;
         this.catalog = new GlueTables(settings, required(variables, "TIDEMARK_GLUE_DATABASE"));
@@ -135,11 +136,5 @@ public final class TablesHandler implements RequestHandler<Object, Map<String, O
     private static String required(Map<String, String> variables, String name) {
         return optional(variables, name)
                 .orElseThrow(() -> new IllegalArgumentException("The environment variable " + name + " is not set."));
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "tidemark-store");
-        thread.setDaemon(true);
-        return thread;
     }
 }
