@@ -29,11 +29,6 @@ final class ModuleRules {
             "server/src/main/java/io/tidemark/server/", packages(COMMAND_LINE),
             "benchmarks/src/main/", packages(LAMBDA, QUARKUS));
 
-    /** Main classes that a release has promised. They only call the command line. */
-    private static final Set<String> FORWARDS = Set.of(
-            "server/src/main/java/io/tidemark/server/LocalServer.java uses io.tidemark.cli.Main",
-            "server/src/main/java/io/tidemark/server/AuditCommand.java uses io.tidemark.cli.Main");
-
     /** Only a text in an answer: the server reports a failure under the name that it has on Lambda. */
     private static final String ERROR_TYPE = "server/src/main/java/io/tidemark/server/http/LambdaInvokeApi.java uses"
             + " io.tidemark.functions.MaintenanceFailedException";
@@ -50,7 +45,6 @@ final class ModuleRules {
                         .forEach(type -> violations.add(path + " uses " + type));
             }
         }));
-        violations.removeAll(FORWARDS);
         violations.remove(ERROR_TYPE);
         return violations;
     }

@@ -4,6 +4,7 @@ import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.audit.AuditReport;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;

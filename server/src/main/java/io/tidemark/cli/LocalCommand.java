@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.LocalServer;
 import io.tidemark.server.LogFormat;
 import io.tidemark.server.LogLevel;

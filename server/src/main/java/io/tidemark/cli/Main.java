@@ -26,7 +26,6 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -103,11 +102,6 @@ public final class Main {
         if (status != ExitCode.OK) {
             System.exit(status);
         }
-    }
-
-    /** Does what {@code tidemark COMMAND ARGUMENTS} does. */
-    public static void forward(String command, String[] arguments) {
-        main(Stream.concat(Stream.of(command), Stream.of(arguments)).toArray(String[]::new));
     }
 
     /** Runs a command, and returns its exit status. */

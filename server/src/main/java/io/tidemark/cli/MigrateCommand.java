@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.migration.Migration;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;

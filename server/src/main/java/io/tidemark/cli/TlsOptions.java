@@ -1,6 +1,7 @@
 package io.tidemark.cli;
 
 import io.tidemark.cli.client.SavedPassword;
+import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.ServerOptions;
 import io.tidemark.server.access.SecurityOptions;
 import java.net.URI;

@@ -4,11 +4,9 @@ import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.access.AccessStore;
 import io.tidemark.api.HandlerDependencies;
-import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
-import io.tidemark.cli.Main;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.server.access.AccessRoutes;
 import io.tidemark.server.access.Security;
@@ -17,7 +15,7 @@ import io.tidemark.server.http.HttpListener;
 import io.tidemark.server.http.HttpRequestDispatcher;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
-import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.server.runtime.ServerEnvironment;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -75,7 +73,7 @@ public final class LocalServer implements AutoCloseable {
 
     /** Runs {@code tidemark local}. */
     public static void main(String[] arguments) {
-        Main.forward("local", arguments);
+        CommandRunner.load().run("local", arguments);
     }
 
     /**
@@ -84,8 +82,8 @@ public final class LocalServer implements AutoCloseable {
      * @throws StartupException if the port or the stores cannot be used
      */
     public static LocalServer start(ServerOptions options) throws StartupException {
-        RuntimeEnvironment system = ProductionRuntimeEnvironment.create();
-        ItemAndObjectStores stores = ItemAndObjectStores.open(options.location(), system);
+        ServerEnvironment system = SystemEnvironment.create();
+        ItemAndObjectStores stores = ItemAndObjectStores.open(options.location(), system.storage());
         try {
             return start(stores, system, options);
         } catch (StartupException e) {
@@ -94,13 +92,13 @@ public final class LocalServer implements AutoCloseable {
         }
     }
 
-    private static LocalServer start(ItemAndObjectStores stores, RuntimeEnvironment system, ServerOptions options)
+    private static LocalServer start(ItemAndObjectStores stores, ServerEnvironment system, ServerOptions options)
             throws StartupException {
-        StoreMetrics storeMetrics = new StoreMetrics(system.clock());
+        StoreMetrics storeMetrics = new StoreMetrics(system);
         Tidemark tidemark = new Tidemark(
                 storeMetrics.metered(stores.objects()),
                 storeMetrics.metered(stores.items()),
-                system,
+                system.storage(),
                 new TidemarkSettings(
                                 options.maintenanceSettings(),
                                 options.maxTransactionTimeout(),
@@ -109,7 +107,7 @@ public final class LocalServer implements AutoCloseable {
                         .withTopicDefaults(options.topicDefaults())
                         .withCommitInterval(options.commitIntervalOrDefault()));
         Optional<Security> security =
-                SecuritySetup.start(options, new AccessStore(storeMetrics.metered(stores.items())), system.clock());
+                SecuritySetup.start(options, new AccessStore(storeMetrics.metered(stores.items())), system);
         try {
             return start(stores, system, options, tidemark, storeMetrics, security);
         } catch (StartupException e) {
@@ -120,20 +118,20 @@ public final class LocalServer implements AutoCloseable {
 
     private static LocalServer start(
             ItemAndObjectStores stores,
-            RuntimeEnvironment system,
+            ServerEnvironment system,
             ServerOptions options,
             Tidemark tidemark,
             StoreMetrics storeMetrics,
             Optional<Security> security)
             throws StartupException {
         BrokerSettings settings = SecuritySetup.brokerSettings(options, security);
-        LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(options.location());
+        LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(options.location(), system);
         HandlerDependencies service =
                 new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());
         LocalTables maintain =
                 new LocalTables(new MaintenanceJob(service), tidemark, options.location(), system.clock());
         Job wake = new DeliveryTriggerJob(service);
-        HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(service, List.of(maintain, wake));
+        HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(service, List.of(maintain, wake), system);
         security.ifPresent(logins -> dispatcher.add(new AccessRoutes(CLUSTER_ID, logins.rules()).byId()));
         HttpListener listener =
                 open("--port", options.port(), port -> HttpListener.open(port, options.access(), dispatcher, security));
@@ -145,18 +143,19 @@ public final class LocalServer implements AutoCloseable {
                             tidemark,
                             CLUSTER_ID,
                             settings,
-                            security));
+                            security,
+                            system));
             kafka.addMetricsTo(dispatcher.registry());
             security.ifPresent(logins -> logins.addMetricsTo(dispatcher.registry()));
             MemoryMetrics.register(
                     dispatcher.registry(),
                     Stream.concat(kafka.memory().stream(), dispatcher.budgets().stream())
                             .toList());
-            ScheduledFunctionInvoker maintenance =
-                    new ScheduledFunctionInvoker(maintain, service.invocations(), options.maintenanceInterval());
+            ScheduledFunctionInvoker maintenance = new ScheduledFunctionInvoker(
+                    maintain, service.invocations(), options.maintenanceInterval(), system);
             Optional<GroupHttpApiAndLagMetric> groups = settings.hasGroups()
                     ? Optional.of(new GroupHttpApiAndLagMetric(
-                            CLUSTER_ID, kafka.ownClientConfigs(), tidemark, system.clock(), dispatcher.registry()))
+                            CLUSTER_ID, kafka.ownClientConfigs(), tidemark, system, dispatcher.registry()))
                     : Optional.empty();
             groups.ifPresent(endpoints -> dispatcher.add(endpoints.handlers()));
             maintain.addMetricsTo(dispatcher.registry());
@@ -166,7 +165,14 @@ public final class LocalServer implements AutoCloseable {
                     stores,
                     listener,
                     kafka,
-                    new Background(groups, maintenance, maintain, delivery, storeMetrics, security, system.executor()));
+                    new Background(
+                            groups,
+                            maintenance,
+                            maintain,
+                            delivery,
+                            storeMetrics,
+                            security,
+                            system.storage().executor()));
         } catch (StartupException e) {
             listener.stop(Duration.ZERO);
             throw e;

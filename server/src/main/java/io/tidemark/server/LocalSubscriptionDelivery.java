@@ -8,6 +8,7 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.record.RequestDeadline;
+import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Duration;
 import java.util.Optional;
@@ -38,16 +39,15 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     private final boolean isActive;
     private final HttpSubscriberInvoker invoker =
             new HttpSubscriberInvoker(LocalServer.CLUSTER_ID, SubscriberInvoker.CALL_TIMEOUT);
-    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "tidemark-delivery");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ServerEnvironment environment;
+    private final ExecutorService threads;
 
     private volatile Optional<SubscriptionService> subscriptions = Optional.empty();
     private volatile Optional<ScheduledFunctionInvoker> schedule = Optional.empty();
 
-    LocalSubscriptionDelivery(StorageBackend location) {
+    LocalSubscriptionDelivery(StorageBackend location, ServerEnvironment environment) {
+        this.environment = environment;
+        this.threads = Executors.newCachedThreadPool(environment.threads("tidemark-delivery"));
         this.isActive = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
     }
 
@@ -69,7 +69,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
             SubscriptionService all = tidemark.subscriptions();
             subscriptions = Optional.of(all);
             tidemark.newRecords().onSubscribedChange(all.wakingOn(this::run, this::deliver));
-            schedule = Optional.of(new ScheduledFunctionInvoker(wake, invocations, Optional.of(SCHEDULE)));
+            schedule = Optional.of(new ScheduledFunctionInvoker(wake, invocations, Optional.of(SCHEDULE), environment));
             run(() -> all.wakeAll(this::deliver));
         }
     }

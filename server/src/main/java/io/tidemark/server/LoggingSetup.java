@@ -1,6 +1,7 @@
 package io.tidemark.server;
 
 import io.tidemark.api.invocation.JsonLogLine;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import java.io.UnsupportedEncodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -12,15 +13,13 @@ import java.util.logging.Logger;
 
 /** Configures the log that commands write to standard error. */
 public final class LoggingSetup {
-    /** The logger of the line with which a server says once a minute that it is healthy. */
-    public static final String HEALTH_LOGGER = "io.tidemark.server.health";
 
     private static final Logger ROOT = Logger.getLogger("");
 
     /** Strong reference to the logger. If the logger were garbage-collected, its log level would be lost. */
     private static final Logger OURS = Logger.getLogger("io.tidemark");
 
-    private static final Logger HEALTH = Logger.getLogger(HEALTH_LOGGER);
+    private static final Logger HEALTH = Logger.getLogger(ClusterMembership.HEALTH_LOGGER);
 
     private LoggingSetup() {}
 

@@ -4,14 +4,12 @@ import io.tidemark.api.background.Job;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.InvocationRunner;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,21 +24,21 @@ final class ScheduledFunctionInvoker implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledFunctionInvoker.class);
 
-    private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
+    private final ServerScheduler timer;
     private final Job function;
     private final InvocationRunner invocations;
-    private final Optional<ScheduledFuture<?>> runs;
 
     /**
      * Starts the schedule.
      *
      * @param interval time between invocations; empty disables the schedule
      */
-    ScheduledFunctionInvoker(Job function, InvocationRunner invocations, Optional<Duration> interval) {
+    ScheduledFunctionInvoker(
+            Job function, InvocationRunner invocations, Optional<Duration> interval, ServerEnvironment environment) {
         this.function = function;
         this.invocations = invocations;
-        this.runs = interval.map(pause ->
-                executor.scheduleWithFixedDelay(this::run, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS));
+        this.timer = environment.newScheduler("scheduled-" + function.name(), 1);
+        interval.ifPresent(pause -> timer.repeat(pause, this::run));
     }
 
     /** Invokes the function once. Catches and logs failures, so that the schedule continues. */
@@ -59,10 +57,9 @@ final class ScheduledFunctionInvoker implements AutoCloseable {
     /** Stops the schedule. If the function is running, waits until it has ended, but at most 30 seconds. */
     @Override
     public void close() {
-        runs.ifPresent(next -> next.cancel(false));
-        executor.shutdown();
+        timer.stop();
         try {
-            if (!executor.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!timer.awaitStop(STOP_TIMEOUT)) {
                 LOG.warn("shutdown timed out while waiting for a scheduled run, function={}", function.name());
             }
         } catch (InterruptedException e) {

@@ -3,11 +3,12 @@ package io.tidemark.server;
 import io.tidemark.access.AccessStore;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.access.Security;
+import io.tidemark.server.access.SecurityOptionException;
 import io.tidemark.server.kafka.admin.BrokerSettings;
+import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Clock;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Optional;
@@ -16,10 +17,11 @@ import java.util.Optional;
 final class SecuritySetup {
     private SecuritySetup() {}
 
-    static Optional<Security> start(ServerOptions options, AccessStore store, Clock clock) throws StartupException {
+    static Optional<Security> start(ServerOptions options, AccessStore store, ServerEnvironment environment)
+            throws StartupException {
         try {
             if (options.security().isPresent()) {
-                return Optional.of(Security.start(options.security().get(), store, clock));
+                return Optional.of(Security.start(options.security().get(), store, environment));
             }
             if (!options.isForThisMachineOnly() && !options.ignoresUsers() && store.hasUsers()) {
                 throw new StartupException("this data has users, but without TLS everybody who can reach "
@@ -27,6 +29,8 @@ final class SecuritySetup {
                         + " or --no-logins if that is what you want");
             }
             return Optional.empty();
+        } catch (SecurityOptionException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         } catch (StoreUnavailableException | UnreadableDataException | ConcurrentModificationException e) {
             throw new StartupException("cannot read the users and ACLs: " + e.getMessage(), e);
         }
@@ -39,11 +43,12 @@ final class SecuritySetup {
             return settings;
         }
         if (settings.bootstrapAddress().isPresent()) {
-            security.get()
-                    .hostInCertificate(List.of(settings.bootstrapAddress().get().getHostString()));
+            hostInCertificate(
+                    security.get(), List.of(settings.bootstrapAddress().get().getHostString()));
         }
         if (settings.advertised().isPresent()) {
-            security.get().hostInCertificate(List.of(settings.advertised().get().getHostString()));
+            hostInCertificate(
+                    security.get(), List.of(settings.advertised().get().getHostString()));
             return settings;
         }
         InetAddress bound = new InetSocketAddress(options.access().host(), 0).getAddress();
@@ -60,10 +65,18 @@ final class SecuritySetup {
                                 ? "localhost"
                                 : options.access().host())
                 : List.of(usual.getHostAddress());
-        String host = security.get().hostInCertificate(hosts);
+        String host = hostInCertificate(security.get(), hosts);
         return host.equals(hosts.get(0))
                 ? settings
                 : options.withAdvertised(InetSocketAddress.createUnresolved(host, 0))
                         .brokerSettings();
+    }
+
+    private static String hostInCertificate(Security security, List<String> hosts) throws StartupException {
+        try {
+            return security.hostInCertificate(hosts);
+        } catch (SecurityOptionException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        }
     }
 }

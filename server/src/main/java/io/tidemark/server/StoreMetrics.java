@@ -3,6 +3,8 @@ package io.tidemark.server;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.metered.StoreUsage;
@@ -12,10 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Counts the server's requests to its stores, and shows them in {@code /metrics} with their price. Thread-safe. */
 final class StoreMetrics implements AutoCloseable {
@@ -27,16 +25,13 @@ final class StoreMetrics implements AutoCloseable {
     private final StoreUsageCounter meter = new StoreUsageCounter();
     private final Clock clock;
     private final Deque<Sample> samples = new ArrayDeque<>();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "store-metrics");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ServerScheduler timer;
 
     private record Sample(Instant time, StoreUsage usage) {}
 
-    StoreMetrics(Clock clock) {
-        this.clock = clock;
+    StoreMetrics(ServerEnvironment environment) {
+        this.clock = environment.clock();
+        this.timer = environment.newScheduler("store-metrics", 1);
     }
 
     ItemStore metered(ItemStore items) {
@@ -50,9 +45,7 @@ final class StoreMetrics implements AutoCloseable {
     /** Registers the metrics. The price leaves out the requests before this call, which the start has made. */
     void start(PrometheusRegistry registry) {
         sample();
-        long intervalMs = SAMPLE_INTERVAL.toMillis();
-        ScheduledFuture<?> unused =
-                timer.scheduleWithFixedDelay(this::sample, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+        timer.repeat(SAMPLE_INTERVAL, this::sample);
         CounterWithCallback.builder()
                 .name("tidemark_store_requests_total")
                 .help("Requests to the table (item) and to the bucket (object). A delete of objects counts each object")
@@ -92,7 +85,7 @@ final class StoreMetrics implements AutoCloseable {
         counter.call((double) usage.itemWrites().writeUnits(), "write");
     }
 
-    synchronized void sample() {
+    private synchronized void sample() {
         samples.addLast(new Sample(clock.instant(), meter.reading()));
         if (samples.size() > SAMPLES) {
             samples.removeFirst();
@@ -109,6 +102,6 @@ final class StoreMetrics implements AutoCloseable {
 
     @Override
     public void close() {
-        timer.shutdownNow();
+        timer.stopNow();
     }
 }

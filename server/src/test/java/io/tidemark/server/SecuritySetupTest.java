@@ -16,7 +16,6 @@ import io.tidemark.simulation.TestEnvironment;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -102,6 +101,6 @@ final class SecuritySetupTest {
     }
 
     private static Optional<Security> start(ServerOptions options, AccessStore store) throws StartupException {
-        return SecuritySetup.start(options, store, Clock.systemUTC());
+        return SecuritySetup.start(options, store, SystemEnvironment.create());
     }
 }

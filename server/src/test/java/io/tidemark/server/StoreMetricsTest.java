@@ -8,7 +8,7 @@ import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.tidemark.record.Bytes;
-import io.tidemark.simulation.ManualClock;
+import io.tidemark.server.runtime.VirtualEnvironment;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
 final class StoreMetricsTest {
     private static final ItemKey KEY = new ItemKey("p", "s");
 
-    private final ManualClock clock = ManualClock.atSystemTime();
+    private final VirtualEnvironment time = new VirtualEnvironment();
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final EmbeddedStore store = EmbeddedStore.inMemory();
-    private final StoreMetrics metrics = new StoreMetrics(clock);
+    private final StoreMetrics metrics = new StoreMetrics(time);
     private final ItemStore items = metrics.metered(store.items());
     private final ObjectStore objects = metrics.metered(store.objects());
 
@@ -75,8 +75,7 @@ final class StoreMetricsTest {
     }
 
     private void tenSecondsPass() {
-        clock.advance(StoreMetrics.SAMPLE_INTERVAL);
-        metrics.sample();
+        time.advance(StoreMetrics.SAMPLE_INTERVAL);
     }
 
     private Map<String, Double> counts(String name) {

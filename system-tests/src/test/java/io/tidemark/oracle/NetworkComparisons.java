@@ -1,6 +1,7 @@
 package io.tidemark.oracle;
 
 import io.tidemark.Tidemark;
+import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.store.SeededTestRunner;
@@ -156,7 +157,8 @@ public abstract class NetworkComparisons {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     tidemark,
                     "test",
-                    new BrokerSettings(false, Duration.ofMinutes(15), Map.of()));
+                    new BrokerSettings(false, Duration.ofMinutes(15), Map.of()),
+                    SystemEnvironment.create());
             KafkaConnection connection = KafkaConnection.to(server.bootstrapServers());
             OPEN.add(connection);
             OPEN.add(server);

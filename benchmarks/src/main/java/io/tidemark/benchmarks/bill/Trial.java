@@ -9,6 +9,7 @@ import io.tidemark.benchmarks.bill.Tally.Counts;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.groups.LagMonitor;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -99,7 +100,7 @@ final class Trial implements AutoCloseable {
         BrokerSettings shared = new BrokerSettings(
                 false, TidemarkSettings.DEFAULT.maxTransactionTimeout(), Map.of(), false, Optional.of(address));
         Result result;
-        try (KafkaServer server = KafkaServer.start(address, tidemark, "bill", shared)) {
+        try (KafkaServer server = KafkaServer.start(address, tidemark, "bill", shared, SystemEnvironment.create())) {
             Clients clients = new Clients(workload, server.bootstrapServers(), time, tally);
             try {
                 clients.startConsumers();

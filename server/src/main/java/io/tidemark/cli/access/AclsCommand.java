@@ -1,11 +1,11 @@
 package io.tidemark.cli.access;
 
-import io.tidemark.cli.StorageOptions;
 import io.tidemark.cli.access.AccessTarget.Use;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.access.AclJson;
 import io.tidemark.server.access.TokenValidator;
 import java.util.List;

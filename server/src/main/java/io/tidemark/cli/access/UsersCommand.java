@@ -2,11 +2,11 @@ package io.tidemark.cli.access;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.access.AccessValidation;
-import io.tidemark.cli.StorageOptions;
 import io.tidemark.cli.access.AccessTarget.Use;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
+import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.access.Admins;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package io.tidemark.server.access;
 
-import io.tidemark.server.StartupException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,7 +18,7 @@ public final class CertificateFiles {
     private volatile Certificate current;
     private String lastProblem = "";
 
-    CertificateFiles(CertificateReader reader, InstantSource clock) throws StartupException {
+    CertificateFiles(CertificateReader reader, InstantSource clock) throws SecurityOptionException {
         this.reader = reader;
         this.clock = clock;
         this.current = reader.read(clock.instant());
@@ -50,7 +49,7 @@ public final class CertificateFiles {
                 LOG.info("loaded a new {}, valid until {}", next, next.expiry());
             }
             lastProblem = "";
-        } catch (StartupException | RuntimeException e) {
+        } catch (SecurityOptionException | RuntimeException e) {
             String problem = String.valueOf(e.getMessage());
             if (!problem.equals(lastProblem)) {
                 LOG.warn("keeping the certificate that is valid until {}: {}", current.expiry(), problem);
@@ -59,11 +58,11 @@ public final class CertificateFiles {
         }
     }
 
-    private void checkHosts(Certificate next) throws StartupException {
+    private void checkHosts(Certificate next) throws SecurityOptionException {
         for (String host : neededHosts) {
             if (!next.isFor(host)) {
-                throw new StartupException("Kafka clients are sent to " + host + ", but --tls-cert is now a " + next
-                        + ". Use a certificate that also names " + host + ", or restart with another address");
+                throw new SecurityOptionException("Kafka clients are sent to " + host + ", but --tls-cert is now a "
+                        + next + ". Use a certificate that also names " + host + ", or restart with another address");
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.tidemark.server.access;
 
-import io.tidemark.server.StartupException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -30,7 +29,7 @@ record CertificateReader(Path certificateFile, Path keyFile) {
     /** The extended key usages serverAuth and anyExtendedKeyUsage. */
     private static final Set<String> SERVER_USAGES = Set.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
 
-    Certificate read(Instant now) throws StartupException {
+    Certificate read(Instant now) throws SecurityOptionException {
         List<X509Certificate> chain = chain(text("--tls-cert", certificateFile));
         X509Certificate own = chain.get(0);
         if (!SIGNATURES.containsKey(own.getPublicKey().getAlgorithm())) {
@@ -67,19 +66,20 @@ record CertificateReader(Path certificateFile, Path keyFile) {
         }
     }
 
-    private static String text(String option, Path file) throws StartupException {
+    private static String text(String option, Path file) throws SecurityOptionException {
         try {
             return Pem.read(file);
         } catch (NoSuchFileException e) {
-            throw new StartupException(option + " " + file + " does not exist", e);
+            throw new SecurityOptionException(option + " " + file + " does not exist", e);
         } catch (AccessDeniedException e) {
-            throw new StartupException(option + " " + file + " cannot be read. Let the server's user read it", e);
+            throw new SecurityOptionException(
+                    option + " " + file + " cannot be read. Let the server's user read it", e);
         } catch (IOException e) {
-            throw new StartupException(option + " " + file + " cannot be read: " + e.getMessage(), e);
+            throw new SecurityOptionException(option + " " + file + " cannot be read: " + e.getMessage(), e);
         }
     }
 
-    private List<X509Certificate> chain(String text) throws StartupException {
+    private List<X509Certificate> chain(String text) throws SecurityOptionException {
         List<X509Certificate> chain;
         try {
             chain = Pem.certificates(text);
@@ -99,7 +99,7 @@ record CertificateReader(Path certificateFile, Path keyFile) {
                 + " `openssl x509 -inform der` and `openssl pkcs12` convert other formats");
     }
 
-    private PrivateKey key(String text, X509Certificate own) throws StartupException {
+    private PrivateKey key(String text, X509Certificate own) throws SecurityOptionException {
         if (text.contains("BEGIN ENCRYPTED PRIVATE KEY") || text.contains("Proc-Type: 4,ENCRYPTED")) {
             throw wrongKey("is encrypted. " + howToConvert());
         }
@@ -132,11 +132,11 @@ record CertificateReader(Path certificateFile, Path keyFile) {
         return "Convert it with `openssl pkcs8 -topk8 -nocrypt -in " + keyFile + " -out NEW_FILE`";
     }
 
-    private StartupException wrongCertificate(String problem) {
-        return new StartupException("--tls-cert " + certificateFile + " " + problem);
+    private SecurityOptionException wrongCertificate(String problem) {
+        return new SecurityOptionException("--tls-cert " + certificateFile + " " + problem);
     }
 
-    private StartupException wrongKey(String problem) {
-        return new StartupException("--tls-key " + keyFile + " " + problem);
+    private SecurityOptionException wrongKey(String problem) {
+        return new SecurityOptionException("--tls-key " + keyFile + " " + problem);
     }
 }

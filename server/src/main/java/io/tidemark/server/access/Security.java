@@ -4,14 +4,13 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.access.AccessStore;
 import io.tidemark.access.AccessValidation;
-import io.tidemark.server.StartupException;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
 import org.slf4j.Logger;
@@ -20,6 +19,9 @@ import org.slf4j.LoggerFactory;
 /** The certificate, users and ACLs of a server. They follow the files and the store until this object is closed. */
 public final class Security implements AutoCloseable {
     private static final String FIRST_ADMIN = "admin";
+    private static final Duration RULES_REFRESH = Duration.ofSeconds(1);
+    private static final Duration CERTIFICATE_REFRESH = Duration.ofSeconds(2);
+
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
     private final CertificateFiles certificate;
@@ -29,13 +31,11 @@ public final class Security implements AutoCloseable {
     private final Optional<TokenValidator> tokens;
 
     /** Has a thread for each task, so that a slow store does not hold up a new certificate. */
-    private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2, task -> {
-        Thread thread = new Thread(task, "access-refresh");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ServerScheduler timer;
 
-    private Security(SecurityOptions options, AccessStore store, InstantSource clock) throws StartupException {
+    private Security(SecurityOptions options, AccessStore store, ServerEnvironment environment)
+            throws SecurityOptionException {
+        InstantSource clock = environment.clock();
         this.certificate = new CertificateFiles(new CertificateReader(options.certificate(), options.key()), clock);
         if (options.adminPassword().isPresent() && !store.hasUsers()) {
             checkAdminPassword(options.adminPassword().get());
@@ -50,32 +50,32 @@ public final class Security implements AutoCloseable {
         this.tokens = options.issuer().isPresent()
                 ? Optional.of(new TokenValidator(options.issuer().get(), clock))
                 : Optional.empty();
+        this.timer = environment.newScheduler("access-refresh", 2);
     }
 
-    private static void checkAdminPassword(String password) throws StartupException {
+    private static void checkAdminPassword(String password) throws SecurityOptionException {
         try {
             AccessValidation.checkPassword(password);
         } catch (UnacceptableCredentialException e) {
-            throw new StartupException("correct TIDEMARK_ADMIN_PASSWORD: " + e.getMessage(), e);
+            throw new SecurityOptionException("correct TIDEMARK_ADMIN_PASSWORD: " + e.getMessage(), e);
         }
     }
 
     /**
      * Loads everything. Call it before a port opens.
      *
-     * @throws StartupException if the certificate or the issuer's keys cannot be used
+     * @throws SecurityOptionException if the certificate or the issuer's keys cannot be used
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // the tasks never throw
-    public static Security start(SecurityOptions options, AccessStore store, InstantSource clock)
-            throws StartupException {
-        Security security = new Security(options, store, clock);
+    public static Security start(SecurityOptions options, AccessStore store, ServerEnvironment environment)
+            throws SecurityOptionException {
+        Security security = new Security(options, store, environment);
         if (security.rules.users().isEmpty()
                 && security.rules.acls(AclBindingFilter.ANY).isEmpty()) {
             LOG.warn("there are no users, so nobody can use this server. Make the first one with"
                     + " `tidemark users add NAME --admin`, or start with TIDEMARK_ADMIN_PASSWORD");
         }
-        security.timer.scheduleWithFixedDelay(security.rules::refresh, 1, 1, TimeUnit.SECONDS);
-        security.timer.scheduleWithFixedDelay(security.certificate::refresh, 2, 2, TimeUnit.SECONDS);
+        security.timer.repeat(RULES_REFRESH, security.rules::refresh);
+        security.timer.repeat(CERTIFICATE_REFRESH, security.certificate::refresh);
         return security;
     }
 
@@ -115,14 +115,14 @@ public final class Security implements AutoCloseable {
     /**
      * Returns the first of these hosts that the certificate is for. Each later certificate must be for it too.
      *
-     * @throws StartupException if there is none, because then Kafka clients would refuse the server
+     * @throws SecurityOptionException if there is none, because then Kafka clients would refuse the server
      */
-    public String hostInCertificate(List<String> hosts) throws StartupException {
+    public String hostInCertificate(List<String> hosts) throws SecurityOptionException {
         Certificate current = certificate.current();
         String host = hosts.stream()
                 .filter(current::isFor)
                 .findFirst()
-                .orElseThrow(() -> new StartupException("Kafka clients are sent to " + hosts.get(0)
+                .orElseThrow(() -> new SecurityOptionException("Kafka clients are sent to " + hosts.get(0)
                         + ", but --tls-cert is a " + current + ". Give --advertise HOST:PORT with one of its names,"
                         + " or use a certificate that also names " + hosts.get(0)));
         certificate.needHost(host);
@@ -141,7 +141,7 @@ public final class Security implements AutoCloseable {
 
     @Override
     public void close() {
-        timer.shutdown();
+        timer.stop();
         tokens.ifPresent(TokenValidator::close);
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.server.access;
 
-import io.tidemark.server.StartupException;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
@@ -48,7 +47,7 @@ public final class TokenValidator implements AutoCloseable {
     private final CloseableVerificationKeyResolver keys;
     private final InstantSource clock;
 
-    TokenValidator(SecurityOptions.Issuer issuer, InstantSource clock) throws StartupException {
+    TokenValidator(SecurityOptions.Issuer issuer, InstantSource clock) throws SecurityOptionException {
         this.clock = clock;
         String url = issuer.keys().toString();
         allowUrl(url);
@@ -69,7 +68,7 @@ public final class TokenValidator implements AutoCloseable {
             keys.configure(configs, MECHANISM, JAAS);
             validator.configure(configs, MECHANISM, JAAS);
         } catch (RuntimeException e) {
-            throw new StartupException(
+            throw new SecurityOptionException(
                     "--oidc-jwks " + url + " gives no keys (" + firstCause(e)
                             + "). Name the issuer's JWKS: the jwks_uri in its /.well-known/openid-configuration",
                     e);

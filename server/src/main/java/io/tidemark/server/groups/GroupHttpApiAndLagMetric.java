@@ -4,14 +4,11 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.Tidemark;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.server.kafka.admin.MetadataApi;
-import java.time.Clock;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 
 /** The HTTP API for consumer groups, and a metric with their lag. Thread-safe. */
@@ -23,7 +20,7 @@ public final class GroupHttpApiAndLagMetric implements AutoCloseable {
 
     private final Admin admin;
     private final ConsumerGroupHttpApi api;
-    private final ScheduledExecutorService timer;
+    private final ServerScheduler timer;
 
     /**
      * Connects a Kafka admin client to this server, and measures consumer lag every minute.
@@ -35,7 +32,7 @@ public final class GroupHttpApiAndLagMetric implements AutoCloseable {
             String clusterId,
             Map<String, Object> clientConfigs,
             Tidemark tidemark,
-            Clock clock,
+            ServerEnvironment environment,
             PrometheusRegistry metrics) {
         Map<String, Object> configs = new HashMap<>(clientConfigs);
         configs.putAll(Map.of(
@@ -47,14 +44,9 @@ public final class GroupHttpApiAndLagMetric implements AutoCloseable {
                 (int) TIMEOUT.toMillis()));
         this.admin = Admin.create(configs);
         this.api = new ConsumerGroupHttpApi(clusterId, admin, tidemark);
-        LagMonitor lags = new LagMonitor(admin, tidemark, clock, metrics);
-        this.timer = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "group-lag");
-            thread.setDaemon(true);
-            return thread;
-        });
-        ScheduledFuture<?> unused =
-                timer.scheduleWithFixedDelay(lags, MEASURE.toMillis(), MEASURE.toMillis(), TimeUnit.MILLISECONDS);
+        LagMonitor lags = new LagMonitor(admin, tidemark, environment.clock(), metrics);
+        this.timer = environment.newScheduler("group-lag", 1);
+        timer.repeat(MEASURE, lags);
     }
 
     /** Returns the handlers of the routes for groups, by operation id. */
@@ -64,7 +56,7 @@ public final class GroupHttpApiAndLagMetric implements AutoCloseable {
 
     @Override
     public void close() {
-        timer.shutdownNow();
+        timer.stopNow();
         admin.close(Duration.ZERO);
     }
 }

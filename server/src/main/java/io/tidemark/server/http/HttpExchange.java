@@ -82,7 +82,7 @@ final class HttpExchange {
     private final RequestBodyReceiver body;
     private final ReplySender sender;
     private final MemoryQueue.Share headMemory;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private MemoryQueue replyBudget;
     private MemoryQueue.Share replyMemory;
@@ -107,6 +107,7 @@ final class HttpExchange {
         this.context = context;
         this.request = request;
         this.requests = requests;
+        this.startNanos = requests.environment().nanoTime();
         this.access = access;
         this.logins = logins;
         this.caller = logins.isPresent() ? Caller.STRANGER : Caller.ANONYMOUS;
@@ -411,7 +412,7 @@ final class HttpExchange {
             response.putHeader(HttpHeaders.CONNECTION, "close");
         }
         crossOrigin().addTo(request, response);
-        long elapsedNanos = System.nanoTime() - startNanos;
+        long elapsedNanos = requests.environment().nanoTime() - startNanos;
         requests.metrics().add(head.route(), reply.status(), elapsedNanos);
         LOG.info(
                 "{} {} status={} bytes={} ms={} client={}",

@@ -4,6 +4,7 @@ import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.server.access.CertificateFiles;
 import io.tidemark.server.access.Security;
+import io.tidemark.server.runtime.ServerEnvironment;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
@@ -68,8 +69,9 @@ public final class HttpListener {
         this.access = access;
         this.requests = requests;
         this.certificate = security.map(Security::certificate);
-        this.tls = certificate.map(HttpTls::new);
-        this.logins = security.map(HttpLogins::new);
+        ServerEnvironment environment = requests.environment();
+        this.tls = certificate.map(files -> new HttpTls(files, environment.threads("http-handshake")));
+        this.logins = security.map(users -> new HttpLogins(users, environment.threads("http-login")));
         this.connections = new HttpConnections(requests.capacity(), tls);
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setEventLoopPoolSize(EVENT_LOOPS)

@@ -21,6 +21,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -47,16 +48,12 @@ final class HttpLogins implements AutoCloseable {
             TOKEN_CACHE_BYTES, login -> CACHED_TOKEN_BYTES + 2 * login.user().length());
 
     /** One thread, so that wrong passwords and tokens can take at most one core. */
-    private final ExecutorService checks = new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING_CHECKS),
-            HttpRequestDispatcher.daemons("http-login"));
+    private final ExecutorService checks;
 
-    HttpLogins(Security security) {
+    HttpLogins(Security security, ThreadFactory threads) {
         this.security = security;
+        this.checks = new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING_CHECKS), threads);
     }
 
     /**

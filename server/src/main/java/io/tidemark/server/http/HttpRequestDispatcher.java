@@ -13,6 +13,7 @@ import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.record.Bytes;
+import io.tidemark.server.runtime.ServerEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadFactory;
 
 /**
  * What all HTTP requests of a server share: the API, its threads, and the limits. Small and large requests have
@@ -39,37 +39,29 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     private final HttpApi api;
     private final InvocationRunner invocations;
     private final HttpCapacity capacity;
+    private final ServerEnvironment environment;
     private final RequestMetrics metrics = new RequestMetrics();
     private final Semaphore longPolls = new Semaphore(MAX_LONG_POLLS);
     private final Semaphore streams = new Semaphore(MAX_STREAMS);
 
     // Each task in the queues of these threads holds a share of a memory budget, which limits the queues.
-    private final ExecutorService small = threads("http-small", SMALL_THREADS);
+    private final ExecutorService small;
     private final ExecutorService large;
 
     /** @param jobs the jobs that the Invoke route can start */
-    public HttpRequestDispatcher(HandlerDependencies service, List<Job> jobs) {
-        this(service, jobs, HttpCapacity.ofHeap(Runtime.getRuntime().maxMemory(), Duration.ofSeconds(1)));
+    public HttpRequestDispatcher(HandlerDependencies service, List<Job> jobs, ServerEnvironment environment) {
+        this(service, jobs, HttpCapacity.ofHeap(Runtime.getRuntime().maxMemory(), Duration.ofSeconds(1)), environment);
     }
 
-    HttpRequestDispatcher(HandlerDependencies service, List<Job> jobs, HttpCapacity capacity) {
+    HttpRequestDispatcher(
+            HandlerDependencies service, List<Job> jobs, HttpCapacity capacity, ServerEnvironment environment) {
         this.api = ApiFactory.forServer(service);
         this.invocations = service.invocations();
         this.capacity = capacity;
-        this.large = threads("http-large", capacity.largeThreads());
+        this.environment = environment;
+        this.small = Executors.newFixedThreadPool(SMALL_THREADS, environment.threads("http-small"));
+        this.large = Executors.newFixedThreadPool(capacity.largeThreads(), environment.threads("http-large"));
         api.add(new UiAndMonitoringEndpoints(metrics).byId()).add(new LambdaInvokeApi(api, jobs).byId());
-    }
-
-    private static ExecutorService threads(String name, int count) {
-        return Executors.newFixedThreadPool(count, daemons(name));
-    }
-
-    static ThreadFactory daemons(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 
     /** Returns the registry with the metrics for {@code GET /metrics}. */
@@ -103,6 +95,10 @@ public final class HttpRequestDispatcher implements AutoCloseable {
 
     HttpCapacity capacity() {
         return capacity;
+    }
+
+    ServerEnvironment environment() {
+        return environment;
     }
 
     RequestMetrics metrics() {

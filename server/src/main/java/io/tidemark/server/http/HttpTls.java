@@ -13,6 +13,7 @@ import io.tidemark.server.access.Certificate;
 import io.tidemark.server.access.CertificateFiles;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -34,17 +35,18 @@ final class HttpTls implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpTls.class);
 
-    private final ExecutorService handshakes = new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING_HANDSHAKES),
-            HttpRequestDispatcher.daemons("http-handshake"),
-            new ThreadPoolExecutor.CallerRunsPolicy());
+    private final ExecutorService handshakes;
     private volatile SslContext context;
 
-    HttpTls(CertificateFiles certificate) {
+    HttpTls(CertificateFiles certificate, ThreadFactory threads) {
+        this.handshakes = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_WAITING_HANDSHAKES),
+                threads,
+                new ThreadPoolExecutor.CallerRunsPolicy());
         this.context = contextOf(certificate.current());
         certificate.onChange(next -> context = contextOf(next));
     }

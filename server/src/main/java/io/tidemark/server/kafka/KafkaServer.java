@@ -10,15 +10,17 @@ import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.access.AccessRules;
 import io.tidemark.server.access.Security;
 import io.tidemark.server.kafka.admin.ApiVersionsApi;
-import io.tidemark.server.kafka.admin.Broker;
 import io.tidemark.server.kafka.admin.BrokerSettings;
-import io.tidemark.server.kafka.admin.ClusterMembership;
+import io.tidemark.server.kafka.cluster.Broker;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.server.kafka.network.NetworkThread;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import io.tidemark.server.kafka.network.SecureChannels;
 import io.tidemark.server.kafka.network.TlsPort;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,7 +28,6 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,11 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +63,7 @@ public final class KafkaServer implements AutoCloseable {
     /** How long a server goes on after it has left the list. The others notice it and take over its groups meanwhile. */
     private static final Duration HANDOVER = Duration.ofSeconds(3);
 
+    private final ServerEnvironment environment;
     private final ClusterMembership servers;
     private final ServerSocketChannel socket;
     private final Optional<TlsPort> tls;
@@ -72,7 +71,7 @@ public final class KafkaServer implements AutoCloseable {
     private final ThreadPoolExecutor workers;
     private final ThreadPoolExecutor appenders;
     private final IntervalWriter writer;
-    private final ScheduledExecutorService timer;
+    private final ServerScheduler timer;
     private final EmbeddedGroupCoordinator groups;
     private final List<Thread> threads;
     private final MemoryBudget fetchMemory =
@@ -87,22 +86,30 @@ public final class KafkaServer implements AutoCloseable {
             BrokerSettings settings,
             NetworkLimits limits,
             Optional<TlsPort> tls,
-            Optional<AccessRules> rules) {
+            Optional<AccessRules> rules,
+            ServerEnvironment environment) {
+        this.environment = environment;
         this.socket = socket;
         this.tls = tls;
         this.servers = servers;
-        this.workers = new WorkerPool(MAX_WORKERS, task -> daemon(task, "kafka-worker"));
-        this.appenders = new WorkerPool(MAX_APPENDS, task -> daemon(task, "kafka-append"));
-        this.writer = tidemark.newIntervalWriter(appenders);
-        this.timer = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "kafka-timer"));
+        this.workers = new WorkerPool(MAX_WORKERS, environment.threads("kafka-worker"));
+        this.appenders = new WorkerPool(MAX_APPENDS, environment.threads("kafka-append"));
+        this.writer = tidemark.newIntervalWriter(environment.schedulerOn(appenders));
+        this.timer = environment.newScheduler("kafka-timer", 1);
         this.groups = new EmbeddedGroupCoordinator(
-                tidemark, servers, settings, workers, timer, offsetMemory, rules.map(AccessRules::plugin));
+                tidemark, servers, settings, workers, timer, offsetMemory, rules.map(AccessRules::plugin), environment);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(
-                        tidemark, servers, settings, limits, groups, rules, workers)
-                .served(timer, writer, fetchMemory, Clock.systemUTC());
+                        tidemark, servers, settings, limits, groups, rules, workers, environment)
+                .served(timer, writer, fetchMemory);
         this.connections = new NetworkThread(
-                served, limits, tls.map(port -> new SecureChannels(port, new ApiVersionsApi(served)::response)));
-        this.threads = List.of(daemon(connections, "kafka-network"), daemon(this::accept, "kafka-accept"));
+                served,
+                limits,
+                tls.map(port ->
+                        new SecureChannels(port, new ApiVersionsApi(served)::response, environment.kafkaTime())),
+                environment.kafkaTime());
+        this.threads = List.of(
+                environment.threads("kafka-network").newThread(connections),
+                environment.threads("kafka-accept").newThread(this::accept));
     }
 
     /**
@@ -112,9 +119,13 @@ public final class KafkaServer implements AutoCloseable {
      * @throws IOException if the port cannot be used
      */
     public static KafkaServer start(
-            InetSocketAddress address, Tidemark tidemark, String clusterId, BrokerSettings settings)
+            InetSocketAddress address,
+            Tidemark tidemark,
+            String clusterId,
+            BrokerSettings settings,
+            ServerEnvironment environment)
             throws IOException {
-        return start(address, tidemark, clusterId, settings, Optional.empty());
+        return start(address, tidemark, clusterId, settings, Optional.empty(), environment);
     }
 
     /** Opens the port and starts to serve. With {@code security}, clients must use TLS and log in. */
@@ -123,10 +134,11 @@ public final class KafkaServer implements AutoCloseable {
             Tidemark tidemark,
             String clusterId,
             BrokerSettings settings,
-            Optional<Security> security)
+            Optional<Security> security,
+            ServerEnvironment environment)
             throws IOException {
         NetworkLimits limits = security.isPresent() ? NetworkLimits.DEFAULT.forTls() : NetworkLimits.DEFAULT;
-        return start(address, tidemark, clusterId, settings, limits, security);
+        return start(address, tidemark, clusterId, settings, limits, security, environment);
     }
 
     static KafkaServer start(
@@ -135,7 +147,8 @@ public final class KafkaServer implements AutoCloseable {
             String clusterId,
             BrokerSettings settings,
             NetworkLimits limits,
-            Optional<Security> security)
+            Optional<Security> security,
+            ServerEnvironment environment)
             throws IOException {
         Optional<TlsPort> tls = security.map(TlsPort::new);
         ServerSocketChannel socket = ServerSocketChannel.open();
@@ -147,10 +160,10 @@ public final class KafkaServer implements AutoCloseable {
             throw e;
         }
         ClusterMembership servers =
-                servers((InetSocketAddress) socket.getLocalAddress(), tidemark, clusterId, settings, tls);
+                servers((InetSocketAddress) socket.getLocalAddress(), tidemark, clusterId, settings, tls, environment);
         tls.ifPresent(port -> port.trust().trust(servers::identities));
-        KafkaServer server =
-                new KafkaServer(socket, tidemark, servers, settings, limits, tls, security.map(Security::rules));
+        KafkaServer server = new KafkaServer(
+                socket, tidemark, servers, settings, limits, tls, security.map(Security::rules), environment);
         // Clients come as soon as the server is listed, so all slow work is done before.
         try {
             servers.join();
@@ -167,7 +180,8 @@ public final class KafkaServer implements AutoCloseable {
             Tidemark tidemark,
             String clusterId,
             BrokerSettings settings,
-            Optional<TlsPort> tls) {
+            Optional<TlsPort> tls,
+            ServerEnvironment environment) {
         String start = UUID.randomUUID().toString();
         if (settings.advertised().isEmpty()) {
             // Clients cannot connect to a wildcard address such as 0.0.0.0, so they get the loopback address instead.
@@ -184,13 +198,8 @@ public final class KafkaServer implements AutoCloseable {
         }
         ServerRegistry registry = tls.map(secure -> tidemark.servers().withIdentity(secure.trust()::identity))
                 .orElseGet(tidemark::servers);
-        return ClusterMembership.shared(registry, self, start, () -> KafkaPortHealthCheck.answers(local, tls));
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        return ClusterMembership.shared(
+                registry, self, start, () -> KafkaPortHealthCheck.answers(local, tls), environment);
     }
 
     private void accept() {
@@ -210,7 +219,7 @@ public final class KafkaServer implements AutoCloseable {
             } catch (IOException e) {
                 // Accepting can fail temporarily, for example while the process has too many open files.
                 LOG.warn("cannot accept a Kafka connection", e);
-                LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
+                environment.sleep(ACCEPT_PAUSE);
             }
         }
     }
@@ -264,11 +273,7 @@ public final class KafkaServer implements AutoCloseable {
         }
         groups.handOver();
         servers.leave();
-        try {
-            Thread.sleep(HANDOVER.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        environment.sleep(HANDOVER);
     }
 
     /**
@@ -287,7 +292,7 @@ public final class KafkaServer implements AutoCloseable {
         connections.close();
         groups.close();
         servers.close();
-        timer.shutdownNow();
+        timer.stopNow();
         workers.shutdown();
         try {
             for (Thread thread : threads) {
@@ -305,8 +310,6 @@ public final class KafkaServer implements AutoCloseable {
     }
 
     private void flush() {
-        writer.stopWaiting()
-                .completeOnTimeout(false, MAX_STOP.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
+        environment.completeOnTimeout(writer.stopWaiting(), false, MAX_STOP).join();
     }
 }

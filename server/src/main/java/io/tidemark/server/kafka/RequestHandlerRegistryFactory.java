@@ -12,7 +12,6 @@ import io.tidemark.server.kafka.admin.AlterConfigsApi;
 import io.tidemark.server.kafka.admin.ApiVersionsApi;
 import io.tidemark.server.kafka.admin.BrokerConfigs;
 import io.tidemark.server.kafka.admin.BrokerSettings;
-import io.tidemark.server.kafka.admin.ClusterMembership;
 import io.tidemark.server.kafka.admin.CreatePartitionsApi;
 import io.tidemark.server.kafka.admin.CreateTopicsApi;
 import io.tidemark.server.kafka.admin.DeleteTopicsApi;
@@ -26,6 +25,7 @@ import io.tidemark.server.kafka.admin.FindCoordinatorApi;
 import io.tidemark.server.kafka.admin.MetadataApi;
 import io.tidemark.server.kafka.admin.ReassignmentsApi;
 import io.tidemark.server.kafka.admin.UserCredentialsApi;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator;
 import io.tidemark.server.kafka.group.GroupRequestForwarder;
 import io.tidemark.server.kafka.network.NetworkLimits;
@@ -43,11 +43,11 @@ import io.tidemark.server.kafka.transaction.EndTxnApi;
 import io.tidemark.server.kafka.transaction.InitProducerIdApi;
 import io.tidemark.server.kafka.transaction.ListTransactionsApi;
 import io.tidemark.server.kafka.transaction.WriteTxnMarkersApi;
-import java.time.Clock;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -103,29 +103,29 @@ record RequestHandlerRegistryFactory(
         NetworkLimits limits,
         EmbeddedGroupCoordinator groups,
         Optional<AccessRules> rules,
-        Executor workers) {
+        Executor workers,
+        ServerEnvironment environment) {
 
     /**
      * Creates the registry that has a handler for each supported Kafka request type.
      *
      * @param timer polls for records that other processes have appended, and wakes waiting fetches
      */
-    RequestHandlerRegistry served(
-            ScheduledExecutorService timer, IntervalWriter writer, MemoryBudget fetchMemory, Clock clock) {
+    RequestHandlerRegistry served(ServerScheduler timer, IntervalWriter writer, MemoryBudget fetchMemory) {
         RequestHandlerRegistry served =
                 new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue, this::permissionsOf);
-        FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory);
+        FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory, environment);
         served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
         served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, writer)::handle);
         served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);
         addRecords(served);
         addTopics(served);
         addConfigs(served);
-        addCluster(served, clock);
+        addCluster(served);
         addAbsentFeatures(served);
         rules.ifPresentOrElse(present -> addUsersAndAcls(served, present), () -> addAbsentUsersAndAcls(served));
-        addTransactions(served, writer, clock);
-        new GroupRequestForwarder(groups, served, workers).addAll(tidemark);
+        addTransactions(served, writer);
+        new GroupRequestForwarder(groups, served, workers, environment.clock()).addAll(tidemark);
         return served;
     }
 
@@ -189,7 +189,7 @@ record RequestHandlerRegistryFactory(
         served.addBlocking(ApiKeys.INCREMENTAL_ALTER_CONFIGS, IncrementalAlterConfigsRequest.class, alter::answer);
     }
 
-    private void addCluster(RequestHandlerRegistry served, Clock clock) {
+    private void addCluster(RequestHandlerRegistry served) {
         ReassignmentsApi reassignments = new ReassignmentsApi(tidemark.topics(), servers);
         served.addBlocking(
                 ApiKeys.ALTER_PARTITION_REASSIGNMENTS, AlterPartitionReassignmentsRequest.class, reassignments::answer);
@@ -198,7 +198,9 @@ record RequestHandlerRegistryFactory(
         served.addBlocking(
                 ApiKeys.ELECT_LEADERS, ElectLeadersRequest.class, new ElectLeadersApi(tidemark.topics())::answer);
         served.addBlocking(
-                ApiKeys.DESCRIBE_QUORUM, DescribeQuorumRequest.class, new DescribeQuorumApi(servers, clock)::answer);
+                ApiKeys.DESCRIBE_QUORUM,
+                DescribeQuorumRequest.class,
+                new DescribeQuorumApi(servers, environment.clock())::answer);
     }
 
     private static void addUsersAndAcls(RequestHandlerRegistry served, AccessRules rules) {
@@ -230,7 +232,7 @@ record RequestHandlerRegistryFactory(
         served.addBlocking(ApiKeys.ALTER_CLIENT_QUOTAS, AlterClientQuotasRequest.class, AbsentFeaturesApi::alterQuotas);
     }
 
-    private void addTransactions(RequestHandlerRegistry served, IntervalWriter writer, Clock clock) {
+    private void addTransactions(RequestHandlerRegistry served, IntervalWriter writer) {
         served.addTransactional(
                 ApiKeys.INIT_PRODUCER_ID, InitProducerIdRequest.class, new InitProducerIdApi(tidemark)::answer);
         served.addTransactional(
@@ -248,7 +250,7 @@ record RequestHandlerRegistryFactory(
         served.addBlocking(
                 ApiKeys.LIST_TRANSACTIONS,
                 ListTransactionsRequest.class,
-                new ListTransactionsApi(tidemark, clock)::answer);
+                new ListTransactionsApi(tidemark, environment.clock())::answer);
         served.addBlocking(
                 ApiKeys.DESCRIBE_TRANSACTIONS,
                 DescribeTransactionsRequest.class,

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.server.StartupException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +87,7 @@ final class CertificateFilesTest {
     })
     void wrongFileIsRefusedWithWhatToDo(String certificate, String key, String message) {
         assertThatThrownBy(() -> reader(certificate, key).read(Instant.now()))
-                .isInstanceOf(StartupException.class)
+                .isInstanceOf(SecurityOptionException.class)
                 .hasMessageContaining(message);
     }
 
@@ -102,7 +101,7 @@ final class CertificateFilesTest {
     }
 
     @Test
-    void namesMatchAsForClients() throws StartupException {
+    void namesMatchAsForClients() throws SecurityOptionException {
         Certificate wildcard = reader("chain.pem", "server.key").read(Instant.now());
 
         assertThat(List.of("a.example.com", "B.Example.com", "127.0.0.1")).allMatch(wildcard::isFor);
@@ -132,12 +131,12 @@ final class CertificateFilesTest {
     }
 
     @Test
-    void certificateForClientsAndServersIsAccepted() throws StartupException {
+    void certificateForClientsAndServersIsAccepted() throws SecurityOptionException {
         assertThat(reader("peer.pem", "rsa.key").read(Instant.now()).names()).containsExactly("a");
     }
 
     @Test
-    void newCertificateMayDropNamesButNotTheOneThatKafkaClientsAreSentTo() throws StartupException {
+    void newCertificateMayDropNamesButNotTheOneThatKafkaClientsAreSentTo() throws SecurityOptionException {
         authority.issue("renewed", "DNS:broker,DNS:spare");
         CertificateFiles files = new CertificateFiles(reader("renewed.pem", "renewed.key"), InstantSource.system());
         files.needHost("broker");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.tidemark.server.StartupException;
 import io.tidemark.simulation.ManualClock;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -117,7 +116,7 @@ final class TokenValidatorTest {
 
     private void assertNoStart(URI keys) {
         assertThatThrownBy(() -> new TokenValidator(withKeys(keys), clock).close())
-                .isInstanceOf(StartupException.class)
+                .isInstanceOf(SecurityOptionException.class)
                 .hasMessageStartingWith("--oidc-jwks " + keys + " gives no keys");
     }
 

@@ -8,6 +8,7 @@ import io.tidemark.api.suite.ApiHost;
 import io.tidemark.api.suite.InMemoryApiClient;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.record.Bytes;
+import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.access.Security;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class ServerApiHost implements ApiHost {
 
     @Override
     public void start(HandlerDependencies service) {
-        dispatcher = new HttpRequestDispatcher(service, jobs, capacity);
+        dispatcher = new HttpRequestDispatcher(service, jobs, capacity, SystemEnvironment.create());
         try {
             listener = HttpListener.open(0, HttpAccessSettings.LOCAL, dispatcher, security);
         } catch (IOException e) {

@@ -15,7 +15,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.tidemark.access.AccessStore;
+import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.invocation.Permissions;
+import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.access.Security;
 import io.tidemark.server.access.SecurityOptions;
@@ -25,6 +27,7 @@ import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.RuntimeEnvironment;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,6 +35,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -364,16 +369,19 @@ final class KafkaPermissionsIT {
         // A login with a password would end, because the server forgets its users too.
         String token = "n,,\1auth=Bearer " + server.issuer().token("app", Duration.ofHours(1)) + "\1\1";
 
-        try (Security security = Security.start(
-                        options,
-                        new AccessStore(env.items(calls)),
-                        () -> Instant.now().plus(ahead.get()));
+        InstantSource clock = () -> Instant.now().plus(ahead.get());
+        RuntimeEnvironment real = ProductionRuntimeEnvironment.create();
+        SystemEnvironment shifted = new SystemEnvironment(
+                new RuntimeEnvironment(clock.withZone(ZoneOffset.UTC), real.random(), real.sleeper(), real.executor()));
+
+        try (Security security = Security.start(options, new AccessStore(env.items(calls)), shifted);
                 KafkaServer second = KafkaServer.start(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         env.process(),
                         "cluster",
                         new BrokerSettings(false, Duration.ofMinutes(1), Map.of()),
-                        Optional.of(security));
+                        Optional.of(security),
+                        SystemEnvironment.create());
                 RawClient client = RawClient.overTls(server.certificates(), second.bootstrapServers())
                         .logIn("OAUTHBEARER", token)) {
             assertThat(errors(client, lookUp)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);

@@ -12,9 +12,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.tidemark.Tidemark;
 import io.tidemark.maintenance.CapturedLogMessages;
 import io.tidemark.server.StartupException;
+import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.access.Scram;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.access.Security;
+import io.tidemark.server.access.SecurityOptionException;
 import io.tidemark.server.access.SecurityOptions;
 import io.tidemark.server.access.TestCertificates;
 import io.tidemark.server.kafka.network.NetworkLimits;
@@ -25,7 +27,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -61,20 +62,21 @@ class SecureServersIT {
     private static Running second;
 
     private record Running(KafkaServer server, Security security, TestCertificates certificates) {
-        static Running start(Path directory) throws IOException, StartupException {
+        static Running start(Path directory) throws IOException, SecurityOptionException {
             TestCertificates certificates = new TestCertificates(directory);
             TestCertificates.Issued files = certificates.issue("server", TestCertificates.THIS_MACHINE);
             Tidemark process = stores.process();
             SecurityOptions options = new SecurityOptions(
                     files.certificate(), files.key(), Optional.empty(), Optional.of(passwordOf(ADMIN)));
-            Security security = Security.start(options, stores.access(), Clock.systemUTC());
+            Security security = Security.start(options, stores.access(), SystemEnvironment.create());
             KafkaServer server = KafkaServer.start(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     process,
                     TestServer.CLUSTER_ID,
                     MultiServerGroupsIT.SHARED,
                     LITTLE_MEMORY,
-                    Optional.of(security));
+                    Optional.of(security),
+                    SystemEnvironment.create());
             return new Running(server, security, certificates);
         }
 
@@ -89,7 +91,7 @@ class SecureServersIT {
     }
 
     @BeforeAll
-    static void start(@TempDir Path one, @TempDir Path other) throws IOException, StartupException {
+    static void start(@TempDir Path one, @TempDir Path other) throws IOException, SecurityOptionException {
         stores = new TestServer();
         first = Running.start(one);
         second = Running.start(other);

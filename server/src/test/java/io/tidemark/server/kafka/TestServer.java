@@ -9,6 +9,7 @@ import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.FreePort;
+import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.InterceptedItemStore;
@@ -147,7 +148,8 @@ public final class TestServer implements AutoCloseable {
     private static KafkaServer start(int port, Tidemark process, BrokerSettings settings, NetworkLimits limits) {
         try {
             InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-            return KafkaServer.start(address, process, CLUSTER_ID, settings, limits, Optional.empty());
+            return KafkaServer.start(
+                    address, process, CLUSTER_ID, settings, limits, Optional.empty(), SystemEnvironment.create());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

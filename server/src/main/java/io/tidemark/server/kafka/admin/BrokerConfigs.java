@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.admin;
 import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.server.config.ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS;
 
+import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.TopicConfig;

@@ -4,6 +4,7 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;

@@ -7,6 +7,7 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.DescribedTopicConfig;

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.admin;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.TopicConfig;

@@ -2,6 +2,8 @@ package io.tidemark.server.kafka.admin;
 
 import static org.apache.kafka.common.internals.Topic.CLUSTER_METADATA_TOPIC_PARTITION;
 
+import io.tidemark.server.kafka.cluster.Broker;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import java.time.Clock;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;

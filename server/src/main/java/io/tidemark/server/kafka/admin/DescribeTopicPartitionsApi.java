@@ -4,6 +4,8 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.cluster.Broker;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.server.kafka.records.TopicNameResolver;

@@ -1,5 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
+import io.tidemark.server.kafka.cluster.Broker;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.permission.EntryPermissions;

@@ -7,6 +7,8 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.cluster.Broker;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.admin;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.Topic;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
+import io.tidemark.server.kafka.cluster.Broker;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

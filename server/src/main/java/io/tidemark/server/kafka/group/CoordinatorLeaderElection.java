@@ -2,9 +2,10 @@ package io.tidemark.server.kafka.group;
 
 import io.tidemark.Tidemark;
 import io.tidemark.concurrent.MemoryBudget;
+import io.tidemark.concurrent.Scheduler;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.server.kafka.admin.Broker;
-import io.tidemark.server.kafka.admin.ClusterMembership;
+import io.tidemark.server.kafka.cluster.Broker;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -15,10 +16,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -39,7 +36,7 @@ final class CoordinatorLeaderElection {
 
     private final Tidemark tidemark;
     private final ClusterMembership servers;
-    private final ScheduledExecutorService timer;
+    private final Scheduler timer;
     private final MemoryBudget offsetBudget;
     private final Map<Integer, CoordinatorPartitionState> partitions = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
@@ -73,7 +70,7 @@ final class CoordinatorLeaderElection {
     }
 
     CoordinatorLeaderElection(
-            Tidemark tidemark, ClusterMembership servers, ScheduledExecutorService timer, MemoryBudget offsetBudget) {
+            Tidemark tidemark, ClusterMembership servers, Scheduler timer, MemoryBudget offsetBudget) {
         this.offsetBudget = offsetBudget;
         this.tidemark = tidemark;
         this.servers = servers;
@@ -250,13 +247,9 @@ final class CoordinatorLeaderElection {
         int before = failures.merge(partition.number(), 1, Integer::sum) - 1;
         long pauseMs = FIRST_RETRY.toMillis() << Math.min(before, MAX_RETRY_DOUBLINGS);
         LOG.warn("cannot load consumer groups, partition={} retryMs={}", partition.number(), pauseMs, reason);
-        try {
-            // Stay the leader until the retry. If this server resigned, the next election would choose it again and
-            // start a load. The retry would then start a second load.
-            ScheduledFuture<?> unused = timer.schedule(() -> retry(partition.number()), pauseMs, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("will not retry loading consumer groups: the server is shutting down", e);
-        }
+        // Stay the leader until the retry. If this server resigned, the next election would choose it again and
+        // start a load. The retry would then start a second load.
+        timer.schedule(Duration.ofMillis(pauseMs), () -> retry(partition.number()));
     }
 
     private synchronized void retry(int partition) {

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.group;
 
+import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -23,16 +24,19 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
     private final CoordinatorLogWriter writer;
     private final CoordinatorLeaderElection leaderElection;
     private final Executor workers;
+    private final Clock clock;
 
     CoordinatorLogLoader(
             CoordinatorLogReader log,
             CoordinatorLogWriter writer,
             CoordinatorLeaderElection leaderElection,
-            Executor workers) {
+            Executor workers,
+            Clock clock) {
         this.writer = writer;
         this.log = log;
         this.leaderElection = leaderElection;
         this.workers = workers;
+        this.clock = clock;
     }
 
     /**
@@ -65,7 +69,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
             int number,
             CoordinatorPlayback<CoordinatorRecord> coordinator,
             CompletableFuture<LoadSummary> done) {
-        long startMs = System.currentTimeMillis();
+        long startMs = clock.millis();
         try {
             partition.checkCurrent(number);
             String token = leaderElection.becomeLeader(partition.name());
@@ -78,8 +82,7 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
             });
             partition.checkCurrent(number);
             writer.deleteOffsets(partition, token, logReplay.offsetsOfDeletedTopics());
-            LoadSummary summary =
-                    new LoadSummary(startMs, System.currentTimeMillis(), 0, logReplay.records(), logReplay.bytes());
+            LoadSummary summary = new LoadSummary(startMs, clock.millis(), 0, logReplay.records(), logReplay.bytes());
             leaderElection.loaded(partition);
             partition.loaded(number, end, logReplay.nextOffset(), () -> done.complete(summary));
         } catch (RuntimeException | Error e) {

@@ -9,6 +9,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,6 +42,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     private final Tidemark tidemark;
     private final CoordinatorLeaderElection leaderElection;
+    private final Clock clock;
 
     /**
      * The transaction in which this thread is committing consumer offsets. Kafka's group coordinator cannot pass it to
@@ -64,9 +66,10 @@ final class CoordinatorLogWriter implements PartitionWriter {
             ProducerAndTransactionNumber transaction,
             Map<String, Uuid> topicIds) {}
 
-    CoordinatorLogWriter(Tidemark tidemark, CoordinatorLeaderElection leaderElection) {
+    CoordinatorLogWriter(Tidemark tidemark, CoordinatorLeaderElection leaderElection, Clock clock) {
         this.tidemark = tidemark;
         this.leaderElection = leaderElection;
+        this.clock = clock;
     }
 
     /** Runs code that commits consumer offsets, and makes these offsets a part of the given transaction. */
@@ -139,7 +142,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
         for (int to = 1; to <= keys.size(); to++) {
             chars += keys.get(to - 1).toString().length();
             if (to == keys.size() || chars >= TOMBSTONE_BATCH_CHARS) {
-                MemoryRecords tombstones = OffsetRecords.tombstones(keys.subList(from, to), System.currentTimeMillis());
+                MemoryRecords tombstones = OffsetRecords.tombstones(keys.subList(from, to), clock.millis());
                 if (append(partition, leaderToken, tombstones, Optional.empty())
                         instanceof ResultOrError.Failure<?> refused) {
                     // The groups must also load while the disk is full. The next load finds the same offsets again.

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
@@ -28,17 +29,20 @@ import org.apache.kafka.image.MetadataProvenance;
 final class CoordinatorMetadataUpdater {
     private final TopicAdmin topics;
     private final GroupCoordinator coordinator;
+    private final LongSupplier nanoTime;
     private volatile boolean isUsed;
 
     private volatile Map<TopicId, Topic> known = Map.of();
 
     // The topic metadata that the group coordinator last received. Guarded by "this".
     private MetadataImage image = MetadataImage.EMPTY;
-    private long refreshedNanos = System.nanoTime();
+    private long refreshedNanos;
 
-    CoordinatorMetadataUpdater(TopicAdmin topics, GroupCoordinator coordinator) {
+    CoordinatorMetadataUpdater(TopicAdmin topics, GroupCoordinator coordinator, LongSupplier nanoTime) {
         this.topics = topics;
         this.coordinator = coordinator;
+        this.nanoTime = nanoTime;
+        this.refreshedNanos = nanoTime.getAsLong();
     }
 
     /** Makes the next {@link #refreshIfUsed} reload the list of topics. Call this when a group request arrives. */
@@ -59,7 +63,7 @@ final class CoordinatorMetadataUpdater {
 
     /** Reloads the list of topics unless that was just done. Call this before reading all offsets of a group. */
     synchronized void refreshIfOld() {
-        if (System.nanoTime() - refreshedNanos > EmbeddedGroupCoordinator.TOPIC_REFRESH_INTERVAL.toNanos()) {
+        if (nanoTime.getAsLong() - refreshedNanos > EmbeddedGroupCoordinator.TOPIC_REFRESH_INTERVAL.toNanos()) {
             isUsed = false;
             refresh();
         }
@@ -126,7 +130,7 @@ final class CoordinatorMetadataUpdater {
         }
         // Set this last. A request that finds its topic here must no longer see the offsets of an earlier topic.
         known = Map.copyOf(current);
-        refreshedNanos = System.nanoTime();
+        refreshedNanos = nanoTime.getAsLong();
     }
 
     private Map<TopicId, Topic> all() {

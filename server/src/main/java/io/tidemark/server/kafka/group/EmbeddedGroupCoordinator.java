@@ -6,9 +6,11 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.server.kafka.admin.Broker;
 import io.tidemark.server.kafka.admin.BrokerSettings;
-import io.tidemark.server.kafka.admin.ClusterMembership;
+import io.tidemark.server.kafka.cluster.Broker;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -17,13 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -68,6 +66,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private final BrokerSettings settings;
     private final GroupCoordinatorConfig config;
     private final Executor workers;
+    private final ServerEnvironment environment;
     private final Optional<Plugin<Authorizer>> authorizer;
     private final CoordinatorLeaderElection leaderElection;
     private final CoordinatorLogReader log;
@@ -93,18 +92,20 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
             ClusterMembership servers,
             BrokerSettings settings,
             Executor workers,
-            ScheduledExecutorService timer,
+            ServerScheduler timer,
             MemoryBudget offsetBudget,
-            Optional<Plugin<Authorizer>> authorizer) {
+            Optional<Plugin<Authorizer>> authorizer,
+            ServerEnvironment environment) {
         this.tidemark = tidemark;
         this.servers = servers;
         this.settings = settings;
         this.config = new GroupCoordinatorConfig(CoordinatorSettings.with(settings.groups()));
         this.workers = workers;
+        this.environment = environment;
         this.authorizer = authorizer;
         this.leaderElection = new CoordinatorLeaderElection(tidemark, servers, timer, offsetBudget);
         this.log = new CoordinatorLogReader(tidemark);
-        this.writer = new CoordinatorLogWriter(tidemark, leaderElection);
+        this.writer = new CoordinatorLogWriter(tidemark, leaderElection, environment.clock());
         if (settings.hasGroups()) {
             servers.onHeartbeatResumed(leaderElection::resignAll);
             servers.onChange(() -> workers.execute(guarded(this::runElection)));
@@ -122,9 +123,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         }
     }
 
-    private void repeat(ScheduledExecutorService timer, Duration interval, Runnable action) {
-        ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
-                () -> workers.execute(guarded(action)), 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+    private void repeat(ServerScheduler timer, Duration interval, Runnable action) {
+        timer.repeat(Duration.ZERO, interval, () -> workers.execute(guarded(action)));
     }
 
     private Runnable guarded(Runnable action) {
@@ -184,7 +184,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                     ? success.value().partitionCount()
                     : config.offsetsTopicPartitions();
             GroupCoordinator service = create();
-            CoordinatorMetadataUpdater topicUpdater = new CoordinatorMetadataUpdater(tidemark.topics(), service);
+            CoordinatorMetadataUpdater topicUpdater =
+                    new CoordinatorMetadataUpdater(tidemark.topics(), service, environment::nanoTime);
             leaderElection.start(service, topicUpdater);
             service.startup(() -> partitions);
             running = Optional.of(new RunningCoordinator(
@@ -195,9 +196,9 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
 
     private GroupCoordinator create() {
         return new GroupCoordinatorService.Builder(servers.self().id(), config)
-                .withTime(Time.SYSTEM)
+                .withTime(environment.kafkaTime())
                 .withTimer(new SystemTimerReaper("group-coordinator-reaper", new SystemTimer("group-coordinator")))
-                .withLoader(new CoordinatorLogLoader(log, writer, leaderElection, workers))
+                .withLoader(new CoordinatorLogLoader(log, writer, leaderElection, workers, environment.clock()))
                 .withWriter(writer)
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(new Metrics()))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics()))
@@ -241,22 +242,23 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
      * three times for the offsets of a transaction, and then hangs.
      */
     public CompletableFuture<Optional<Broker>> coordinatorOf(String groupId) {
-        return coordinatorOf(partition(groupId).partition(), System.nanoTime() + MAX_LOAD_WAIT.toNanos());
+        return coordinatorOf(partition(groupId).partition(), environment.nanoTime() + MAX_LOAD_WAIT.toNanos());
     }
 
     private CompletableFuture<Optional<Broker>> coordinatorOf(int partition, long endNanos) {
-        return leaderElection
-                .whenLoaded(partition)
-                .completeOnTimeout(null, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+        Duration left = Duration.ofNanos(endNanos - environment.nanoTime());
+        return environment
+                .completeOnTimeout(leaderElection.whenLoaded(partition).thenApply(loaded -> true), false, left)
                 .thenComposeAsync(
                         loaded -> {
                             Optional<Broker> leader = leaderElection.leader(partition);
-                            if (leader.isPresent() || !servers.sharesStores() || System.nanoTime() - endNanos >= 0) {
+                            if (leader.isPresent()
+                                    || !servers.sharesStores()
+                                    || environment.nanoTime() - endNanos >= 0) {
                                 return CompletableFuture.completedFuture(leader);
                             }
-                            return new CompletableFuture<Void>()
-                                    .completeOnTimeout(
-                                            null, COORDINATOR_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+                            return environment
+                                    .completeOnTimeout(new CompletableFuture<>(), true, COORDINATOR_POLL_INTERVAL)
                                     .thenCompose(paused -> coordinatorOf(partition, endNanos));
                         },
                         workers);

@@ -6,6 +6,7 @@ import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinato
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
+import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -42,12 +43,14 @@ public final class GroupRequestForwarder {
     private final EmbeddedGroupCoordinator groups;
     private final RequestHandlerRegistry served;
     private final Executor workers;
-    private final UnchangedOffsetCommitFilter commitFilter = new UnchangedOffsetCommitFilter();
+    private final UnchangedOffsetCommitFilter commitFilter;
 
-    public GroupRequestForwarder(EmbeddedGroupCoordinator groups, RequestHandlerRegistry served, Executor workers) {
+    public GroupRequestForwarder(
+            EmbeddedGroupCoordinator groups, RequestHandlerRegistry served, Executor workers, Clock clock) {
         this.groups = groups;
         this.served = served;
         this.workers = workers;
+        this.commitFilter = new UnchangedOffsetCommitFilter(clock);
     }
 
     /** Starts one request to the group coordinator. It may block, because it runs on a worker thread. */

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.group;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.LruCache;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,6 +49,12 @@ final class UnchangedOffsetCommitFilter {
     private final LruCache<UUID, Boolean> modernMembers =
             new LruCache<>(HeapShare.SMALL_CACHE.bytes(), isModern -> ENTRY_BYTES);
 
+    private final Clock clock;
+
+    UnchangedOffsetCommitFilter(Clock clock) {
+        this.clock = clock;
+    }
+
     /**
      * Remembers that this group member uses the new consumer protocol (KIP-848). Called for each of its heartbeats.
      *
@@ -60,7 +67,7 @@ final class UnchangedOffsetCommitFilter {
 
     /** Remembers an offset commit that was stored, so that an identical commit need not be stored again. */
     void stored(OffsetCommitRequestData commit) {
-        stored.put(hash(commit), Instant.now());
+        stored.put(hash(commit), clock.instant());
     }
 
     /** Leaves out the metadata, which is most of a large commit. {@link #answer} compares it with the stored one. */
@@ -93,7 +100,7 @@ final class UnchangedOffsetCommitFilter {
     CompletableFuture<Optional<OffsetCommitResponseData>> answer(
             GroupCoordinator coordinator, RequestContext context, OffsetCommitRequestData commit) {
         boolean isRecent = stored.get(hash(commit))
-                .filter(time -> Duration.between(time, Instant.now()).compareTo(REFRESH) < 0)
+                .filter(time -> Duration.between(time, clock.instant()).compareTo(REFRESH) < 0)
                 .isPresent();
         if (!isRecent) {
             return CompletableFuture.completedFuture(Optional.empty());

@@ -43,7 +43,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private final RequestHandlerRegistry served;
     private final Optional<SecureChannels> tls;
     private final NetworkLimits limits;
-    private final Time time = Time.SYSTEM;
+    private final Time time;
     private final Metrics metrics = new Metrics();
     private final NetworkMemory budgets;
     private final RequestMemoryPool memory;
@@ -62,8 +62,9 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private long lastCheckMs;
 
     /** @param tls empty for a port without TLS and logins */
-    public NetworkThread(RequestHandlerRegistry served, NetworkLimits limits, Optional<SecureChannels> tls) {
+    public NetworkThread(RequestHandlerRegistry served, NetworkLimits limits, Optional<SecureChannels> tls, Time time) {
         this.tls = tls;
+        this.time = time;
         this.served = served;
         this.limits = limits;
         this.budgets = NetworkMemory.of(limits);

@@ -33,7 +33,8 @@ final class SaslLogin extends SaslServerAuthenticator {
             LoginCallbacks callbacks,
             List<String> mechanisms,
             ChannelMetadataRegistry metadata,
-            Function<Short, ApiVersionsResponse> apiVersions) {
+            Function<Short, ApiVersionsResponse> apiVersions,
+            Time time) {
         super(
                 Map.of(
                         BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG,
@@ -50,7 +51,7 @@ final class SaslLogin extends SaslServerAuthenticator {
                 // Logins with a password do not expire, because old clients cannot renew them.
                 /* connectionsMaxReauthMsByMechanism= */ Map.of(),
                 metadata,
-                Time.SYSTEM,
+                time,
                 apiVersions);
         this.transport = transport;
         this.callbacks = callbacks;

@@ -27,8 +27,9 @@ final class SecureChannel extends KafkaChannel {
     private final LoginCallbacks login;
     private final LoginTurns turns;
     private final SocketAddress client;
+    private final Time time;
     private boolean hasBegun;
-    private long loginStartNanos = Time.SYSTEM.nanoseconds();
+    private long loginStartNanos;
 
     /** The SaslHandshake request with which the client renews its login. It waits for the earlier responses. */
     private Optional<NetworkReceive> renewal = Optional.empty();
@@ -41,11 +42,14 @@ final class SecureChannel extends KafkaChannel {
             LoginTurns turns,
             int maxRequestBytes,
             MemoryPool memory,
-            ChannelMetadataRegistry metadata) {
+            ChannelMetadataRegistry metadata,
+            Time time) {
         super(id, new FilteredTransport(transport, maxRequestBytes), logins, maxRequestBytes, memory, metadata);
         this.login = login;
         this.turns = turns;
         this.client = transport.socketChannel().socket().getRemoteSocketAddress();
+        this.time = time;
+        this.loginStartNanos = time.nanoseconds();
     }
 
     /** Does the next step of the TLS handshake or the login. If that has to wait, the selector calls again. */
@@ -57,7 +61,7 @@ final class SecureChannel extends KafkaChannel {
         if (!hasBegun) {
             // The wait for the first turn was not the client's fault.
             hasBegun = true;
-            loginStartNanos = Time.SYSTEM.nanoseconds();
+            loginStartNanos = time.nanoseconds();
         }
         try {
             super.prepare();
@@ -79,7 +83,7 @@ final class SecureChannel extends KafkaChannel {
 
     /** Returns whether the client takes too long to log in or to renew its login, or its user was removed or changed. */
     boolean mustClose() {
-        long longAgo = Time.SYSTEM.nanoseconds() - MAX_LOGIN.toNanos();
+        long longAgo = time.nanoseconds() - MAX_LOGIN.toNanos();
         if (!ready()) {
             return loginStartNanos - longAgo < 0;
         }
@@ -117,12 +121,12 @@ final class SecureChannel extends KafkaChannel {
     void renewLogin() throws IOException {
         NetworkReceive handshake = renewal.orElseThrow();
         renewal = Optional.empty();
-        loginStartNanos = Time.SYSTEM.nanoseconds();
+        loginStartNanos = time.nanoseconds();
         if (!selectionKey().isValid()) {
             throw new IOException("the client has disconnected");
         }
         try {
-            if (!maybeBeginServerReauthentication(handshake, Time.SYSTEM::nanoseconds)) {
+            if (!maybeBeginServerReauthentication(handshake, time::nanoseconds)) {
                 throw new IOException("the client renews its login more than once a second");
             }
         } catch (AuthenticationException e) {

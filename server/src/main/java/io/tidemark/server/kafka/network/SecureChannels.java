@@ -22,6 +22,7 @@ import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslSer
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServerProvider;
 import org.apache.kafka.common.security.scram.internals.ScramSaslServerProvider;
+import org.apache.kafka.common.utils.Time;
 
 /** Creates the connections of a port with TLS and logins. Kafka's own classes speak TLS and SASL. */
 public final class SecureChannels implements ChannelBuilder {
@@ -30,13 +31,15 @@ public final class SecureChannels implements ChannelBuilder {
 
     private final TlsPort tls;
     private final Function<Short, ApiVersionsResponse> apiVersions;
+    private final Time time;
     private final List<String> mechanisms =
             new ArrayList<>(List.of(Scram.MECHANISM.mechanismName(), PlainSaslServer.PLAIN_MECHANISM));
 
     /** @param apiVersions gives the response to an ApiVersions request of a version, which needs no login */
-    public SecureChannels(TlsPort tls, Function<Short, ApiVersionsResponse> apiVersions) {
+    public SecureChannels(TlsPort tls, Function<Short, ApiVersionsResponse> apiVersions, Time time) {
         this.tls = tls;
         this.apiVersions = apiVersions;
+        this.time = time;
         ScramSaslServerProvider.initialize();
         PlainSaslServerProvider.initialize();
         if (tls.security().tokens().isPresent()) {
@@ -59,12 +62,13 @@ public final class SecureChannels implements ChannelBuilder {
         return new SecureChannel(
                 id,
                 transport,
-                () -> new SaslLogin(id, transport, login, mechanisms, metadata, apiVersions),
+                () -> new SaslLogin(id, transport, login, mechanisms, metadata, apiVersions, time),
                 login,
                 tls.turns(),
                 maxRequestBytes,
                 memory,
-                metadata);
+                metadata,
+                time);
     }
 
     void beforePoll() {

@@ -6,12 +6,11 @@ import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.records.PendingFetch.FetchServices;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -45,16 +44,20 @@ public final class FetchApi {
      * @param timer polls for records that other processes have appended, so that waiting fetches can return them
      * @param unsent limits the records in all responses that are not sent yet
      */
-    public FetchApi(Tidemark tidemark, Executor workers, ScheduledExecutorService timer, MemoryBudget unsent) {
+    public FetchApi(
+            Tidemark tidemark,
+            Executor workers,
+            ServerScheduler timer,
+            MemoryBudget unsent,
+            ServerEnvironment environment) {
         this.tidemark = tidemark;
         this.workers = workers;
         this.topics = new TopicNameResolver(tidemark.topics());
         this.watcher = tidemark.newRecords();
         this.predictor = new NextFetchPredictor(tidemark.prefetcher(), workers);
-        this.services = new FetchServices(tidemark, new FetchMemoryLimiter(unsent), predictor, workers);
-        long intervalMs = NewRecordsWatcher.POLL_TICK.toMillis();
-        ScheduledFuture<?> unused = timer.scheduleWithFixedDelay(
-                () -> guarded(this::checkRegularly), intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+        this.services = new FetchServices(
+                tidemark, new FetchMemoryLimiter(unsent), predictor, environment.schedulerOn(workers), environment);
+        timer.repeat(NewRecordsWatcher.POLL_TICK, () -> guarded(this::checkRegularly));
     }
 
     private void checkRegularly() {

@@ -1,12 +1,14 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.concurrent.Scheduler;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.server.kafka.network.KafkaReply;
+import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -39,7 +39,8 @@ final class PendingFetch {
     private final NewRecordsWatcher watcher;
     private final FetchMemoryLimiter memory;
     private final NextFetchPredictor predictor;
-    private final Executor workers;
+    private final Scheduler workers;
+    private final ServerEnvironment environment;
     private final FetchRequestConverter request;
     private final BooleanSupplier isConnected;
     private final List<FetchRequest> reads;
@@ -48,7 +49,11 @@ final class PendingFetch {
 
     /** The objects that all fetches share. */
     record FetchServices(
-            Tidemark tidemark, FetchMemoryLimiter memory, NextFetchPredictor predictor, Executor workers) {}
+            Tidemark tidemark,
+            FetchMemoryLimiter memory,
+            NextFetchPredictor predictor,
+            Scheduler workers,
+            ServerEnvironment environment) {}
 
     PendingFetch(FetchServices services, FetchRequestConverter request, BooleanSupplier isConnected) {
         this.tidemark = services.tidemark();
@@ -56,11 +61,12 @@ final class PendingFetch {
         this.memory = services.memory();
         this.predictor = services.predictor();
         this.workers = services.workers();
+        this.environment = services.environment();
         this.request = request;
         this.isConnected = isConnected;
         this.reads = request.reads();
         Duration wait = request.maxWait().compareTo(MAX_WAIT) < 0 ? request.maxWait() : MAX_WAIT;
-        this.endNanos = System.nanoTime() + wait.toNanos();
+        this.endNanos = environment.nanoTime() + wait.toNanos();
     }
 
     CompletableFuture<KafkaReply> reply() {
@@ -87,8 +93,7 @@ final class PendingFetch {
         long size = busy.stream().mapToLong(FetchRequest::maxSizeBytes).sum();
         Optional<FetchMemoryLimiter.Reservation> reserved = memory.reserve(Math.min(size, request.maxBytes()));
         if (reserved.isEmpty()) {
-            CompletableFuture.delayedExecutor(MEMORY_PAUSE.toMillis(), TimeUnit.MILLISECONDS, workers)
-                    .execute(this::run);
+            workers.schedule(MEMORY_PAUSE, this::run);
             return;
         }
         try {
@@ -137,7 +142,7 @@ final class PendingFetch {
     }
 
     private void answerOrWait(List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
-        long leftNanos = endNanos - System.nanoTime();
+        long leftNanos = endNanos - environment.nanoTime();
         if (leftNanos <= 0 || isEnough(answers)) {
             answer(answers, reserved);
             return;
@@ -145,8 +150,8 @@ final class PendingFetch {
         // A fetch keeps no records in memory while it waits. It reads them again after the wait.
         reserved.release();
         Optional<List<FetchResult>> empty = sizeBytes(answers) == 0 ? Optional.of(answers) : Optional.empty();
-        CompletableFuture<?> unused = watcher.nextChange(offsets(answers))
-                .completeOnTimeout(false, leftNanos, TimeUnit.NANOSECONDS)
+        CompletableFuture<?> unused = environment
+                .completeOnTimeout(watcher.nextChange(offsets(answers)), false, Duration.ofNanos(leftNanos))
                 .thenAcceptAsync(
                         isChanged -> {
                             if (isChanged || empty.isEmpty()) {

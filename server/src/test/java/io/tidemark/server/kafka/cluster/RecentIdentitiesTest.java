@@ -1,4 +1,4 @@
-package io.tidemark.server.kafka.admin;
+package io.tidemark.server.kafka.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

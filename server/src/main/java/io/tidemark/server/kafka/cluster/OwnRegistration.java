@@ -1,8 +1,7 @@
-package io.tidemark.server.kafka.admin;
+package io.tidemark.server.kafka.cluster;
 
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.cluster.ServerRegistry.Server;
-import io.tidemark.server.LoggingSetup;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,7 +24,7 @@ final class OwnRegistration {
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnRegistration.class);
-    private static final Logger HEALTH = LoggerFactory.getLogger(LoggingSetup.HEALTH_LOGGER);
+    private static final Logger HEALTH = LoggerFactory.getLogger(ClusterMembership.HEALTH_LOGGER);
 
     private final ServerRegistry registry;
     private final BooleanSupplier portCheck;

@@ -1,4 +1,4 @@
-package io.tidemark.server.kafka.admin;
+package io.tidemark.server.kafka.cluster;
 
 import io.tidemark.cluster.ServerRegistry.Server;
 import java.time.Duration;

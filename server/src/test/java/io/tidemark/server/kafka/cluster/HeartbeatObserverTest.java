@@ -1,9 +1,9 @@
-package io.tidemark.server.kafka.admin;
+package io.tidemark.server.kafka.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cluster.ServerRegistry.Server;
-import io.tidemark.server.kafka.admin.HeartbeatObserver.Verdict;
+import io.tidemark.server.kafka.cluster.HeartbeatObserver.Verdict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

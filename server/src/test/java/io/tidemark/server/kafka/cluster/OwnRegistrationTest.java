@@ -1,4 +1,4 @@
-package io.tidemark.server.kafka.admin;
+package io.tidemark.server.kafka.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.cluster.ServerRegistry.Server;
 import io.tidemark.layout.ServerRegistrationItem;
-import io.tidemark.server.LoggingSetup;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.StoreCall;
@@ -137,7 +136,7 @@ final class OwnRegistrationTest {
 
     @Test
     void healthyServerSaysSoOnceAMinute() {
-        Logger health = Logger.getLogger(LoggingSetup.HEALTH_LOGGER);
+        Logger health = Logger.getLogger(ClusterMembership.HEALTH_LOGGER);
         Thread test = Thread.currentThread();
         health.setLevel(Level.INFO);
         health.setFilter(line -> {

@@ -1,8 +1,10 @@
-package io.tidemark.server.kafka.admin;
+package io.tidemark.server.kafka.cluster;
 
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.cluster.ServerRegistry.Server;
-import io.tidemark.server.kafka.admin.HeartbeatObserver.Verdict;
+import io.tidemark.server.kafka.cluster.HeartbeatObserver.Verdict;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
@@ -10,12 +12,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * increments a counter in the table. Thread-safe.
  */
 public final class ClusterMembership implements AutoCloseable {
+    /** The logger of the line with which a server says once a minute that it is healthy. */
+    public static final String HEALTH_LOGGER = "io.tidemark.server.health";
+
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -53,7 +52,12 @@ public final class ClusterMembership implements AutoCloseable {
             OwnRegistration own,
             HeartbeatObserver observer,
             RecentIdentities identities,
-            ScheduledExecutorService timer) {}
+            ServerEnvironment environment,
+            ServerScheduler timer) {
+        long nanoTime() {
+            return environment.nanoTime();
+        }
+    }
 
     private ClusterMembership(Broker address, String incarnationId, Optional<Membership> membership) {
         this.address = address;
@@ -73,18 +77,19 @@ public final class ClusterMembership implements AutoCloseable {
      * @param healthCheck checks this server's own port. No heartbeat is sent while the check fails.
      */
     public static ClusterMembership shared(
-            ServerRegistry registry, Broker address, String incarnationId, BooleanSupplier healthCheck) {
-        OwnRegistration own = new OwnRegistration(registry, address, incarnationId, healthCheck, System::nanoTime);
+            ServerRegistry registry,
+            Broker address,
+            String incarnationId,
+            BooleanSupplier healthCheck,
+            ServerEnvironment environment) {
+        OwnRegistration own = new OwnRegistration(registry, address, incarnationId, healthCheck, environment::nanoTime);
         // Two threads, so that a slow read of the list does not delay a heartbeat.
-        ScheduledExecutorService timer = Executors.newScheduledThreadPool(2, task -> {
-            Thread thread = new Thread(task, "kafka-heartbeat");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ServerScheduler timer = environment.newScheduler("kafka-heartbeat", 2);
         return new ClusterMembership(
                 address,
                 incarnationId,
-                Optional.of(new Membership(registry, own, new HeartbeatObserver(), new RecentIdentities(), timer)));
+                Optional.of(new Membership(
+                        registry, own, new HeartbeatObserver(), new RecentIdentities(), environment, timer)));
     }
 
     /**
@@ -93,13 +98,13 @@ public final class ClusterMembership implements AutoCloseable {
      */
     public void join() {
         membership.ifPresent(shared -> {
-            awaitHeartbeats(shared.registry(), shared.observer(), address);
+            awaitHeartbeats(shared);
             shared.own().join();
             updateOthers();
             hasJoined = true;
             onChange.run();
-            repeat(shared.timer(), HEARTBEAT_INTERVAL, shared.own()::heartbeat, System.nanoTime());
-            repeat(shared.timer(), CHECK_INTERVAL, this::updateOthers, System.nanoTime());
+            repeat(shared, HEARTBEAT_INTERVAL, shared.own()::heartbeat, shared.nanoTime());
+            repeat(shared, CHECK_INTERVAL, this::updateOthers, shared.nanoTime());
             LOG.debug("joined the cluster, nodeId={} host={} port={}", self().id(), address.host(), address.port());
         });
     }
@@ -113,28 +118,23 @@ public final class ClusterMembership implements AutoCloseable {
      * Watches the registered servers until each has sent a heartbeat. Clients keep their metadata for minutes. So the
      * first answer of this server must name neither a dead server, nor this one as the leader of all partitions.
      */
-    private static void awaitHeartbeats(ServerRegistry registry, HeartbeatObserver observer, Broker address) {
-        long begin = System.nanoTime();
-        while (!observer.observe(registry.all(), System.nanoTime()).unknown().stream()
+    private void awaitHeartbeats(Membership shared) {
+        long begin = shared.nanoTime();
+        while (!shared.observer().observe(shared.registry().all(), shared.nanoTime()).unknown().stream()
                         .allMatch(server -> server.isAt(address.host(), address.port()))
-                && System.nanoTime() - begin < MAX_FIRST_LOOK.toNanos()) {
-            LockSupport.parkNanos(FIRST_LOOK_INTERVAL.toNanos());
+                && shared.nanoTime() - begin < MAX_FIRST_LOOK.toNanos()) {
+            shared.environment().sleep(FIRST_LOOK_INTERVAL);
         }
     }
 
     /** Starts the action once in each interval. A slow run does not add to the pause, and missed runs are not made up. */
-    private void repeat(ScheduledExecutorService timer, Duration interval, Runnable action, long lastStartNanos) {
-        Runnable next = () -> {
-            long startNanos = System.nanoTime();
+    private void repeat(Membership shared, Duration interval, Runnable action, long lastStartNanos) {
+        Duration pause = interval.minusNanos(shared.nanoTime() - lastStartNanos);
+        shared.timer().schedule(pause, () -> {
+            long startNanos = shared.nanoTime();
             guarded(action);
-            repeat(timer, interval, action, startNanos);
-        };
-        try {
-            ScheduledFuture<?> unused =
-                    timer.schedule(next, lastStartNanos + interval.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the server list is closed", e);
-        }
+            repeat(shared, interval, action, startNanos);
+        });
     }
 
     private void guarded(Runnable action) {
@@ -154,14 +154,14 @@ public final class ClusterMembership implements AutoCloseable {
     private void updateOthers() {
         Membership shared = membership.orElseThrow();
         List<Server> registered = shared.registry().all();
-        identities = shared.identities().observe(registered, System.nanoTime());
+        identities = shared.identities().observe(registered, shared.nanoTime());
         List<Broker> before = all();
         others = shared.observer()
                 .observe(
                         registered.stream()
                                 .filter(server -> !server.incarnationId().equals(incarnationId))
                                 .toList(),
-                        System.nanoTime());
+                        shared.nanoTime());
         if (!all().equals(before)) {
             onChange.run();
         }
@@ -252,7 +252,7 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     /** Returns the server for work that any server can do: this one, unless it has left the list. */
-    Broker any() {
+    public Broker any() {
         List<Broker> all = all();
         Broker self = self();
         return all.contains(self) ? self : all.get(self.id() % all.size());
@@ -262,7 +262,7 @@ public final class ClusterMembership implements AutoCloseable {
      * Returns the node id of the server that clients see as the controller. Any server can handle requests for the
      * controller.
      */
-    int controllerId() {
+    public int controllerId() {
         return all().get(0).id();
     }
 
@@ -281,7 +281,7 @@ public final class ClusterMembership implements AutoCloseable {
      * Returns the node ids that clients see as the replicas of a partition, the leader first. Every server can serve every
      * partition. If the topic's replication factor is higher than the number of servers, the ids repeat.
      */
-    List<Integer> replicas(Topic topic, int partition) {
+    public List<Integer> replicas(Topic topic, int partition) {
         List<Integer> ids = all().stream().map(Broker::id).toList();
         int first = Math.max(0, ids.indexOf(leader(topic.id(), partition).id()));
         return IntStream.range(first, first + topic.replicationFactor())
@@ -319,6 +319,6 @@ public final class ClusterMembership implements AutoCloseable {
         onChange = () -> {};
         leave();
         isClosed = true;
-        membership.ifPresent(shared -> shared.timer().shutdownNow());
+        membership.ifPresent(shared -> shared.timer().stopNow());
     }
 }

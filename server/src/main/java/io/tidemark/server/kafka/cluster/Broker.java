@@ -1,4 +1,4 @@
-package io.tidemark.server.kafka.admin;
+package io.tidemark.server.kafka.cluster;
 
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 
@@ -9,16 +9,16 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBrok
  */
 public record Broker(String clusterId, int id, String host, int port) {
     /** The epoch of all partition leaders. It never changes, because every server can serve every partition. */
-    static final int LEADER_EPOCH = 0;
+    public static final int LEADER_EPOCH = 0;
 
     /** The id under which clients learn the bootstrap address. The ids of servers start at 1. */
-    static final int BOOTSTRAP_ID = 0;
+    public static final int BOOTSTRAP_ID = 0;
 
-    boolean isAt(Broker other) {
+    public boolean isAt(Broker other) {
         return host.equals(other.host) && port == other.port;
     }
 
-    MetadataResponseBroker metadata() {
+    public MetadataResponseBroker metadata() {
         return new MetadataResponseBroker().setNodeId(id).setHost(host).setPort(port);
     }
 }

@@ -1,4 +1,4 @@
-package io.tidemark.cli;
+package io.tidemark.cli.storage;
 
 import io.tidemark.server.StorageBackend;
 import java.net.URI;
@@ -21,7 +21,7 @@ import picocli.CommandLine.TypeConversionException;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class StorageOptions {
     /** An option of the commands that can run without stored data. They declare it themselves. */
-    static final String IN_MEMORY = "--in-memory";
+    public static final String IN_MEMORY = "--in-memory";
 
     private static final Set<String> NAMES =
             Set.of("--data", IN_MEMORY, "--table", "--bucket", "--region", "--endpoint");
@@ -71,7 +71,7 @@ public final class StorageOptions {
      *
      * @throws ParameterException if the options do not fit together
      */
-    StorageBackend location() {
+    public StorageBackend location() {
         return location(bucket);
     }
 
@@ -135,7 +135,7 @@ public final class StorageOptions {
         }
     }
 
-    static final class Url implements ITypeConverter<URI> {
+    public static final class Url implements ITypeConverter<URI> {
         @Override
         public URI convert(String text) {
             try {

@@ -1,0 +1,95 @@
+package io.tidemark.server;
+
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.concurrent.DaemonThreadFactory;
+import io.tidemark.concurrent.Scheduler;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
+import io.tidemark.store.RuntimeEnvironment;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.utils.Time;
+
+/** The environment of a real server: the system's clocks, and real threads. */
+public record SystemEnvironment(RuntimeEnvironment storage) implements ServerEnvironment {
+
+    public static SystemEnvironment create() {
+        return new SystemEnvironment(ProductionRuntimeEnvironment.create());
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public Time kafkaTime() {
+        return Time.SYSTEM;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> completeOnTimeout(CompletableFuture<T> future, T value, Duration timeout) {
+        return future.completeOnTimeout(value, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public ServerScheduler newScheduler(String threadName, int threads) {
+        return new PoolScheduler(threads, threads(threadName));
+    }
+
+    @Override
+    public Scheduler schedulerOn(Executor pool) {
+        return Scheduler.on(pool);
+    }
+
+    @Override
+    public ThreadFactory threads(String name) {
+        return new DaemonThreadFactory(name);
+    }
+
+    private static final class PoolScheduler implements ServerScheduler {
+        private final ScheduledThreadPoolExecutor pool;
+
+        PoolScheduler(int threads, ThreadFactory factory) {
+            this.pool = new ScheduledThreadPoolExecutor(threads, factory, new ThreadPoolExecutor.DiscardPolicy());
+            pool.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        }
+
+        @Override
+        public void schedule(Duration delay, Runnable task) {
+            ScheduledFuture<?> unused = pool.schedule(task, nanos(delay), TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public void repeat(Duration firstDelay, Duration pause, Runnable task) {
+            ScheduledFuture<?> unused =
+                    pool.scheduleWithFixedDelay(task, nanos(firstDelay), nanos(pause), TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public void stop() {
+            pool.shutdown();
+        }
+
+        @Override
+        public void stopNow() {
+            pool.shutdownNow();
+        }
+
+        @Override
+        public boolean awaitStop(Duration timeout) throws InterruptedException {
+            return pool.awaitTermination(nanos(timeout), TimeUnit.NANOSECONDS);
+        }
+
+        /** Unlike {@link Duration#toNanos}, does not throw if a user asks for an interval of centuries. */
+        private static long nanos(Duration duration) {
+            return TimeUnit.NANOSECONDS.convert(duration);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The time and the threads that the parts of the server get from outside. */
+@NullMarked
+package io.tidemark.server.runtime;
+
+import org.jspecify.annotations.NullMarked;
