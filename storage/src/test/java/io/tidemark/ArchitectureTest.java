@@ -4,11 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,30 +65,20 @@ class ArchitectureTest {
     private static final Map<String, String> UNPREDICTABLE_BY_DESIGN =
             Map.of(ROOT + ".store.aws.ThreadSleeper", "AWS runs in real time, and no simulation uses its adapter");
 
-    /**
-     * Methods that read the clock, use random numbers or sleep. If an entry ends with {@code ()}, it means only the
-     * method without parameters.
-     */
-    private static final List<String> UNPREDICTABLE = List.of(
-            "java.lang.Math.random",
-            "java.lang.System.currentTimeMillis",
-            "java.lang.System.nanoTime",
-            "java.lang.Thread.sleep",
-            "java.security.SecureRandom.<init>",
-            "java.time.Clock.systemDefaultZone",
-            "java.time.Clock.systemUTC",
-            "java.time.Clock.system",
-            "java.time.Instant.now()",
-            "java.util.Random.<init>",
-            "java.util.SplittableRandom.<init>",
-            "java.util.UUID.randomUUID",
-            "java.util.concurrent.ThreadLocalRandom.current",
-            "java.util.concurrent.TimeUnit.sleep",
-            "org.apache.kafka.common.Uuid.randomUuid");
+    /** Methods that read the clock, sleep or use random numbers. */
+    private static final List<String> UNPREDICTABLE = Stream.concat(
+                    ArchitectureRules.SYSTEM_TIME.stream(),
+                    Stream.of(
+                            "java.lang.Math.random",
+                            "java.security.SecureRandom.<init>",
+                            "java.util.Random.<init>",
+                            "java.util.SplittableRandom.<init>",
+                            "java.util.UUID.randomUUID",
+                            "java.util.concurrent.ThreadLocalRandom.current",
+                            "org.apache.kafka.common.Uuid.randomUuid"))
+            .toList();
 
-    private static final JavaClasses STORAGE = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages(ROOT);
+    private static final JavaClasses STORAGE = ArchitectureRules.productionClasses(ROOT);
 
     @TempDir
     Path classes;
@@ -102,6 +87,23 @@ class ArchitectureTest {
     @MethodSource("rules")
     void productionCodeFollowsEachArchitectureRule(ArchRule rule) {
         rule.check(STORAGE);
+    }
+
+    @Test
+    void importsFollowTheOrderOfPackages() throws IOException {
+        assertThat(ArchitectureRules.importsOutOfOrder(orderWithRoot(), RepositoryFiles.java()))
+                .isEmpty();
+    }
+
+    @Test
+    void importOfAConstantFromALaterPackageIsOutOfOrder() {
+        Map<String, String> sources = Map.of(
+                "m/src/main/A.java", "package a;\nimport static b.B.LIMIT;",
+                "m/src/main/B.java", "package b;\nimport a.A;",
+                "m/src/test/ATest.java", "package a;\nimport b.B;");
+
+        assertThat(ArchitectureRules.importsOutOfOrder(List.of("a", "b"), sources))
+                .containsExactly("m/src/main/A.java imports b");
     }
 
     @Test
@@ -207,19 +209,14 @@ class ArchitectureTest {
     }
 
     static List<ArchRule> rules() {
-        List<ArchRule> rules = new ArrayList<>();
-        for (int i = 0; i < ORDER.size(); i++) {
-            List<String> later = new ArrayList<>(ORDER.subList(i + 1, ORDER.size()));
-            later.add(ROOT);
-            rules.add(ban(ORDER.get(i), later));
-        }
+        List<ArchRule> rules = new ArrayList<>(ArchitectureRules.inOrder(orderWithRoot()));
         for (String adapter : ADAPTERS) {
             List<String> others = Stream.of(ORDER, ADAPTERS, List.of(ROOT))
                     .flatMap(List::stream)
                     .filter(name -> !List.of(adapter, ROOT + ".concurrent", ROOT + ".record", ROOT + ".store")
                             .contains(name))
                     .toList();
-            rules.add(ban(adapter + "..", others));
+            rules.add(ArchitectureRules.ban(adapter + "..", others));
             rules.add(banOutside(adapter + "..", adapter + ".."));
         }
         rules.add(banOutside(ROOT + ".store.aws", "software.amazon.."));
@@ -237,25 +234,14 @@ class ArchitectureTest {
                 .allowEmptyShould(true));
         rules.add(banOutside("nowhere", "io.quarkus..", "jakarta..", "com.fasterxml.."));
         rules.add(slices().matching(ROOT + ".(**)").should().beFreeOfCycles().allowEmptyShould(true));
-        rules.add(noClasses()
-                .that(DescribedPredicate.describe(
-                        "are no exceptions", type -> !UNPREDICTABLE_BY_DESIGN.containsKey(type.getName())))
-                .should()
-                .accessTargetWhere(DescribedPredicate.describe("is unpredictable", ArchitectureTest::unpredictable))
+        rules.add(ArchitectureRules.banAccess(ROOT, UNPREDICTABLE, UNPREDICTABLE_BY_DESIGN.keySet())
                 .because("a test with a seed must be repeatable: pass the clock, random source or sleeper to the"
-                        + " constructor")
-                .allowEmptyShould(true));
+                        + " constructor"));
         return rules;
     }
 
-    private static ArchRule ban(String user, List<String> used) {
-        return noClasses()
-                .that()
-                .resideInAPackage(user)
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(used.toArray(String[]::new))
-                .allowEmptyShould(true);
+    private static List<String> orderWithRoot() {
+        return Stream.concat(ORDER.stream(), Stream.of(ROOT)).toList();
     }
 
     private static ArchRule banOutside(String user, String... used) {
@@ -270,14 +256,6 @@ class ArchitectureTest {
                 .allowEmptyShould(true);
     }
 
-    private static boolean unpredictable(JavaAccess<?> access) {
-        String name =
-                access.getTargetOwner().getName() + "." + access.getTarget().getName();
-        return UNPREDICTABLE.contains(name)
-                || (UNPREDICTABLE.contains(name + "()")
-                        && access.getTarget().getFullName().endsWith("()"));
-    }
-
     private static String use(String name, String used) {
         return "package io.tidemark.%s; class User { %s used; }".formatted(name, used);
     }
@@ -287,15 +265,6 @@ class ArchitectureTest {
     }
 
     private JavaClasses compile(List<String> sources) throws IOException {
-        List<String> arguments =
-                new ArrayList<>(List.of("-d", classes.toString(), "-cp", classes.toString(), "-proc:none"));
-        for (int i = 0; i < sources.size(); i++) {
-            String type = sources.get(i).replaceFirst("(?s).*?(?:class|interface) (\\w+).*", "$1");
-            Path file = Files.createDirectories(classes.resolve("source" + i)).resolve(type + ".java");
-            arguments.add(Files.writeString(file, sources.get(i)).toString());
-        }
-        int exit = ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new));
-        assertThat(exit).as("compiling %s", sources).isZero();
-        return new ClassFileImporter().importPath(classes);
+        return ArchitectureRules.compile(sources, classes);
     }
 }

@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The source files of all modules. */
-final class RepositoryFiles {
+public final class RepositoryFiles {
     static final Path ROOT = root();
 
     private RepositoryFiles() {}
 
     /** Returns the text of each Java file, by its path in the repository. */
-    static Map<String, String> java() throws IOException {
+    public static Map<String, String> java() throws IOException {
         Map<String, String> sources = new TreeMap<>();
         for (Path module : modules()) {
             try (Stream<Path> files = Files.walk(module.resolve("src"))) {
