@@ -42,6 +42,8 @@ public final class TopicCopier implements AutoCloseable {
         TopicCopier copier = new TopicCopier();
         // Refresh metadata often, so that the client finds a restarted server quickly.
         copier.configs.put("metadata.max.age.ms", 5_000);
+        // A copier ends each of its transactions itself. The default of a minute could fence it on a slow machine.
+        copier.configs.put("transaction.timeout.ms", 900_000);
         copier.configs.putAll(Map.of(
                 "bootstrap.servers",
                 bootstrapServers,

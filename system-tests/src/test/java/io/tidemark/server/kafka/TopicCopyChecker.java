@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -100,11 +101,11 @@ public final class TopicCopyChecker implements AutoCloseable {
     private void watch() {
         while (isReading) {
             try {
+                Thread.sleep(300);
                 admin.listConsumerGroupOffsets(TopicCopier.GROUP)
                         .partitionsToOffsetAndMetadata()
                         .get()
                         .forEach(this::check);
-                Thread.sleep(300);
             } catch (ExecutionException e) {
                 // The consumer group has no coordinator at the moment. The loop asks for its offsets again.
             } catch (InterruptedException e) {
@@ -126,11 +127,16 @@ public final class TopicCopyChecker implements AutoCloseable {
         awaitTotal(copied.size() + count, copiers);
     }
 
+    /** Waits as long as the copiers make progress, however slow the machine is. */
     private void awaitTotal(int count, List<TopicCopier> copiers) {
-        ConditionWaiter.holds(
-                count + " copies",
-                () -> copied.size() >= count
-                        || copiers.stream().anyMatch(copier -> copier.failure().isPresent()));
+        BooleanSupplier hasFailure =
+                () -> copiers.stream().anyMatch(copier -> copier.failure().isPresent());
+        for (int seen = copied.size(); seen < count && !hasFailure.getAsBoolean(); seen = copied.size()) {
+            int before = seen;
+            ConditionWaiter.holds(
+                    "more than " + before + " of " + count + " copies",
+                    () -> copied.size() > before || hasFailure.getAsBoolean());
+        }
         assertThat(copiers).allSatisfy(copier -> assertThat(copier.failure()).isEmpty());
     }
 
