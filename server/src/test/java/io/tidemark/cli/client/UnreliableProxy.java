@@ -54,6 +54,8 @@ public final class UnreliableProxy implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
+            // On a reused connection, the JDK's HTTP server would delay each body by about 40 ms.
+            exchange.getResponseHeaders().set("Connection", "close");
             authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(target + exchange.getRequestURI()))
                     .method(

@@ -49,6 +49,12 @@ public final class TestServer implements AutoCloseable {
 
     private static final long CACHE_BYTES = 1 << 20;
 
+    /** With Kafka's defaults, a new member of a group would wait three to five seconds for its partitions. */
+    private static final BrokerSettings SETTINGS = new BrokerSettings(
+            true,
+            Duration.ofMinutes(15),
+            Map.of("group.initial.rebalance.delay.ms", "0", "group.consumer.assignment.interval.ms", "0"));
+
     private final EmbeddedStore store = EmbeddedStore.inMemory();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final BrokerSettings settings;
@@ -116,7 +122,7 @@ public final class TestServer implements AutoCloseable {
 
     /** @param interceptor receives all calls of the server to its stores */
     TestServer(NetworkLimits limits, StoreInterceptor interceptor) {
-        this(new BrokerSettings(true, Duration.ofMinutes(15), Map.of()), limits, interceptor);
+        this(SETTINGS, limits, interceptor);
     }
 
     TestServer(BrokerSettings settings, NetworkLimits limits, StoreInterceptor interceptor) {
@@ -124,17 +130,13 @@ public final class TestServer implements AutoCloseable {
     }
 
     TestServer(StoreInterceptor interceptor, Duration commitInterval) {
-        this(
-                new BrokerSettings(true, Duration.ofMinutes(15), Map.of()),
-                NetworkLimits.DEFAULT,
-                interceptor,
-                commitInterval);
+        this(SETTINGS, NetworkLimits.DEFAULT, interceptor, commitInterval);
     }
 
     /** @param clock the clock of the log; the timers of the server use real time */
     TestServer(Clock clock, StoreInterceptor interceptor) {
         this.commitInterval = Duration.ZERO;
-        this.settings = new BrokerSettings(true, Duration.ofMinutes(15), Map.of());
+        this.settings = SETTINGS;
         this.server = start(0, process(interceptor, clock), settings, NetworkLimits.DEFAULT);
     }
 
