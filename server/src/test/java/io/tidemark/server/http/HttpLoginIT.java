@@ -141,8 +141,10 @@ class HttpLoginIT {
 
     @Test
     void rememberedTokenIsRefusedWhenItHasExpired() {
-        SecureHttpClient client =
-                stranger.with("Authorization", "Bearer " + secure.issuer().token("brief", Duration.ofSeconds(3)));
+        // On a slow machine, a token can expire before its first use. The server has then not remembered it.
+        SecureHttpClient client = ConditionWaiter.until(
+                () -> stranger.with("Authorization", "Bearer " + secure.issuer().token("brief", Duration.ofSeconds(3))),
+                fresh -> fresh.get("topics").statusCode() == 200);
 
         assertThat(ConditionWaiter.until(() -> client.get("topics"), answer -> answer.statusCode() != 200)
                         .body())
