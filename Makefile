@@ -4,17 +4,17 @@
 help: ## Print this list
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "%-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-verify: ## Tests and checks of the Java code; .ci/run has the rest of CI
+verify: ## Tests of the Java code; .ci/run has the rest of CI
 	./mvnw -B verify
 
 test: ## Unit tests only
 	./mvnw -B test
 
 format: ## Format sources and POMs
-	./mvnw -B spotless:apply
+	./mvnw -B spotless:apply -Psystem-tests
 
 package: ## Jars and functions/target/function.zip, without tests
 	./mvnw -B package -DskipTests
 
 clean: ## Delete what builds left behind
-	./mvnw -B clean
+	./mvnw -B clean -Psystem-tests

@@ -87,6 +87,38 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- This module is built last, so its message stands at the end of the build. -->
+            <id>left-out</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>verify</phase>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <target xmlns:unless="ant:unless">
+                <condition property="aws.tested">
+                  <resourcecount count="0" when="greater">
+                    <fileset dir="../storage" includes="target/endpoint-tests.txt">
+                      <date millis="${session.request.startTime.time}" when="after"/>
+                    </fileset>
+                  </resourcecount>
+                </condition>
+                <echo level="info" message="./mvnw verify leaves these out:"/>
+                <echo level="info" message="  DynamoDB and S3: no Docker, no endpoint   .ci/run unit" unless:set="aws.tested"/>
+                <echo level="info" message="  server processes, browser, Kafka broker   ./mvnw -B verify -Psystem-tests"/>
+                <echo level="info" message="  Error Prone and the format                ./mvnw -B test-compile -Pchecks,system-tests"/>
+                <echo level="info" message="  Terraform, the archive, the releases      .ci/run infra release"/>
+                <echo level="info" message="  load, long searches, other clients        .ci/run --full"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -208,6 +208,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <failIfNoTests>true</failIfNoTests>
           <!-- These tests often wait for servers and clients. -->
           <forkCount>4</forkCount>
         </configuration>

@@ -13,13 +13,18 @@ permissions:
   contents: read
 
 jobs:
-  checks:
+  stage:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [checks, unit, system, infra, release]
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the checks compare with the releases
           persist-credentials: false
       - uses: ./.github/actions/tools
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.stage }}

@@ -9,13 +9,18 @@ permissions:
   contents: read
 
 jobs:
-  full:
+  stage:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [checks, unit, system, infra, release, load, kafka, clients, stacks]
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the checks compare with the releases
           persist-credentials: false
       - uses: ./.github/actions/tools
-      - run: .ci/run --full
+      - run: .ci/run --full ${{ matrix.stage }}

@@ -9,6 +9,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.system.UnderLoad;
 import io.tidemark.topic.TopicConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,16 +32,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies and merges a backlog that is twice the size of the heap, in a process of its own. */
+@UnderLoad
 class BacklogInSmallHeapIT {
-    private static final boolean THOROUGH = Boolean.getBoolean("tidemark.thorough");
+    private static final int HEAP_MIB = 512;
 
     @Test
     void backlogLargerThanTheHeapIsCopied(@TempDir Path folder) throws Exception {
-        int heapMib = THOROUGH ? 512 : 128;
         Path output = folder.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + heapMib + "m",
+                        "-Xmx" + HEAP_MIB + "m",
                         "-XX:+UseSerialGC",
                         "-XX:+ExitOnOutOfMemoryError",
                         "-XX:TieredStopAtLevel=1",
@@ -48,7 +49,7 @@ class BacklogInSmallHeapIT {
                         System.getProperty("java.class.path"),
                         Copy.class.getName(),
                         folder.toString(),
-                        Integer.toString(2 * heapMib))
+                        Integer.toString(2 * HEAP_MIB))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

@@ -14,6 +14,7 @@ import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.ChildProcess;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.system.UnderLoad;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a merge whose upload buffers would be larger than the heap of its process. */
+@UnderLoad
 final class MergeInSmallHeapIT {
     private static final int PARTITIONS = PartitionMaintenanceRunner.GROUP_SIZE;
     private static final int PART_BYTES = 8 << 20;

@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.system.UnderLoad;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 
 /** Tests an in-memory server whose memory is full. */
+@UnderLoad
 class FullMemoryIT {
     private static final ProducerRecord<byte[], byte[]> RECORD = new ProducerRecord<>("t", new byte[900_000]);
 

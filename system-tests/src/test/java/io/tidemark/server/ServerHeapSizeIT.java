@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.system.UnderLoad;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that the heap size in the start script is large enough. Tests the worst case: many clients fetch the largest
  * possible response at the same time.
  */
+@UnderLoad
 class ServerHeapSizeIT {
     private static final int CLIENTS = 64;
     private static final int VALUE_BYTES = 4_300_000;

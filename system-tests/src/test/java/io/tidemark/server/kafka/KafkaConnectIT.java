@@ -19,12 +19,14 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.connect.cli.ConnectDistributed;
 import org.apache.kafka.connect.runtime.Connect;
 import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests Kafka Connect in distributed mode, with its config, offset and status topics in Tidemark. */
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+@Tag("kafka")
 final class KafkaConnectIT {
     private static final String CONNECTOR = """
         {"connector.class":"FileStreamSource","tasks.max":"1","file":"%s","topic":"lines"}""";

@@ -16,6 +16,7 @@ import io.tidemark.server.ServerProcess;
 import io.tidemark.server.access.TestCertificates;
 import io.tidemark.server.access.TestIssuer;
 import io.tidemark.store.ConditionWaiter;
+import io.tidemark.system.UnderLoad;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many connections that never log in, or send wrong secrets, on a server that ends if its small heap is full. */
+@UnderLoad
 class LoginFloodIT {
     /** Too small for the server and 1,900 unfinished TLS handshakes. */
     private static final String HEAP = "160m";

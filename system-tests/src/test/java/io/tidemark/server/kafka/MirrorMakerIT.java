@@ -22,11 +22,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.connect.mirror.MirrorMaker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** MirrorMaker 2 copies topics and the offsets of their groups from a Kafka broker to Tidemark, and back. */
 @EnabledIfSystemProperty(named = "tidemark.endurance", matches = "true")
+@Tag("kafka")
 final class MirrorMakerIT {
     private static final int BEFORE = 100;
     private static final int AFTER = 20;

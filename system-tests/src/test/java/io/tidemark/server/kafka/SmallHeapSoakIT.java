@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.ServerProcess;
 import io.tidemark.store.ConditionWaiter;
-import io.tidemark.store.SeededTestRunner;
+import io.tidemark.system.UnderLoad;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -56,8 +56,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients that reset, time out, stop reading and commit wide offsets use both ports of a server with a small heap.
  * Afterwards the server works, and each of its queues and pools is back at its start value.
  */
+@UnderLoad
 final class SmallHeapSoakIT {
-    private static final int ROUNDS = SeededTestRunner.size(4, 40);
+    private static final int ROUNDS = 40;
     private static final int CLIENTS = 16;
     private static final int PARTITIONS = 200;
     private static final int RECORD_BYTES = 900_000;

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.platform.engine.DiscoverySelector;
@@ -28,6 +29,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
  * {@link org.apache.kafka.common.test.junit.RaftClusterInvocationContext}, so that the tests start Tidemark instead of
  * brokers.
  */
+@Tag("kafka")
 abstract class ApacheKafkaTestRunner {
     private static final String BROKER_OBJECT = "uses the object of a broker, which Tidemark lacks";
     private static final String TAKEOVER =
