@@ -104,7 +104,7 @@
                 <condition property="aws.tested">
                   <resourcecount count="0" when="greater">
                     <fileset dir="../storage" includes="target/endpoint-tests.txt">
-                      <date millis="${session.request.startTime.time}" when="after"/>
+                      <date datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX" when="after"/>
                     </fileset>
                   </resourcecount>
                 </condition>
