@@ -10,8 +10,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
@@ -39,8 +37,8 @@ final class FileText extends Reader {
         this.encoding = encoding;
     }
 
-    static FileText open(Path file, Optional<Charset> chosen) throws IOException {
-        InputStream bytes = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
+    static FileText open(InputStream file, Optional<Charset> chosen) throws IOException {
+        InputStream bytes = new BufferedInputStream(file, BUFFER_BYTES);
         try {
             if (beginsWith(bytes, 0x1f, 0x8b)) {
                 bytes = new BufferedInputStream(new GZIPInputStream(bytes, BUFFER_BYTES), BUFFER_BYTES);
@@ -48,6 +46,7 @@ final class FileText extends Reader {
             if (beginsWith(bytes, 'P', 'K', 3, 4) || beginsWith(bytes, 0xd0, 0xcf, 0x11, 0xe0)) {
                 throw new InputException("this is a spreadsheet or a zip archive. Save it as CSV, or unpack it.");
             }
+            skipHole(bytes);
             Charset encoding = encodingOfMark(bytes).or(() -> chosen).orElse(StandardCharsets.UTF_8);
             CharsetDecoder decoder = encoding.newDecoder()
                     .onMalformedInput(CodingErrorAction.REPLACE)
@@ -62,6 +61,16 @@ final class FileText extends Reader {
         } catch (IOException | RuntimeException e) {
             bytes.close();
             throw e;
+        }
+    }
+
+    /** If a log is emptied and its writer keeps its position, zeros take the place of the old text. */
+    private static void skipHole(InputStream bytes) throws IOException {
+        if (beginsWith(bytes, 0, 0, 0, 0)) {
+            do {
+                bytes.mark(1);
+            } while (bytes.read() == 0);
+            bytes.reset();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.cli.input;
 
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -10,7 +9,7 @@ final class FormatDetector {
 
     private FormatDetector() {}
 
-    static InputFormat detect(Path file, String beginning, InputOptions options, TimeParser times) {
+    static InputFormat detect(String fileName, String beginning, InputOptions options, TimeParser times) {
         if (options.format.isPresent()) {
             return options.format.get();
         }
@@ -25,8 +24,7 @@ final class FormatDetector {
         if (firstLine.strip().startsWith("{")) {
             return JsonRecordParser.isObject(firstLine) ? InputFormat.JSONL : InputFormat.JSON;
         }
-        String name =
-                String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT).replaceAll("(\\.\\d+)?(\\.gz)?$", "");
+        String name = fileName.toLowerCase(Locale.ROOT).replaceAll("(\\.\\d+)?(\\.gz)?$", "");
         return isTable(name, beginning, options, times) ? tableFormat(name, beginning) : InputFormat.LOG;
     }
 

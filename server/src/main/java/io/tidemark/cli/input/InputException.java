@@ -1,7 +1,7 @@
 package io.tidemark.cli.input;
 
 /** Thrown if a file cannot be loaded. The message says what is wrong, and what to do. */
-public final class InputException extends RuntimeException {
+public class InputException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final long line;
@@ -14,6 +14,15 @@ public final class InputException extends RuntimeException {
     public InputException(long line, String problem) {
         super("line " + line + ": " + problem);
         this.line = line;
+    }
+
+    /** Thrown if a file has no records, as a log that has just begun. */
+    public static final class NoRecords extends InputException {
+        private static final long serialVersionUID = 1L;
+
+        NoRecords() {
+            super("the file has no records.");
+        }
     }
 
     /** Returns the line of the problem, or 0 if it concerns the whole file. */

@@ -2,14 +2,13 @@ package io.tidemark.cli.input;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.CharBuffer;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.ZipException;
 
@@ -25,7 +24,7 @@ public final class InputFile {
     private final InputSummary summary;
 
     private record Source(
-            Path file,
+            FileBytes file,
             InputOptions options,
             Clock clock,
             InputFormat format,
@@ -44,10 +43,10 @@ public final class InputFile {
      * @param clock gives the time of day and the zone of this machine
      * @param progress gets each record, perhaps more than once
      */
-    public static InputFile check(Path file, InputOptions options, Clock clock, Consumer<InputRecord> progress) {
+    public static InputFile check(FileBytes file, InputOptions options, Clock clock, Consumer<InputRecord> progress) {
         String beginning = beginning(file, options);
         TimeParser dayFirst = new TimeParser(options, clock, true);
-        InputFormat format = FormatDetector.detect(file, beginning, options, dayFirst);
+        InputFormat format = FormatDetector.detect(file.name(), beginning, options, dayFirst);
         Source source = new Source(file, options, clock, format, beginning, progress);
         InputFile checked;
         try {
@@ -66,14 +65,24 @@ public final class InputFile {
         return summary;
     }
 
-    /** Reads the file again, and gives each record to the action. Throws at the end if the file has changed. */
+    /** Reads the checked bytes again, and gives each record to the action. */
     public void read(Consumer<InputRecord> action) {
-        InputSummary.Builder again = new InputSummary.Builder();
-        TimeParser times = new TimeParser(source.options(), source.clock(), isDayFirst);
-        parse(source, parser(source, times, false), again.andThen(action));
-        if (!again.build(source.format(), List.of()).fingerprint().equals(summary.fingerprint())) {
-            throw new InputException("the file has changed while it was loaded. Load a copy that does not change.");
-        }
+        parse(source, source.file().open(), laterParser(false), action);
+    }
+
+    /**
+     * Reads the file again, and goes on with what is appended to it.
+     *
+     * @param awaitMore is called when all bytes are read. It gets the last record if more lines can belong to it; the
+     *     action has not got that one yet. The reading ends only with an exception.
+     */
+    public void follow(Consumer<InputRecord> action, Consumer<Optional<InputRecord>> awaitMore) {
+        RecordParser parser = laterParser(true);
+        parse(source, source.file().follow(() -> awaitMore.accept(parser.openRecord())), parser, action);
+    }
+
+    private RecordParser laterParser(boolean seesNewRecords) {
+        return parser(source, new TimeParser(source.options(), source.clock(), isDayFirst), seesNewRecords);
     }
 
     /** If both orders fail, the one that came further has the better message. */
@@ -107,7 +116,7 @@ public final class InputFile {
     private static InputSummary summarize(Source source, TimeParser times, String order) {
         InputSummary.Builder builder = new InputSummary.Builder();
         RecordParser parser = parser(source, times, true);
-        parse(source, parser, builder.andThen(source.progress()));
+        parse(source, source.file().open(), parser, builder.andThen(source.progress()));
         List<String> notes = new ArrayList<>(parser.notes());
         times.firstTime().ifPresent(time -> notes.add("times like " + InputException.quote(time)));
         times.unit().ifPresent(unit -> notes.add(unit + " since 1970"));
@@ -115,7 +124,7 @@ public final class InputFile {
         times.usedZone().ifPresent(zone -> notes.add("in the zone " + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone)));
         InputSummary summary = builder.build(source.format(), notes);
         if (summary.records() == 0) {
-            throw new InputException("the file has no records.");
+            throw new InputException.NoRecords();
         }
         return summary;
     }
@@ -131,22 +140,16 @@ public final class InputFile {
         };
     }
 
-    private static void parse(Source source, RecordParser parser, Consumer<InputRecord> records) {
-        try (FileText text = FileText.open(source.file(), source.options().encoding)) {
+    private static void parse(Source source, InputStream bytes, RecordParser parser, Consumer<InputRecord> records) {
+        try (FileText text = FileText.open(bytes, source.options().encoding)) {
             parser.parse(text, records);
         } catch (IOException e) {
             throw unreadable(e);
         }
     }
 
-    private static String beginning(Path file, InputOptions options) {
-        if (!Files.isRegularFile(file)) {
-            throw new InputException(
-                    Files.exists(file)
-                            ? "this is not a regular file. It is read twice, so save a pipe to a file first."
-                            : "there is no such file.");
-        }
-        try (FileText text = FileText.open(file, options.encoding)) {
+    private static String beginning(FileBytes file, InputOptions options) {
+        try (FileText text = FileText.open(file.open(), options.encoding)) {
             CharBuffer sample = CharBuffer.allocate(SAMPLE_CHARS);
             int count = 0;
             while (sample.hasRemaining() && count >= 0) {
@@ -162,9 +165,6 @@ public final class InputFile {
         if (problem instanceof EOFException || problem instanceof ZipException) {
             return new InputException("the gzip file is incomplete or damaged. Get it again.");
         }
-        return new InputException(
-                problem instanceof AccessDeniedException
-                        ? "you have no permission to read the file."
-                        : "the file cannot be read: " + problem.getMessage());
+        return new InputException("the file cannot be read: " + problem.getMessage());
     }
 }

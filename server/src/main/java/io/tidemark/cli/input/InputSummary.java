@@ -1,14 +1,7 @@
 package io.tidemark.cli.input;
 
-import io.tidemark.record.Bytes;
-import io.tidemark.record.NewRecord;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -18,7 +11,6 @@ import java.util.function.Consumer;
  * @param bytes the size of all keys, values and headers
  * @param largestRecordLine the line of the record with the most bytes
  * @param largestRecordBytes the size of its key, value and headers
- * @param fingerprint a hash of all records. It is the same for two files, or options, that give the same records.
  */
 public record InputSummary(
         InputFormat format,
@@ -29,57 +21,37 @@ public record InputSummary(
         long bytes,
         long largestRecordLine,
         long largestRecordBytes,
-        String fingerprint) {
+        RecordHashes hashes) {
     public InputSummary {
         notes = List.copyOf(notes);
     }
 
+    /** Returns a hash of all records. It is the same for two files, or options, that give the same records. */
+    public String fingerprint() {
+        return hashes.all();
+    }
+
     /** Adds up the records of one pass. */
-    static final class Builder implements Consumer<InputRecord> {
+    public static final class Builder implements Consumer<InputRecord> {
         private final LongSummaryStatistics timestamps = new LongSummaryStatistics();
-        private final MessageDigest hash;
-        private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+        private final RecordHashes hashes = new RecordHashes();
         private long bytes;
         private long largestLine;
         private long largestBytes;
 
-        Builder() {
-            try {
-                hash = MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java has SHA-256", e);
-            }
-        }
-
         @Override
         public void accept(InputRecord input) {
-            NewRecord record = input.record();
-            timestamps.accept(record.timestampMs());
-            bytes += record.payloadBytes();
-            if (record.payloadBytes() > largestBytes) {
-                largestBytes = record.payloadBytes();
+            long recordBytes = input.record().payloadBytes();
+            timestamps.accept(input.record().timestampMs());
+            bytes += recordBytes;
+            if (recordBytes > largestBytes) {
+                largestBytes = recordBytes;
                 largestLine = input.line();
             }
-            add(record.timestampMs());
-            add(record.key());
-            add(record.value());
-            add(record.headers().size());
-            record.headers().forEach(header -> {
-                add(Optional.of(Bytes.utf8(header.name())));
-                add(header.value());
-            });
+            hashes.add(input);
         }
 
-        private void add(Optional<Bytes> data) {
-            add(data.map(Bytes::size).orElse(-1));
-            data.ifPresent(content -> hash.update(content.asByteBuffer()));
-        }
-
-        private void add(long value) {
-            hash.update(number.putLong(0, value).array());
-        }
-
-        InputSummary build(InputFormat format, List<String> notes) {
+        public InputSummary build(InputFormat format, List<String> notes) {
             return new InputSummary(
                     format,
                     notes,
@@ -89,7 +61,7 @@ public record InputSummary(
                     bytes,
                     largestLine,
                     largestBytes,
-                    HexFormat.of().formatHex(hash.digest()));
+                    hashes);
         }
     }
 }

@@ -120,12 +120,18 @@ final class LogParser implements RecordParser {
     }
 
     private void finishRecord(Consumer<InputRecord> records) {
-        if (firstLine > 0) {
-            NewRecord record =
-                    new NewRecord(timestampMs, Optional.empty(), Optional.of(Bytes.utf8(value.toString())), List.of());
-            records.accept(new InputRecord(firstLine, record));
-            value.setLength(0);
+        openRecord().ifPresent(records);
+        value.setLength(0);
+    }
+
+    @Override
+    public Optional<InputRecord> openRecord() {
+        if (value.isEmpty()) {
+            return Optional.empty();
         }
+        NewRecord record =
+                new NewRecord(timestampMs, Optional.empty(), Optional.of(Bytes.utf8(value.toString())), List.of());
+        return Optional.of(new InputRecord(firstLine, record));
     }
 
     @Override

@@ -2,11 +2,17 @@ package io.tidemark.cli.input;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Splits the text of a file into records. Used for one pass. */
 interface RecordParser {
     void parse(FileText text, Consumer<InputRecord> records) throws IOException;
+
+    /** Returns the record that is held back because the next line can still belong to it. */
+    default Optional<InputRecord> openRecord() {
+        return Optional.empty();
+    }
 
     /** Returns what the user should know about the pass, such as the time field and skipped lines. */
     List<String> notes();

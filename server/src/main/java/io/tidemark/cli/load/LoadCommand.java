@@ -5,10 +5,14 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputFile;
 import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -93,7 +97,8 @@ public final class LoadCommand implements Callable<Integer> {
     private Checked check(Path path) {
         InputFile file;
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
-            file = InputFile.check(path, input, clock, record -> progress.show(() -> "checking line " + record.line()));
+            file = InputFile.check(
+                    bytes(path), input, clock, record -> progress.show(() -> "checking line " + record.line()));
         }
         InputSummary summary = file.summary();
         if (summary.largestRecordBytes() > MAX_RECORD_BYTES) {
@@ -105,6 +110,18 @@ public final class LoadCommand implements Callable<Integer> {
                 + Instant.ofEpochMilli(summary.maxTimestampMs()));
         print("  " + String.join("; ", summary.notes()));
         return new Checked(path, file);
+    }
+
+    private static FileBytes bytes(Path path) {
+        if (!Files.isRegularFile(path)) {
+            throw new InputException(Files.exists(path) ? "this is not a regular file." : "there is no such file.");
+        }
+        try {
+            FileChannel file = FileChannel.open(path);
+            return new FileBytes(String.valueOf(path.getFileName()), file, file.size());
+        } catch (IOException e) {
+            throw new InputException("the file cannot be read: " + e);
+        }
     }
 
     private void load(ApiClient api, List<Checked> checked) {
@@ -162,7 +179,7 @@ public final class LoadCommand implements Callable<Integer> {
     private static <T> T about(Path file, Supplier<T> step) {
         try {
             return step.get();
-        } catch (InputException | CommandFailure e) {
+        } catch (InputException | FileBytes.ChangedException | CommandFailure e) {
             throw new CommandFailure(file + ": " + e.getMessage());
         }
     }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.record.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -287,7 +289,16 @@ class InputFileTest {
     private static InputFile check(Path file, String... arguments) {
         InputOptions options = new InputOptions();
         new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments);
-        return InputFile.check(file, options, CLOCK, record -> {});
+        return InputFile.check(bytes(file), options, CLOCK, record -> {});
+    }
+
+    static FileBytes bytes(Path path) {
+        try {
+            FileChannel file = FileChannel.open(path);
+            return new FileBytes(String.valueOf(path.getFileName()), file, file.size());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static List<String> records(InputFile file) {

@@ -1,0 +1,71 @@
+package io.tidemark.cli.input;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.util.HexFormat;
+
+/** Finds the end of the last whole line of a file, without reading the lines before it. */
+public final class LineEnds {
+    private static final int STEP_BYTES = 1 << 16;
+
+    /** No record is this long, so the search can stop here. */
+    private static final int MAX_LINE_BYTES = 16 << 20;
+
+    private LineEnds() {}
+
+    /** Returns whether the file is packed with gzip or zstd. Nobody appends lines to such a file. */
+    public static boolean isPacked(FileBytes file) throws IOException {
+        return firstBytes(file).matches("1f8b.*|28b52ffd|5.2a4d18");
+    }
+
+    /** Returns the size of the file without a last line that has no end. A packed file has no such line. */
+    public static long sizeOfWholeLines(FileBytes file, InputOptions options) throws IOException {
+        if (isPacked(file)) {
+            return file.size();
+        }
+        int width = bytesOfLineEnd(file, options);
+        for (long end = file.size() - file.size() % width; end > 0; end -= STEP_BYTES) {
+            if (file.size() - end > MAX_LINE_BYTES) {
+                return file.size();
+            }
+            long start = Math.max(0, end - STEP_BYTES);
+            byte[] bytes = file.readAt(start, (int) (end - start));
+            for (int after = bytes.length; after >= width; after -= width) {
+                if (isLineEnd(bytes, after - width, width)) {
+                    return start + after;
+                }
+            }
+        }
+        return 0;
+    }
+
+    /** In UTF-16 and UTF-32, the other bytes of a line end are zero. Their order does not matter here. */
+    private static boolean isLineEnd(byte[] bytes, int position, int width) {
+        int code = 0;
+        for (int i = position; i < position + width; i++) {
+            if (code != 0 && bytes[i] != 0) {
+                return false;
+            }
+            code |= bytes[i];
+        }
+        return code == '\n' || code == '\r';
+    }
+
+    private static int bytesOfLineEnd(FileBytes file, InputOptions options) throws IOException {
+        String first = firstBytes(file);
+        if (first.matches("fffe0000|0000feff")) {
+            return 4;
+        }
+        if (first.matches("(fffe|feff).*")) {
+            return 2;
+        }
+        String encoding = first.startsWith("efbbbf")
+                ? ""
+                : options.encoding.map(Charset::name).orElse("");
+        return encoding.contains("UTF-32") ? 4 : encoding.contains("UTF-16") ? 2 : 1;
+    }
+
+    private static String firstBytes(FileBytes file) throws IOException {
+        return HexFormat.of().formatHex(file.readAt(0, 4));
+    }
+}

@@ -1,0 +1,116 @@
+package io.tidemark.cli.input;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hashes the first records of a file. Notes of loads store these hashes, so their definition must never change.
+ *
+ * <p>The last record of a file can still grow. So it joins the hash only when the next one arrives.
+ */
+public final class RecordHashes {
+    private final MessageDigest beforeLast = sha256();
+    private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+    private final List<String> milestones = new ArrayList<>();
+    private @Nullable InputRecord last;
+    private long count;
+
+    /** Returns the hash of some bytes. */
+    public static String of(Bytes bytes) {
+        MessageDigest hash = sha256();
+        hash.update(bytes.asByteBuffer());
+        return hex(hash);
+    }
+
+    public void add(InputRecord record) {
+        if (last != null) {
+            update(beforeLast, last.record());
+            if (Long.bitCount(count) == 1) {
+                milestones.add(beforeLast());
+            }
+        }
+        last = record;
+        count++;
+    }
+
+    /** Takes the last record again, because it has grown. */
+    public void replaceLast(InputRecord record) {
+        last = record;
+    }
+
+    public long count() {
+        return count;
+    }
+
+    public InputRecord last() {
+        return Objects.requireNonNull(last);
+    }
+
+    /** Returns the hash of all records. */
+    public String all() {
+        MessageDigest all = copy(beforeLast);
+        if (last != null) {
+            update(all, last.record());
+        }
+        return hex(all);
+    }
+
+    /** Returns the hash of all records but the last. */
+    public String beforeLast() {
+        return hex(copy(beforeLast));
+    }
+
+    /** Returns the hashes of the first 1, 2, 4, 8, … records, as far as another record follows them. */
+    public List<String> milestones() {
+        return List.copyOf(milestones);
+    }
+
+    private void update(MessageDigest hash, NewRecord record) {
+        update(hash, record.timestampMs());
+        update(hash, record.key());
+        update(hash, record.value());
+        update(hash, record.headers().size());
+        record.headers().forEach(header -> {
+            update(hash, Optional.of(Bytes.utf8(header.name())));
+            update(hash, header.value());
+        });
+    }
+
+    private void update(MessageDigest hash, Optional<Bytes> data) {
+        update(hash, data.map(Bytes::size).orElse(-1));
+        data.ifPresent(content -> hash.update(content.asByteBuffer()));
+    }
+
+    private void update(MessageDigest hash, long value) {
+        hash.update(number.putLong(0, value).array());
+    }
+
+    private static String hex(MessageDigest hash) {
+        return HexFormat.of().formatHex(hash.digest());
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+
+    private static MessageDigest copy(MessageDigest hash) {
+        try {
+            return (MessageDigest) hash.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("Java's SHA-256 can be copied", e);
+        }
+    }
+}
