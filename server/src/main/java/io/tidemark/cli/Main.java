@@ -133,6 +133,10 @@ public final class Main {
         return parser(named.isPresent() ? List.of(named.get()) : COMMANDS);
     }
 
+    static boolean isCommand(String name) {
+        return COMMANDS.stream().anyMatch(command -> hasName(command, name));
+    }
+
     private static boolean hasName(Class<?> type, String name) {
         Command command = type.getAnnotation(Command.class);
         return command.name().equals(name) || List.of(command.aliases()).contains(name);
@@ -211,7 +215,9 @@ public final class Main {
         }
         for (CommandLine command : parsed.asCommandLineList()) {
             for (ArgSpec option : command.getParseResult().matchedOptions()) {
-                if (option.originalStringValues().stream().anyMatch(String::isBlank)) {
+                // Only a separator can be a space or a tab.
+                boolean allowsBlank = option.paramLabel().equals("SEPARATOR");
+                if (option.originalStringValues().stream().anyMatch(allowsBlank ? String::isEmpty : String::isBlank)) {
                     throw new ParameterException(command, "blank value", option, "");
                 }
             }

@@ -1,5 +1,9 @@
 package io.tidemark.cli;
 
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.MissingParameterException;
@@ -10,6 +14,22 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Tells the user what is wrong with the arguments of a command. */
 final class UsageErrors {
+    /** The words of other tools, such as rpk and kcat, with the commands that do the same here. */
+    private static final Map<String, String> SYNONYMS = Map.ofEntries(
+            Map.entry("consume", "read"),
+            Map.entry("cat", "read"),
+            Map.entry("export", "read"),
+            Map.entry("produce", "write"),
+            Map.entry("import", "load"),
+            Map.entry("consumer-groups", "groups"),
+            Map.entry("ls", "list"),
+            Map.entry("rm", "delete"),
+            Map.entry("alter", "configure"),
+            Map.entry("alter-config", "configure"),
+            Map.entry("add-partitions", "configure"),
+            Map.entry("reset", "seek"),
+            Map.entry("reset-offsets", "seek"));
+
     private UsageErrors() {}
 
     /** Prints the reason and the usage, and returns the exit status. */
@@ -24,7 +44,9 @@ final class UsageErrors {
         if (problem instanceof UnmatchedArgumentException unmatched) {
             String word = unmatched.getUnmatched().get(0);
             boolean expectsCommand = !problem.getCommandLine().getSubcommands().isEmpty() && !word.startsWith("-");
-            return (expectsCommand ? "unknown command " : "unknown option ") + word;
+            return expectsCommand
+                    ? "unknown command " + word + suggestion(word, problem.getCommandLine())
+                    : "unknown option " + word;
         }
         if (problem instanceof MissingParameterException missing
                 && missing.getMissing().size() == 1
@@ -40,5 +62,20 @@ final class UsageErrors {
             }
         }
         return String.valueOf(problem.getMessage());
+    }
+
+    /** Looks among the commands of this level, and then of the top one: rpk has "topic consume". */
+    private static String suggestion(String typed, CommandLine parent) {
+        String word = typed.toLowerCase(Locale.ROOT);
+        Set<String> names = parent.getSubcommands().keySet();
+        Optional<String> synonym = Optional.ofNullable(SYNONYMS.get(word));
+        return synonym.filter(names::contains)
+                .or(() -> names.stream()
+                        .filter(name -> word.length() > 2 && (name.startsWith(word) || word.startsWith(name)))
+                        .findFirst())
+                .map(name -> parent.getCommandSpec().qualifiedName() + " " + name)
+                .or(() -> synonym.filter(Main::isCommand).map(name -> "tidemark " + name))
+                .map(command -> ". Did you mean \"" + command + "\"?")
+                .orElse("");
     }
 }

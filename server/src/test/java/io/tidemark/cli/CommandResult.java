@@ -3,11 +3,14 @@ package io.tidemark.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cli.client.Output;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The exit status and the output of a command of {@code tidemark} that ran in this process. */
@@ -18,6 +21,17 @@ public record CommandResult(int status, String out, String err) {
         StringWriter err = new StringWriter();
         int status = Main.run(List.of(words(command, arguments)), new Output(out), new PrintWriter(err));
         return new CommandResult(status, out.toString(StandardCharsets.UTF_8), err.toString());
+    }
+
+    /** Runs a command while standard input has these bytes. */
+    public static CommandResult withInput(byte[] input, Supplier<CommandResult> command) {
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream(input));
+        try {
+            return command.get();
+        } finally {
+            System.setIn(before);
+        }
     }
 
     /** Returns the command with its fields set from the arguments. Does not run it. */

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what all commands of {@code tidemark} share. */
 class MainIT {
@@ -42,6 +44,21 @@ class MainIT {
         assertThat(usage).startsWith("usage: tidemark COMMAND").contains("local, server", "audit", "completion");
         assertThat(CommandResult.of("remote", "--port", "1"))
                 .isEqualTo(new CommandResult(2, "", "tidemark: unknown command remote\n" + usage));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "consume, orders, tidemark read",
+        "produce, orders, tidemark write",
+        "topic, list, tidemark topics",
+        "topics, consume, tidemark read",
+        "groups, reset, tidemark groups seek"
+    })
+    void wordOfAnotherToolGetsASuggestion(String command, String argument, String meant) {
+        CommandResult result = CommandResult.of(command, argument);
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.err()).startsWith("tidemark: unknown command ").contains("Did you mean \"" + meant + "\"?\n");
     }
 
     @Test

@@ -3,48 +3,94 @@ package io.tidemark.cli.records;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
-/** Reads the end of one partition, and then its new records. Used by one thread at a time. */
+/** Reads one partition by offset: its last records, or those from an offset on. Used by one thread at a time. */
 final class PartitionTail {
+    /** How long a request waits for a new record. */
+    static final Duration WAIT = Duration.ofSeconds(15);
+
     private final ApiClient api;
     private final SourceOptions source;
+    private final Predicate<ReadRecord> selection;
     private final int partition;
     private final long start;
+    private final long highWatermark;
+    private final long end;
     private long next;
 
     /** The status is what the API says about the partition. */
-    PartitionTail(ApiClient api, SourceOptions source, JsonNode status) {
+    PartitionTail(ApiClient api, SourceOptions source, JsonNode status, Predicate<ReadRecord> selection) {
         this.api = api;
         this.source = source;
+        this.selection = selection;
         this.partition = status.path("partition_id").asInt();
         this.start = status.path("log_start_offset").asLong();
-        this.next = status.path(source.uncommitted ? "high_watermark" : "last_stable_offset")
+        this.highWatermark = status.path("high_watermark").asLong();
+        this.end = status.path(source.uncommitted ? "high_watermark" : "last_stable_offset")
                 .asLong();
+        this.next = end;
+    }
+
+    /** Returns the selected partitions, or all. Each begins at its end. */
+    static List<PartitionTail> of(ApiClient api, SourceOptions source, Predicate<ReadRecord> selection) {
+        String path = source.path() + "/partitions";
+        List<JsonNode> statuses = source.partitions.isEmpty()
+                ? api.list(path)
+                : source.partitions.stream()
+                        .distinct()
+                        .map(number -> api.json(ApiCall.get(path + "/" + number)))
+                        .toList();
+        return statuses.stream()
+                .map(status -> new PartitionTail(api, source, status, selection))
+                .toList();
+    }
+
+    /** Lets {@link #next} go on at this offset. */
+    void seek(long offset) {
+        if (offset < start || offset > highWatermark) {
+            throw new CommandFailure("Partition " + partition + " of " + source.topic + " begins at offset " + start
+                    + " and ends at " + highWatermark + ", so it has no offset " + offset + ".");
+        }
+        next = offset;
+    }
+
+    /** Returns where the partition ended when this reader was created. */
+    long end() {
+        return end;
+    }
+
+    boolean isAtEnd() {
+        return next >= end;
     }
 
     /** Returns the last records. Markers and aborted or compacted records use offsets too, so it may look further back. */
     List<ReadRecord> last(int count) {
         Deque<ReadRecord> found = new ArrayDeque<>();
-        long end = next;
-        for (long width = count; found.size() < count && end > start; width *= 4) {
-            long from = Math.max(start, end - width);
-            lastBetween(from, end, count - found.size()).descendingIterator().forEachRemaining(found::addFirst);
-            end = from;
+        long to = end;
+        for (long width = count; found.size() < count && to > start; width *= 4) {
+            long from = Math.max(start, to - width);
+            lastBetween(from, to, count - found.size()).descendingIterator().forEachRemaining(found::addFirst);
+            to = from;
         }
         return List.copyOf(found);
     }
 
-    private Deque<ReadRecord> lastBetween(long from, long end, int count) {
+    private Deque<ReadRecord> lastBetween(long from, long to, int count) {
         Deque<ReadRecord> found = new ArrayDeque<>();
-        for (long offset = from; offset < end; ) {
-            RecordPage page = fetch(offset, Map.of("limit", Long.toString(Math.min(end - offset, Integer.MAX_VALUE))));
-            page.records().stream().filter(record -> record.offset() < end).forEach(found::add);
+        for (long offset = from; offset < to; ) {
+            RecordPage page = fetch(offset, Map.of("limit", Long.toString(Math.min(to - offset, Integer.MAX_VALUE))));
+            page.records().stream()
+                    .filter(record -> record.offset() < to)
+                    .filter(selection)
+                    .forEach(found::add);
             while (found.size() > count) {
                 found.remove();
             }
@@ -57,7 +103,7 @@ final class PartitionTail {
     List<ReadRecord> next(Duration wait) {
         RecordPage page = fetch(next, Map.of("max_wait_ms", Long.toString(wait.toMillis())));
         next = page.fields().path("next_offset").asLong();
-        return page.records();
+        return page.records().stream().filter(selection).toList();
     }
 
     private RecordPage fetch(long offset, Map<String, String> more) {

@@ -11,10 +11,13 @@ import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,15 +28,18 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark read}: prints the records between two times. */
 @Command(
         name = "read",
-        description = "print exactly the records between two times",
+        description = "print exactly the records between two times, or from an offset",
         footer = {
             "  tidemark read packages --from 2026-05-20 --to 2026-05-21",
             "  tidemark read orders --from -1h --grep customer-41",
+            "  tidemark read orders --from 09:00 --follow",
+            "  tidemark read orders --partition 2 --offset 4711 --limit 1",
             "  tidemark read orders --order partition > orders.jsonl"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ReadCommand implements Runnable {
     private static final int PAGE_RECORDS = 20_000;
+    private static final Duration POLL_PAUSE = Duration.ofMillis(500);
 
     @Spec
     CommandSpec spec;
@@ -41,11 +47,16 @@ public final class ReadCommand implements Runnable {
     @Mixin
     RangeOptions range;
 
+    @Option(names = "--offset", paramLabel = "N", description = "begin at this offset of one partition")
+    Optional<Long> offset = Optional.empty();
+
     @Option(
-            names = "--grep",
-            paramLabel = "TEXT",
-            description = "only records whose key or value contains exactly this text")
-    Optional<String> grep = Optional.empty();
+            names = {"-f", "--follow"},
+            description = "go on with new records, until Ctrl-C or --limit")
+    boolean follow;
+
+    @Mixin
+    TextFilter filter;
 
     @Option(names = "--limit", paramLabel = "N", description = "at most this many records")
     long limit = Long.MAX_VALUE;
@@ -65,65 +76,105 @@ public final class ReadCommand implements Runnable {
     @Mixin
     ConnectionOptions connection;
 
+    private long gaps;
+
     @Override
     public void run() {
         if (limit < 1) {
             throw new ParameterException(spec.commandLine(), "--limit must be 1 or more");
         }
-        ObjectNode query = JsonNodeFactory.instance.objectNode().put("order", order);
-        range.parameters(times).forEach(query::put);
-        RecordPage.FORMATS.forEach(query::put);
-        grep.ifPresent(text -> query.put("contains", text));
-        ApiClient api = connection.connect();
-        RecordPrinter printer = new RecordPrinter(Output.of(spec), output.format, times.zone(), Terminal.showsOutput());
-        long count = 0;
-        long incomplete = 0;
-        try (Progress progress = new Progress(spec.commandLine().getErr())) {
-            Optional<CompletableFuture<byte[]>> next = Optional.of(request(api, query, limit));
-            while (next.isPresent()) {
-                RecordPage page = RecordPage.parse(CommandFailure.await(next.get()));
-                long read = count += page.records().size();
-                // The next page is on its way while this one is printed.
-                next = Optional.ofNullable(page.fields().path("next_page_token").textValue())
-                        .filter(token -> read < limit)
-                        .map(token -> request(api, query.put("page_token", token), limit - read));
-                progress.clear();
-                printer.print(page.records());
-                incomplete += reportGaps(page);
-                progress.show(() -> "reading: " + read + " records");
-            }
+        if (follow && range.to.isPresent()) {
+            throw new ParameterException(spec.commandLine(), "--follow has no end, so it cannot have --to");
         }
+        RecordPrinter printer = new RecordPrinter(Output.of(spec), output.format, times.zone(), Terminal.showsOutput());
+        long count = offset.isPresent() ? readFrom(offset.get(), printer) : readRange(printer);
         if (count == 0 && Terminal.showsErrors()) {
             spec.commandLine()
                     .getErr()
                     .println(
                             "No records. \"tidemark histogram " + range.source.topic + "\" shows when there are some.");
         }
-        if (incomplete > 0) {
+        if (gaps > 0) {
             throw new CommandFailure("The output is not complete.");
         }
     }
 
-    private CompletableFuture<byte[]> request(ApiClient api, ObjectNode query, long recordsLeft) {
-        ApiCall call = ApiCall.json(
-                        "POST",
-                        range.source.path() + "/records:read",
-                        query.put("limit", Math.min(recordsLeft, PAGE_RECORDS)))
-                .repeatable();
-        return CompletableFuture.supplyAsync(() -> api.bytes(call));
+    private long readFrom(long first, RecordPrinter printer) {
+        Predicate<ReadRecord> selection = range.selection(times).and(filter.selection());
+        List<PartitionTail> partitions = PartitionTail.of(connection.connect(), range.source, selection);
+        if (partitions.size() > 1) {
+            throw new CommandFailure("Each partition has its own offsets, so --offset needs one --partition.");
+        }
+        PartitionTail partition = partitions.get(0);
+        partition.seek(first);
+        printer.print(List.of());
+        long count = 0;
+        while (count < limit && (follow || !partition.isAtEnd())) {
+            List<ReadRecord> records = partition.next(follow ? PartitionTail.WAIT : Duration.ZERO).stream()
+                    .filter(record -> follow || record.offset() < partition.end())
+                    .limit(limit - count)
+                    .toList();
+            printer.print(records);
+            count += records.size();
+        }
+        return count;
     }
 
-    private int reportGaps(RecordPage page) {
-        List<String> gaps = new ArrayList<>();
-        for (JsonNode lost : page.fields().path("lost")) {
-            gaps.add("partition " + lost.path("partition_id") + ": the offsets from " + lost.path("from_offset")
+    private long readRange(RecordPrinter printer) {
+        ObjectNode query = JsonNodeFactory.instance.objectNode().put("order", order);
+        range.parameters(times).forEach(query::put);
+        RecordPage.FORMATS.forEach(query::put);
+        filter.certainPart().ifPresent(text -> query.put("contains", text));
+        if (follow) {
+            query.put("follow", true);
+        }
+        Predicate<ReadRecord> selection = filter.isExactInApi() ? record -> true : filter.selection();
+        ApiClient api = connection.connect();
+        long count = 0;
+        try (Progress progress = new Progress(spec.commandLine().getErr())) {
+            Optional<CompletableFuture<byte[]>> next = Optional.of(request(api, query, limit, Duration.ZERO));
+            while (next.isPresent()) {
+                RecordPage page = RecordPage.parse(CommandFailure.await(next.get()));
+                List<ReadRecord> records = page.records().stream()
+                        .filter(selection)
+                        .limit(limit - count)
+                        .toList();
+                long read = count += records.size();
+                Duration pause = page.fields().path("caught_up").asBoolean() ? POLL_PAUSE : Duration.ZERO;
+                // The next page is on its way while this one is printed.
+                next = Optional.ofNullable(page.fields().path("next_page_token").textValue())
+                        .filter(token -> read < limit)
+                        .map(token -> request(api, query.put("page_token", token), limit - read, pause));
+                progress.clear();
+                printer.print(records);
+                reportGaps(page.fields(), records);
+                if (!follow) {
+                    progress.show(() -> "reading: " + read + " records");
+                }
+            }
+        }
+        return count;
+    }
+
+    private CompletableFuture<byte[]> request(ApiClient api, ObjectNode query, long recordsLeft, Duration pause) {
+        long pageRecords = filter.isExactInApi() ? Math.min(recordsLeft, PAGE_RECORDS) : PAGE_RECORDS;
+        ApiCall call = ApiCall.json("POST", range.source.path() + "/records:read", query.put("limit", pageRecords))
+                .repeatable();
+        return CompletableFuture.supplyAsync(
+                () -> api.bytes(call), CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    private void reportGaps(JsonNode page, List<ReadRecord> records) {
+        List<String> found = new ArrayList<>();
+        for (JsonNode lost : page.path("lost")) {
+            found.add("partition " + lost.path("partition_id") + ": the offsets from " + lost.path("from_offset")
                     + " to " + lost.path("to_offset") + " were deleted during the read");
         }
-        page.records().stream()
+        records.stream()
                 .filter(record -> record.flags().contains("too_large"))
-                .forEach(record -> gaps.add("partition " + record.partition() + ": the record at offset "
+                .forEach(record -> found.add("partition " + record.partition() + ": the record at offset "
                         + record.offset() + " is too large for HTTP. Read it with a Kafka client."));
-        gaps.forEach(gap -> spec.commandLine().getErr().println("tidemark: " + gap));
-        return gaps.size();
+        found.forEach(gap -> spec.commandLine().getErr().println("tidemark: " + gap));
+        gaps += found.size();
     }
 }

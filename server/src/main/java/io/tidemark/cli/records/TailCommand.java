@@ -1,7 +1,5 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.cli.client.ApiCall;
-import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Output;
@@ -9,7 +7,6 @@ import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "tail",
         description = "print the records that were written last, and with -f also new ones",
-        footer = "  tidemark tail orders -n 20 -f")
+        footer = {"  tidemark tail orders -n 20 -f", "  tidemark tail app --grep error -i"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TailCommand implements Runnable {
     private static final int MAX_RECORDS = 100_000;
@@ -36,7 +33,6 @@ public final class TailCommand implements Runnable {
     /** Up to this many partitions have a waiting request each. More are polled in turn. */
     private static final int MAX_REQUESTS = 16;
 
-    private static final Duration WAIT = Duration.ofSeconds(15);
     private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
 
     @Spec
@@ -57,6 +53,9 @@ public final class TailCommand implements Runnable {
     boolean follow;
 
     @Mixin
+    TextFilter filter;
+
+    @Mixin
     RecordPrinter.FormatOption output;
 
     @Mixin
@@ -71,7 +70,7 @@ public final class TailCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "-n must be from 0 to 100000. For more records, use tidemark read");
         }
-        List<PartitionTail> partitions = partitions(connection.connect());
+        List<PartitionTail> partitions = PartitionTail.of(connection.connect(), source, filter.selection());
         RecordPrinter printer = new RecordPrinter(Output.of(spec), output.format, times.zone(), Terminal.showsOutput());
         printer.print(partitions.parallelStream()
                 .map(partition -> partition.last(count))
@@ -79,19 +78,6 @@ public final class TailCommand implements Runnable {
         if (follow) {
             follow(partitions, printer);
         }
-    }
-
-    private List<PartitionTail> partitions(ApiClient api) {
-        List<PartitionTail> partitions = new ArrayList<>();
-        if (source.partitions.isEmpty()) {
-            api.list(source.path() + "/partitions")
-                    .forEach(status -> partitions.add(new PartitionTail(api, source, status)));
-        }
-        source.partitions.stream()
-                .distinct()
-                .forEach(number -> partitions.add(new PartitionTail(
-                        api, source, api.json(ApiCall.get(source.path() + "/partitions/" + number)))));
-        return partitions;
     }
 
     /** Mixes two lists by time, from their ends. Each keeps its order. */
@@ -127,7 +113,7 @@ public final class TailCommand implements Runnable {
         while (!Thread.currentThread().isInterrupted()) {
             boolean isIdle = share.size() > 1;
             for (PartitionTail partition : share) {
-                List<ReadRecord> records = partition.next(share.size() == 1 ? WAIT : Duration.ZERO);
+                List<ReadRecord> records = partition.next(share.size() == 1 ? PartitionTail.WAIT : Duration.ZERO);
                 printer.print(records);
                 isIdle &= records.isEmpty();
             }

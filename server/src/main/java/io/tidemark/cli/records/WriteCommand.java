@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
             "It creates the topic if necessary. For a file with its own times, use tidemark load.",
             "",
             "  tidemark write orders '{\"item\":\"tea\"}' --key customer-41 --header source=web",
-            "  tail -F app.log | tidemark write app"
+            "  tail -F app.log | tidemark write app",
+            "  printf 'ann:tea\\nbob:\\n' | tidemark write drinks --key-separator : --tombstone"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class WriteCommand implements Runnable {
@@ -54,8 +55,8 @@ public final class WriteCommand implements Runnable {
     @Parameters(index = "1..*", paramLabel = "VALUE", description = "the value; several words are joined with spaces")
     List<String> words = new ArrayList<>();
 
-    @Option(names = "--key", paramLabel = "TEXT", description = "the key of each record")
-    Optional<String> key = Optional.empty();
+    @Mixin
+    LineFormat format;
 
     @Option(names = "--header", paramLabel = "NAME=TEXT", description = "a header of each record; may be repeated")
     Map<String, String> headers = new LinkedHashMap<>();
@@ -79,21 +80,29 @@ public final class WriteCommand implements Runnable {
 
     @Override
     public void run() {
+        format.validate(spec.commandLine(), !words.isEmpty());
         ObjectNode record = JsonNodeFactory.instance.objectNode();
-        key.ifPresent(text -> record.putObject("key").put("type", "STRING").put("data", text));
         headers.forEach((name, text) ->
                 record.withArray("headers").addObject().put("name", name).put("text", text));
         partition.ifPresent(number -> record.put("partition_id", number));
         time.ifPresent(
                 text -> record.put("timestamp", times.parse("--time", text).toString()));
         ApiClient api = connection.connect();
-        if (words.isEmpty()) {
+        if (readsLines()) {
             writeLines(api, record);
         } else {
             add(api, record, Bytes.utf8(String.join(" ", words)));
         }
         send(api);
         Output.of(spec).println("Wrote " + written + (written == 1 ? " record" : " records") + " to " + topic + ".");
+    }
+
+    private boolean readsLines() {
+        return words.isEmpty() && !format.needsNoInput();
+    }
+
+    private String place(long number) {
+        return readsLines() ? "line " + number : "The record";
     }
 
     /** Sends what it has whenever the input pauses, so that a slow stream is not held back. */
@@ -117,14 +126,29 @@ public final class WriteCommand implements Runnable {
         }
     }
 
-    private void add(ApiClient api, ObjectNode record, Bytes value) {
-        record.putObject("value").put("type", "BINARY").put("data", value.toByteArray());
+    private void add(ApiClient api, ObjectNode record, Bytes line) {
+        LineFormat.KeyAndValue content;
+        try {
+            content = format.parse(line, place(written + waiting.size() + 1));
+        } catch (CommandFailure e) {
+            // The user can then go on with this line.
+            send(api);
+            throw e;
+        }
+        put(record, "key", content.key());
+        put(record, "value", content.value());
         String json = record.toString();
         if (waiting.size() == MAX_REQUEST_RECORDS || waitingBytes + json.length() > MAX_REQUEST_BYTES) {
             send(api);
         }
         waiting.add(json);
         waitingBytes += json.length();
+    }
+
+    private static void put(ObjectNode record, String field, Optional<Bytes> data) {
+        data.ifPresentOrElse(
+                bytes -> record.putObject(field).put("type", "BINARY").put("data", bytes.toByteArray()),
+                () -> record.remove(field));
     }
 
     private void send(ApiClient api) {
@@ -200,9 +224,8 @@ public final class WriteCommand implements Runnable {
                 .min(Comparator.comparing(
                         i -> results.get(i).path("kafka_error").asText().equals("OPERATION_NOT_ATTEMPTED")));
         if (refused.isPresent()) {
-            throw new CommandFailure(
-                    (words.isEmpty() ? "line " + (written + refused.get() + 1) : "The record") + " was refused: "
-                            + results.get(refused.get()).path("message").asText());
+            throw new CommandFailure(place(written + refused.get() + 1) + " was refused: "
+                    + results.get(refused.get()).path("message").asText());
         }
     }
 }

@@ -7,10 +7,8 @@ import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.Main;
 import io.tidemark.cli.client.Output;
 import io.tidemark.testing.TidemarkServer;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,6 +25,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordCommandsIT {
     private static final Path SAMPLE = Path.of("../docs/sample/debian-packages.log");
@@ -187,6 +187,95 @@ class RecordCommandsIT {
     }
 
     @Test
+    void readBeginsAtAnOffsetOfOnePartition() {
+        run("topics", "create", "offsets", "--partitions=2", "retention.ms=-1");
+        write("a\nb\nc\nd\n".getBytes(UTF_8), "offsets", "--partition=1", "--time=2026-05-20");
+        run("write", "offsets", "e", "--partition=1", "--time=2026-05-22");
+        String[] second = {"offsets", "--partition=1", "--format=value"};
+
+        assertThat(run("read", with(second, "--offset=2"))).containsExactly("c", "d", "e");
+        assertThat(run("read", with(second, "--offset=1", "--limit=2"))).containsExactly("b", "c");
+        assertThat(run("read", with(second, "--offset=3", "--to=2026-05-21"))).containsExactly("d");
+        assertThat(run("read", with(second, "--offset=0", "--grep=E", "-i"))).containsExactly("e");
+        assertThat(run("read", with(second, "--offset=5"))).isEmpty();
+        assertThat(result("read", with(second, "--offset=6")).err()).contains("begins at offset 0 and ends at 5");
+        assertThat(result("read", "offsets", "--offset=0").err()).contains("--partition");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--from=2026-05-21", "--offset=1"})
+    void followingReadGoesOnWithNewRecords(String start) {
+        String topic = "follow" + start.charAt(2);
+        run("topics", "create", topic, "retention.ms=-1");
+        run("write", topic, "older", "--time=2026-05-20");
+        run("write", topic, "old", "--time=2026-05-22");
+        ByteArrayOutputStream seen = new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+                if (toString(UTF_8).equals("old\n") && run("read", topic).size() == 2) {
+                    run("write", topic, "new");
+                }
+            }
+        };
+
+        int status = Main.run(
+                List.of("read", topic, start, "--follow", "--limit=2", "--format=value", "--url=" + SERVER.url()),
+                new Output(seen),
+                new PrintWriter(new StringWriter()));
+
+        assertThat(seen.toString(UTF_8)).isEqualTo("old\nnew\n");
+        assertThat(status).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "tail"})
+    void grepFindsTheTextOfALoadedRow(String command, @TempDir Path directory) throws IOException {
+        String rows = "t,v\n2024-03-09,C:\\temp\n2024-03-10,\"say \"\"Ärger\"\"\"\n" + "2024-03-11,temp\n".repeat(30);
+        String topic = "rows-" + command;
+        run("load", topic, Files.writeString(directory.resolve("a.csv"), rows).toString());
+
+        assertThat(run(command, topic, "--grep", "C:\\temp"))
+                .singleElement()
+                .asString()
+                .contains("2024-03-09");
+        assertThat(run(command, topic, "--grep", "c:\\TEMP")).isEmpty();
+        assertThat(run(command, topic, "--grep", "c:\\TEMP", "-i")).hasSize(1);
+        assertThat(run(command, topic, "--grep", "\"ärger\"", "-i")).hasSize(1);
+        assertThat(run(command, topic, "--grep", "\"v\":\"say")).hasSize(1);
+        assertThat(run(command, topic, "--grep", "TEMP", "-i", command.equals("read") ? "--limit=3" : "-n3"))
+                .hasSize(3);
+    }
+
+    @Test
+    void linesHaveTheirOwnKeysAndCanBeTombstones() {
+        write("a\tx\ty\nb\t\n\tz\n".getBytes(UTF_8), "keys", "-K", "\t");
+        write("c::\nd::1\n".getBytes(UTF_8), "keys", "--key-separator=::", "--tombstone");
+        write("e\n".getBytes(UTF_8), "keys", "--tombstone");
+        write("not read\n".getBytes(UTF_8), "keys", "--tombstone", "--key=f");
+
+        assertThat(run("read", "keys"))
+                .map(line -> line.replaceAll(".*\"key\":|\\{\"type\":\"\\w+\",\"data\":|\"value\":|}", ""))
+                .containsExactly(
+                        "\"a\",\"x\\ty\"",
+                        "\"b\",\"\"",
+                        "null,\"z\"",
+                        "\"c\",null",
+                        "\"d\",\"1\"",
+                        "\"e\",null",
+                        "\"f\",null");
+    }
+
+    @Test
+    void lineWithoutTheSeparatorIsNamed() {
+        CommandResult result = withInput("a\t1\nb\nc\t3\n".getBytes(UTF_8), "write", "split", "-K", "\\t");
+
+        assertThat(result.err()).contains("line 2 does not have the separator", "Lines written: 1.");
+        assertThat(run("read", "split", "--format=value")).containsExactly("1");
+        assertThat(result("write", "split", "value", "--key=a", "--tombstone").status())
+                .isEqualTo(2);
+    }
+
+    @Test
     void wrongTimesAndTopicsGetAHint() {
         assertThat(result("read", "any", "--from=20260520").err()).contains("--from", "2026-05-20");
         assertThat(result("read", "any", "--from=now", "--to=-1h").err()).contains("must be after --from");
@@ -199,13 +288,7 @@ class RecordCommandsIT {
     }
 
     private static CommandResult withInput(byte[] input, String command, String... arguments) {
-        InputStream before = System.in;
-        System.setIn(new ByteArrayInputStream(input));
-        try {
-            return result(command, arguments);
-        } finally {
-            System.setIn(before);
-        }
+        return CommandResult.withInput(input, () -> result(command, arguments));
     }
 
     private static List<String> run(String command, String... arguments) {
