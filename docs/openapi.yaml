@@ -1365,7 +1365,8 @@ paths:
       summary: Read again from a time or an offset
       description: |
         With a timestamp, the group continues with the first record at or after this time, in all partitions of the
-        topic or in one. With an offset, it continues there in one partition. The group must have no members.
+        topic or in one. With an offset, it continues there in one partition. With `partitions`, it continues at the
+        offset of each entry. The group must have no members.
       requestBody:
         required: true
         content:
@@ -1379,6 +1380,15 @@ paths:
                 partition_id: {$ref: "#/components/schemas/PartitionId"}
                 timestamp: {$ref: "#/components/schemas/TimestampText"}
                 offset: {$ref: "#/components/schemas/Offset"}
+                partitions:
+                  type: array
+                  items:
+                    type: object
+                    required: [partition_id, offset]
+                    additionalProperties: false
+                    properties:
+                      partition_id: {$ref: "#/components/schemas/PartitionId"}
+                      offset: {$ref: "#/components/schemas/Offset"}
               examples:
                 - {topic_name: orders, timestamp: "2026-12-21T09:30:00Z"}
       responses:

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -86,6 +87,15 @@ final class ConsumerGroupHttpIT {
                             .status())
                     .isEqualTo(404);
             assertThat(api.get("/consumer-groups/none").status()).isEqualTo(404);
+            String entry = "{\"partition_id\":0,\"offset\":1}";
+            String listed = "{\"topic_name\":\"orders\",%s\"partitions\":[%s]}";
+            assertThat(Stream.of(
+                            listed.formatted("", entry),
+                            listed.formatted("", entry + "," + entry),
+                            listed.formatted("\"timestamp\":\"0\",", entry)))
+                    .map(body -> api.post("/consumer-groups/shop/offsets:reset", body)
+                            .status())
+                    .containsExactly(200, 400, 400);
             assertThat(api.post("/consumer-groups/shop/offsets:reset", "{\"topic_name\":\"orders\"}")
                             .status())
                     .isEqualTo(400);

@@ -56,6 +56,15 @@ public final class Listing {
         }
     }
 
+    /** Prints the sum of a table below it. In a pipe, the line goes to standard error. */
+    public void summarize(String text) {
+        if (isTable()) {
+            say(text);
+        } else {
+            spec.commandLine().getErr().println(Terminal.safe(text));
+        }
+    }
+
     /** Prints what a command has done. */
     public void say(String text) {
         Output.of(spec).println(Terminal.safe(text));

@@ -1,27 +1,25 @@
 package io.tidemark.cli.manage;
 
+import static io.tidemark.cli.manage.GroupOffsets.GROUPS;
+import static io.tidemark.cli.manage.GroupOffsets.path;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
-import io.tidemark.cli.client.ZoneOption;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code tidemark groups}. */
 @Command(
         name = "groups",
-        description = "list and describe consumer groups, show their lag, and move them to a time",
+        description = "list and describe consumer groups, show their lag, and move them to a time or an offset",
+        subcommands = GroupSeekCommand.class,
         footer = {
             "Only a server has consumer groups.",
             "",
@@ -30,8 +28,6 @@ import picocli.CommandLine.Parameters;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class GroupsCommand implements Runnable {
-    private static final String GROUPS = "/consumer-groups";
-
     @Mixin
     Listing listing;
 
@@ -61,46 +57,21 @@ public final class GroupsCommand implements Runnable {
 
     @Command(description = "show how far a group is behind in each partition")
     void lag(@Parameters(paramLabel = "GROUP") String group) {
-        listing.print(
-                connection.connect().list(path(group) + "/lags"),
-                "topic_name",
-                "partition_id",
-                "current_offset",
-                "log_end_offset",
-                "lag",
-                "client_id");
-    }
-
-    @Command(aliases = "create", description = "move a group without members to a time in a topic; creates the group")
-    void seek(
-            @Parameters(index = "0", paramLabel = "GROUP") String group,
-            @Parameters(index = "1", paramLabel = "TOPIC") String topic,
-            @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
-                    String time,
-            @Option(names = "--partition", paramLabel = "N", description = "only this partition")
-                    Optional<Integer> partition,
-            @Mixin ZoneOption times) {
-        ObjectNode body = JsonNodeFactory.instance
-                .objectNode()
-                .put("topic_name", topic)
-                .put("timestamp", SeekTarget.of(time, times));
-        partition.ifPresent(number -> body.put("partition_id", number));
-        List<JsonNode> offsets = new ArrayList<>();
-        connection
-                .connect()
-                .json(ApiCall.json("POST", path(group) + "/offsets:reset", body).repeatable())
-                .path("data")
-                .forEach(offsets::add);
-        listing.print(offsets, "topic_name", "partition_id", "offset");
+        ApiClient api = connection.connect();
+        List<JsonNode> lags = new GroupOffsets(group, api.list(path(group) + "/lags")).allLags(api);
+        listing.print(lags, "topic_name", "partition_id", "current_offset", "log_end_offset", "lag", "client_id");
+        long total = lags.stream().mapToLong(lag -> lag.path("lag").asLong()).sum();
+        long withoutCommit =
+                lags.stream().filter(lag -> lag.path("current_offset").isNull()).count();
+        listing.note("The group is " + PartitionRange.count(total) + " behind."
+                + (withoutCommit == 0
+                        ? ""
+                        : " Partitions without a commit, whose records all count: " + withoutCommit + "."));
     }
 
     @Command(description = "delete a group without members, and its offsets")
     void delete(@Parameters(paramLabel = "GROUP") String group) {
         connection.connect().bytes(ApiCall.delete(path(group)));
         listing.say("Deleted the group " + group + ".");
-    }
-
-    private static String path(String group) {
-        return GROUPS + "/" + ApiCall.encode(group);
     }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import java.util.List;
@@ -22,7 +23,8 @@ import picocli.CommandLine.Parameters;
 /** The command {@code tidemark topics}. */
 @Command(
         name = "topics",
-        description = "list, describe, create, configure and delete topics",
+        description = "list, describe, create, configure, trim and delete topics",
+        subcommands = TrimCommand.class,
         footer = {"  tidemark topics create orders --partitions 6 retention.ms=-1", "  tidemark topics describe orders"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -107,8 +109,15 @@ public final class TopicsCommand implements Runnable {
     }
 
     @Command(description = "delete a topic with all its records")
-    void delete(@Parameters(paramLabel = "TOPIC") String topic) {
-        connection.connect().bytes(ApiCall.delete(ApiCall.topicPath(topic)));
+    void delete(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
+        ApiClient api = connection.connect();
+        confirmation.require(() -> {
+            long records = PartitionRange.of(api, topic, Optional.empty()).stream()
+                    .mapToLong(PartitionRange::size)
+                    .sum();
+            return "Delete the topic " + topic + " with " + PartitionRange.count(records) + "?";
+        });
+        api.bytes(ApiCall.delete(ApiCall.topicPath(topic)));
         listing.say("Deleted the topic " + topic + ".");
     }
 }

@@ -1,9 +1,11 @@
 package io.tidemark.server.groups;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Tidemark;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.TimestampParser;
@@ -28,51 +30,75 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param partition empty for all partitions of the topic
  * @param timestampMs the group continues with the first record at or after this time
- * @param offset the group continues with this record. Either {@code offset} or {@code timestampMs} is present.
+ * @param offsets by partition, the record with which the group continues. Empty if there is a timestamp.
  */
 record GroupOffsetResetRequest(
-        String topic, Optional<Integer> partition, Optional<Long> timestampMs, Optional<Long> offset) {
+        String topic, Optional<Integer> partition, Optional<Long> timestampMs, Map<Integer, Long> offsets) {
 
     static GroupOffsetResetRequest read(String text) {
         JsonFieldReader body = JsonFieldReader.of(
-                "The body", StrictJsonMapper.read(text), List.of("topic_name", "partition_id", "timestamp", "offset"));
-        Optional<Integer> partition =
-                body.number("partition_id", 0, Integer.MAX_VALUE).map(Long::intValue);
+                "The body",
+                StrictJsonMapper.read(text),
+                List.of("topic_name", "partition_id", "timestamp", "offset", "partitions"));
+        Optional<Integer> partition = partitionId(body);
         Optional<Long> timestamp = body.value("timestamp")
                 .map(value -> TimestampParser.parse(value.asText())
                         .orElseThrow(() -> body.invalid("timestamp", TimestampParser.EXPECTED)));
         Optional<Long> offset = body.number("offset", 0, Long.MAX_VALUE);
-        if (timestamp.isPresent() == offset.isPresent() || (offset.isPresent() && partition.isEmpty())) {
+        Map<Integer, Long> offsets = listedOffsets(body);
+        boolean isClear = offsets.isEmpty()
+                ? timestamp.isPresent() != offset.isPresent() && (offset.isEmpty() || partition.isPresent())
+                : timestamp.isEmpty() && offset.isEmpty() && partition.isEmpty();
+        if (!isClear) {
             throw new HttpErrorException(
-                    new HttpError(40000, "Give either timestamp, or both partition_id and offset."));
+                    new HttpError(40000, "Give either timestamp, or both partition_id and offset, or partitions."));
         }
+        offset.ifPresent(next -> offsets.put(partition.orElseThrow(), next));
         return new GroupOffsetResetRequest(
-                body.required("topic_name", body.text("topic_name")), partition, timestamp, offset);
+                body.required("topic_name", body.text("topic_name")), partition, timestamp, offsets);
+    }
+
+    private static Map<Integer, Long> listedOffsets(JsonFieldReader body) {
+        Map<Integer, Long> offsets = new HashMap<>();
+        for (JsonNode node : body.list("partitions", HttpLimits.MAX_PARTITIONS)) {
+            JsonFieldReader entry =
+                    JsonFieldReader.of("partitions[" + offsets.size() + "]", node, List.of("partition_id", "offset"));
+            long offset = entry.required("offset", entry.number("offset", 0, Long.MAX_VALUE));
+            if (offsets.put(entry.required("partition_id", partitionId(entry)), offset) != null) {
+                throw entry.invalid("partition_id", "a partition that the list has only once");
+            }
+        }
+        return offsets;
+    }
+
+    private static Optional<Integer> partitionId(JsonFieldReader fields) {
+        return fields.number("partition_id", 0, Integer.MAX_VALUE).map(Long::intValue);
     }
 
     /** Moves the committed offsets of the group, and returns the new offsets. Fails if the group has members. */
     Map<TopicPartition, Long> apply(Admin admin, Tidemark tidemark, String groupId)
             throws ExecutionException, InterruptedException {
-        List<TopicPartition> partitions =
-                partition.map(only -> List.of(new TopicPartition(topic, only))).orElse(List.of());
-        if (partitions.isEmpty()) {
-            int count = admin.describeTopics(List.of(topic)).allTopicNames().get().values().stream()
-                    .mapToInt(found -> found.partitions().size())
-                    .sum();
-            partitions = IntStream.range(0, count)
-                    .mapToObj(number -> new TopicPartition(topic, number))
-                    .toList();
-        }
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        if (offset.isPresent()) {
-            partitions.forEach(each -> offsets.put(each, offset.get()));
-        } else {
-            offsets.putAll(offsetsAt(tidemark, partitions, timestampMs.orElseThrow()));
+        Map<TopicPartition, Long> targets = new HashMap<>();
+        offsets.forEach((number, next) -> targets.put(new TopicPartition(topic, number), next));
+        if (timestampMs.isPresent()) {
+            targets.putAll(offsetsAt(tidemark, partitions(admin), timestampMs.get()));
         }
         Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
-        offsets.forEach((each, next) -> committed.put(each, new OffsetAndMetadata(next)));
+        targets.forEach((each, next) -> committed.put(each, new OffsetAndMetadata(next)));
         admin.alterConsumerGroupOffsets(groupId, committed).all().get();
-        return offsets;
+        return targets;
+    }
+
+    private List<TopicPartition> partitions(Admin admin) throws ExecutionException, InterruptedException {
+        if (partition.isPresent()) {
+            return List.of(new TopicPartition(topic, partition.get()));
+        }
+        int count = admin.describeTopics(List.of(topic)).allTopicNames().get().values().stream()
+                .mapToInt(found -> found.partitions().size())
+                .sum();
+        return IntStream.range(0, count)
+                .mapToObj(number -> new TopicPartition(topic, number))
+                .toList();
     }
 
     /** Returns the offset of the first record at or after the time, or the end of a partition that has none. */
@@ -84,7 +110,7 @@ record GroupOffsetResetRequest(
                 .toList();
         List<ResultOrError<Long>> found =
                 tidemark.findOffsetsOrEnd(new ListOffsetsRequest(IsolationLevel.READ_UNCOMMITTED, false, queries));
-        Map<TopicPartition, Long> offsets = new HashMap<>();
+        Map<TopicPartition, Long> targets = new HashMap<>();
         for (int i = 0; i < partitions.size(); i++) {
             if (found.get(i) instanceof ResultOrError.Failure<Long> failure
                     && failure.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
@@ -92,8 +118,8 @@ record GroupOffsetResetRequest(
                 throw new HttpErrorException(
                         new HttpError(40400, failure.details().message()));
             }
-            offsets.put(partitions.get(i), HttpErrorConverter.valueOf(found.get(i)));
+            targets.put(partitions.get(i), HttpErrorConverter.valueOf(found.get(i)));
         }
-        return offsets;
+        return targets;
     }
 }

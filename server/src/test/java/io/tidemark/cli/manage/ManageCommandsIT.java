@@ -1,9 +1,13 @@
 package io.tidemark.cli.manage;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.UnreliableProxy;
+import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.testing.TidemarkServer;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -52,6 +56,94 @@ class ManageCommandsIT {
     }
 
     @Test
+    void groupIsMovedByOffsetsAndSaysHowFar() {
+        writeThreeDaysToTwoPartitions("moves");
+
+        assertThat(result("groups seek mover moves --by 1").err()).contains("There is no group");
+        assertThat(result("groups seek mover moves --offset 1").err()).contains("--partition");
+        assertThat(result("groups seek mover moves --offset 4 --partition 0").err())
+                .contains("ends at 3");
+        assertThat(run("groups seek mover moves --offset 2 --partition 1"))
+                .isEqualTo("{\"topic_name\":\"moves\",\"partition_id\":1,\"offset\":2,\"previous_offset\":null,"
+                        + "\"skipped\":2,\"read_again\":0}\n");
+        assertThat(result("groups seek mover moves --to 2026-05-21 --zone UTC --dry-run")
+                        .err())
+                .contains("would skip 1 record and read 1 record again");
+        assertThat(run("groups seek mover moves --by 2 --format table"))
+                .containsPattern("moves +0 +2 +2 +0\n")
+                .containsPattern("moves +1 +3 +2 +1 +0\n")
+                .contains("skips 3 records");
+        assertThat(result("groups seek mover moves --by -9").err()).contains("reads 5 records again");
+        assertThat(result("groups seek mover moves --by 1 --to latest").status())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void groupMovesOnceIfAnyAnswerIsLost() throws IOException {
+        writeThreeDays("lost");
+        for (int lost = 1; lost <= 4; lost++) {
+            run("groups seek loser lost --to earliest");
+            int chosen = lost;
+            try (UnreliableProxy proxy =
+                    new UnreliableProxy(SERVER.url().toString(), n -> n == chosen ? Fate.LOSE_ANSWER : Fate.FORWARD)) {
+                CommandResult.of("groups", "seek", "loser", "lost", "--by=1", "--url=" + proxy.url());
+                assertThat(proxy.requests()).isEqualTo(5);
+            }
+            assertThat(run("groups lag loser")).contains("\"current_offset\":1");
+        }
+    }
+
+    @Test
+    void lagCountsPartitionsWithoutACommit() {
+        writeThreeDaysToTwoPartitions("partly");
+        run("groups seek slow partly --offset 1 --partition 1");
+
+        assertThat(run("groups lag slow --format table"))
+                .containsPattern("partly +0 +3 +3\npartly +1 +1 +3 +2\n")
+                .contains("5 records behind", "without a commit");
+    }
+
+    @Test
+    void topicIsTrimmedBeforeATimeOrAnOffset() {
+        writeThreeDaysToTwoPartitions("old");
+
+        assertThat(result("topics trim old --before now --dry-run").err()).contains("Would delete 6 records");
+        assertThat(run("topics trim old --before 2026-05-21 --zone UTC --format table"))
+                .containsPattern("\n1 +1 +1 +2\n")
+                .contains("Deleted 2 records");
+        assertThat(result("topics trim old --before-offset 2").err()).contains("--partition");
+        assertThat(result("topics trim old --before-offset 9 --partition 0").err())
+                .contains("ends at 3");
+        assertThat(run("topics trim old --before-offset 0 --partition 0")).contains("\"deleted\":0");
+        run("topics trim old --before-offset 3 --partition 0");
+        assertThat(run("read old").lines()).hasSize(2).allMatch(line -> line.contains("\"partition_id\":1"));
+    }
+
+    @Test
+    void refusedTrimFails() {
+        run("topics create table cleanup.policy=compact");
+        run("write table x --key k");
+
+        assertThat(result("topics trim table --before-offset 1").err()).contains("was not trimmed");
+    }
+
+    @Test
+    void terminalIsAskedBeforeRecordsAreDeleted() {
+        writeThreeDays("precious");
+
+        assertThat(onTerminal("\n", "topics delete precious").err())
+                .startsWith("Delete the topic precious with 3 records? [y/N] ")
+                .contains("Nothing was deleted");
+        assertThat(onTerminal("", "topics trim precious --before-offset 2").status())
+                .isEqualTo(1);
+        assertThat(onTerminal("y\n", "topics trim precious --before-offset 1").out())
+                .contains("Deleted 1 record");
+        assertThat(run("read precious").lines()).hasSize(2);
+        assertThat(onTerminal("", "topics delete precious --yes"))
+                .isEqualTo(new CommandResult(0, "Deleted the topic precious.\n", ""));
+    }
+
+    @Test
     void subscriptionKeepsItsOtherSettingsAndIsMovedToATime() {
         writeThreeDays("bills");
         run("subscriptions create bills mail --function " + SERVER.url() + "/nothing --start latest --tries 7");
@@ -73,6 +165,22 @@ class ManageCommandsIT {
     private static void writeThreeDays(String topic) {
         run("topics create " + topic + " retention.ms=-1");
         IntStream.range(20, 23).forEach(day -> run("write " + topic + " x --zone UTC --time 2026-05-" + day));
+    }
+
+    private static void writeThreeDaysToTwoPartitions(String topic) {
+        run("topics create " + topic + " retention.ms=-1 --partitions 2");
+        IntStream.range(0, 6)
+                .forEach(i ->
+                        run("write %s x --zone UTC --time 2026-05-2%d --partition %d".formatted(topic, i / 2, i % 2)));
+    }
+
+    private static CommandResult onTerminal(String typed, String line) {
+        System.setProperty("tidemark.terminal", "inouterr");
+        try {
+            return CommandResult.withInput(typed.getBytes(UTF_8), () -> result(line));
+        } finally {
+            System.clearProperty("tidemark.terminal");
+        }
     }
 
     private static String run(String line) {

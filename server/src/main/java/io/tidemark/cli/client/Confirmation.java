@@ -1,0 +1,45 @@
+package io.tidemark.cli.client;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Asks a person at a terminal before records are deleted. A command includes it as a mixin. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class Confirmation {
+    @Spec(Spec.Target.MIXEE)
+    CommandSpec spec;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "do not ask, also on a terminal")
+    boolean yes;
+
+    /** Throws unless the answer is yes. Does not ask if input or output is redirected, as in a script. */
+    public void require(Supplier<String> question) {
+        if (yes || !(Terminal.givesInput() && Terminal.showsOutput() && Terminal.showsErrors())) {
+            return;
+        }
+        PrintWriter err = spec.commandLine().getErr();
+        err.print(Terminal.safe(question.get()) + " [y/N] ");
+        err.flush();
+        if (!answer().matches("(?i)\\s*y(es)?\\s*")) {
+            throw new CommandFailure("Nothing was deleted.");
+        }
+    }
+
+    private static String answer() {
+        try {
+            String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+            return line == null ? "" : line;
+        } catch (IOException e) {
+            throw new CommandFailure("The answer cannot be read: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.tidemark.cli.manage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Confirmation;
+import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.cli.input.TypedTimes;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** The command {@code tidemark topics trim}: deletes the beginning of partitions. */
+@Command(
+        name = "trim",
+        description = "delete the records before a time or an offset",
+        footer = {
+            "A partition keeps its first record at or after the time, and all that were written after that one.",
+            "",
+            "  tidemark topics trim orders --before -30d --dry-run",
+            "  tidemark topics trim orders --before-offset 5000 --partition 2"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class TrimCommand implements Runnable {
+    @Spec
+    CommandSpec spec;
+
+    @ParentCommand
+    TopicsCommand topics;
+
+    @Parameters(paramLabel = "TOPIC")
+    String topic;
+
+    @Option(
+            names = "--before",
+            paramLabel = "TIME",
+            description = "the first time that stays, such as " + TypedTimes.EXAMPLES)
+    Optional<String> before = Optional.empty();
+
+    @Option(
+            names = {"--offset", "--before-offset"},
+            paramLabel = "N",
+            description = "the first offset that stays")
+    Optional<Long> offset = Optional.empty();
+
+    @Option(names = "--partition", paramLabel = "N", description = "only this partition")
+    Optional<Integer> partition = Optional.empty();
+
+    @Option(names = "--dry-run", description = "only print what would be deleted")
+    boolean dryRun;
+
+    @Mixin
+    Confirmation confirmation;
+
+    @Mixin
+    ZoneOption times;
+
+    private record Cut(PartitionRange range, long before) {
+        long records() {
+            return before - range.start();
+        }
+
+        JsonNode row() {
+            return JsonNodeFactory.instance
+                    .objectNode()
+                    .put("topic_name", range.topic())
+                    .put("partition_id", range.partition())
+                    .put("log_start_offset", before)
+                    .put("deleted", records())
+                    .put("kept", range.end() - before);
+        }
+    }
+
+    @Override
+    public void run() {
+        if (before.isPresent() == offset.isPresent()) {
+            throw new ParameterException(spec.commandLine(), "give either --before or --before-offset");
+        }
+        Optional<Instant> time = before.map(text -> times.parse("--before", text));
+        ApiClient api = topics.connection.connect();
+        List<PartitionRange> ranges = PartitionRange.of(api, topic, partition);
+        offset.ifPresent(any -> PartitionRange.requireOne(ranges, "--before-offset"));
+        List<Cut> cuts = ranges.stream()
+                .map(range -> new Cut(
+                        range,
+                        time.map(first -> range.offsetAt(api, first))
+                                .orElseGet(() -> range.require(Math.max(range.start(), offset.orElseThrow())))))
+                .toList();
+        long deleted = cuts.stream().mapToLong(Cut::records).sum();
+        long kept = ranges.stream().mapToLong(PartitionRange::size).sum() - deleted;
+        String amount = PartitionRange.count(deleted) + " of " + topic;
+        if (!dryRun && deleted > 0) {
+            confirmation.require(() -> "Delete " + amount + ", and keep " + PartitionRange.count(kept) + "?");
+            delete(api, cuts);
+        }
+        topics.listing.print(
+                cuts.stream().map(Cut::row).toList(), "partition_id", "log_start_offset", "deleted", "kept");
+        topics.listing.summarize(
+                dryRun ? "Would delete " + amount + ". Nothing was changed." : "Deleted " + amount + ".");
+    }
+
+    private void delete(ApiClient api, List<Cut> cuts) {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        ArrayNode partitions = body.putArray("partitions");
+        cuts.forEach(cut -> partitions
+                .addObject()
+                .put("partition_id", cut.range().partition())
+                .put("before_offset", cut.before()));
+        JsonNode answer = api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + "/records:delete", body)
+                .repeatable());
+        for (JsonNode result : answer.path("data")) {
+            if (result.path("kafka_error_code").asInt() != 0) {
+                throw new CommandFailure("Partition " + result.path("partition_id") + " was not trimmed: "
+                        + result.path("message").asText());
+            }
+        }
+    }
+}
