@@ -154,9 +154,11 @@ public final class ApiClient {
                 if (status / 100 == 2) {
                     return answer.body();
                 }
-                if (isLast
-                        || !(TRY_AGAIN.contains(status) || (call.isRepeatable() && OUTCOME_UNKNOWN.contains(status)))) {
+                if (!(TRY_AGAIN.contains(status) || (call.isRepeatable() && OUTCOME_UNKNOWN.contains(status)))) {
                     throw refusal(answer);
+                }
+                if (isLast) {
+                    throw new ApiOutage(String.valueOf(refusal(answer).getMessage()));
                 }
             } catch (IOException e) {
                 if (isLast || !hasAnswered || !call.isRepeatable()) {
@@ -211,14 +213,14 @@ public final class ApiClient {
 
     private CommandFailure unreachable(IOException problem) {
         if (problem instanceof ConnectException || problem instanceof HttpConnectTimeoutException) {
-            return new CommandFailure("No server answers at " + base + ". Start one with \"tidemark local\" in another"
+            return new ApiOutage("No server answers at " + base + ". Start one with \"tidemark local\" in another"
                     + " terminal, or name one with --url or TIDEMARK_URL.");
         }
         if (problem instanceof SSLException handshake) {
             return new CommandFailure(trust.explain(base, handshake));
         }
         return hasAnswered
-                ? new CommandFailure("The connection to " + base + " broke (" + problem
+                ? new ApiOutage("The connection to " + base + " broke (" + problem
                         + "). The last request may have taken effect.")
                 : notTidemark();
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 
-/** Collects the records of a file in batches, and sends them while the file is read: one at a time for each partition. */
+/** Collects the records of a part in batches, and sends them while the file is read: one at a time for each partition. */
 final class BatchSender implements AutoCloseable {
     private static final int SENDERS = 8;
     private static final long MAX_BATCH_BYTES = 1_000_000;
@@ -23,27 +23,22 @@ final class BatchSender implements AutoCloseable {
     private static final int OBJECT_BYTES = 150;
 
     private final ExecutorService senders = Executors.newFixedThreadPool(SENDERS);
+    private final Part.Producer producer;
     private final List<Partition> partitions;
     private final long batchBytes;
-    private long records;
 
-    BatchSender(ApiClient api, TargetTopic topic, LoadNotes.Note note, Clock clock) {
-        this.partitions = IntStream.range(0, note.startOffsets().size())
-                .mapToObj(number -> new Partition(new PartitionWriter(api, topic, number, note, clock)))
+    BatchSender(ApiClient api, TargetTopic topic, Part.Producer producer, Clock clock) {
+        this.producer = producer;
+        this.partitions = IntStream.range(0, producer.startOffsets().size())
+                .mapToObj(number -> new Partition(new PartitionWriter(api, topic, number, producer, clock)))
                 .toList();
         long allowed = topic.number("max.message.bytes") - TargetTopic.OVERHEAD_BYTES;
         this.batchBytes = Math.min(Math.min(MAX_BATCH_BYTES, allowed), BUFFER_BYTES / partitions.size());
     }
 
-    /** Each run must choose the same partition, so only the key and the number of the record decide. */
-    void add(InputRecord input) {
-        int partition = input.record().partitionByKey(partitions.size()).orElse((int) (records % partitions.size()));
-        partitions.get(partition).add(input);
-        records++;
-    }
-
-    long records() {
-        return records;
+    /** Takes the record with this number in its file. */
+    void add(long number, InputRecord input) {
+        partitions.get(producer.partitionOf(number, input)).add(input);
     }
 
     /** Sends the rest, and returns how many records this run has written. */

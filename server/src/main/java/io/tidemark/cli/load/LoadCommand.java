@@ -3,30 +3,25 @@ package io.tidemark.cli.load;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
-import io.tidemark.cli.client.Progress;
-import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
-import io.tidemark.cli.input.InputFile;
 import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -35,16 +30,16 @@ import picocli.CommandLine.Spec;
         name = "load",
         description = "write CSV, TSV, JSON or log files to a topic, with their own times",
         footer = {
-            "It creates the topic if necessary. Run it again after a failure: it writes no record twice.",
+            "It creates the topic if necessary. Run it again after a failure, or when a log has grown: it writes no"
+                    + " record twice.",
             "",
             "  tidemark load packages docs/sample/debian-packages.log",
-            "  tidemark load orders orders.csv --time ordered_at --key customer --zone Europe/Berlin"
+            "  tidemark load orders orders.csv --time ordered_at --key customer --zone Europe/Berlin",
+            "  tidemark load app /var/log/app.log --follow",
+            "  kubectl logs --timestamps web-0 | tidemark load web -"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class LoadCommand implements Callable<Integer> {
-    /** A request to the API can have 4.5 MB of binary data. */
-    private static final long MAX_RECORD_BYTES = 4_400_000;
-
     @Spec
     CommandSpec spec;
 
@@ -55,7 +50,7 @@ public final class LoadCommand implements Callable<Integer> {
             index = "1..*",
             arity = "1..*",
             paramLabel = "FILE",
-            description = "a file, which may be packed with gzip")
+            description = "a file, which may be packed with gzip; or - for standard input")
     List<Path> files;
 
     @Mixin
@@ -64,7 +59,12 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(names = "--partitions", paramLabel = "N", description = "the number of partitions, if the topic is new")
     Optional<Integer> partitions = Optional.empty();
 
-    @Option(names = "--again", description = "load a file although one with this name and other records was loaded")
+    @Option(
+            names = {"-f", "--follow"},
+            description = "go on with new lines, also after a rotation, until Ctrl-C")
+    boolean follow;
+
+    @Option(names = "--again", description = "load a file although it repeats records of an earlier one with its name")
     boolean again;
 
     @Option(names = "--dry-run", description = "only check the files, and print what they contain")
@@ -73,122 +73,181 @@ public final class LoadCommand implements Callable<Integer> {
     @Mixin
     ConnectionOptions connection;
 
-    private final Clock clock = Clock.system(ZoneId.systemDefault());
+    private final Pace pace;
 
-    private record Checked(Path path, InputFile content) {
-        String name() {
-            return String.valueOf(path.getFileName());
-        }
+    public LoadCommand() {
+        this(Pace.real());
+    }
 
-        String fingerprint() {
-            return content.summary().fingerprint();
-        }
+    LoadCommand(Pace pace) {
+        this.pace = pace;
     }
 
     @Override
     public Integer call() {
-        Optional<ApiClient> api = dryRun ? Optional.empty() : Optional.of(connection.connect());
-        List<Checked> checked =
-                files.stream().map(file -> about(file, () -> check(file))).toList();
-        api.ifPresent(client -> load(client, checked));
+        if (files.stream().filter(SourceFile.STANDARD_INPUT::equals).count() > 1) {
+            throw new ParameterException(spec.commandLine(), "standard input (-) can be read only once");
+        }
+        Report report =
+                new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
+        FirstPass firstPass = new FirstPass(input, pace, report);
+        List<SourceFile> opened = new ArrayList<>();
+        try {
+            if (dryRun) {
+                checkAll(opened, firstPass, new LoadHistory());
+            } else if (follow) {
+                follow(connection.connect(), opened, firstPass);
+            } else {
+                load(connection.connect(), opened, firstPass);
+            }
+        } finally {
+            opened.forEach(SourceFile::close);
+        }
         return ExitCode.OK;
     }
 
-    private Checked check(Path path) {
-        InputFile file;
-        try (Progress progress = new Progress(spec.commandLine().getErr())) {
-            file = InputFile.check(
-                    bytes(path), input, clock, record -> progress.show(() -> "checking line " + record.line()));
+    private void load(ApiClient api, List<SourceFile> opened, FirstPass firstPass) {
+        Report report = firstPass.report();
+        Optional<Loader> existing = TargetTopic.find(api, topicName).map(topic -> loader(api, topic, report));
+        LoadHistory history = existing.map(loader -> loader.notes().history()).orElseGet(LoadHistory::new);
+        List<CheckedFile> checked = checkAll(opened, firstPass, history);
+        Loader loader = existing.orElseGet(() -> loader(api, create(api, checked, report), report));
+        List<Optional<Comparison>> plans = checked.stream()
+                .map(file -> Report.about(file.source().path(), () -> loader.plan(file)))
+                .toList();
+        for (int i = 0; i < checked.size(); i++) {
+            CheckedFile file = checked.get(i);
+            Optional<Comparison> plan = plans.get(i);
+            Path path = file.source().path();
+            report.written(
+                    files.size() == 1 ? "" : SourceFile.label(path) + ": ",
+                    topicName,
+                    Report.about(path, () -> write(loader, file, plan, firstPass)),
+                    file.hashes().count());
         }
-        InputSummary summary = file.summary();
-        if (summary.largestRecordBytes() > MAX_RECORD_BYTES) {
-            throw new InputException(
-                    summary.largestRecordLine(), "the record has more than 4.4 MB. Write it with a Kafka client.");
-        }
-        print(path + ": " + summary.format().name().toLowerCase(Locale.ROOT) + ", " + count(summary.records())
-                + " from " + Instant.ofEpochMilli(summary.minTimestampMs()) + " to "
-                + Instant.ofEpochMilli(summary.maxTimestampMs()));
-        print("  " + String.join("; ", summary.notes()));
-        return new Checked(path, file);
     }
 
-    private static FileBytes bytes(Path path) {
-        if (!Files.isRegularFile(path)) {
-            throw new InputException(Files.exists(path) ? "this is not a regular file." : "there is no such file.");
-        }
+    private static long write(Loader loader, CheckedFile file, Optional<Comparison> plan, FirstPass firstPass) {
         try {
-            FileChannel file = FileChannel.open(path);
-            return new FileBytes(String.valueOf(path.getFileName()), file, file.size());
-        } catch (IOException e) {
-            throw new InputException("the file cannot be read: " + e);
-        }
-    }
-
-    private void load(ApiClient api, List<Checked> checked) {
-        TargetTopic topic = TargetTopic.find(api, topicName).orElseGet(() -> create(api, checked));
-        LoadNotes notes = new LoadNotes(api, topic);
-        checked.stream()
-                .filter(file -> !notes.isFinished(file.fingerprint()))
-                .forEach(file -> about(file.path(), () -> {
-                    if (!again && notes.knowsOtherContent(file.name(), file.fingerprint())) {
-                        throw new CommandFailure(
-                                "A file with this name was loaded into " + topicName + " with other content or"
-                                        + " options. Nothing was written. With --again, all its records are added, also those that are there.");
-                    }
-                    topic.requireKeeps(file.content().summary(), clock.instant());
-                    return file;
-                }));
-        for (Checked file : checked) {
-            long written =
-                    notes.isFinished(file.fingerprint()) ? 0 : about(file.path(), () -> write(api, topic, notes, file));
-            long known = file.content().summary().records() - written;
-            print((checked.size() == 1 ? "" : file.path() + ": ") + "Wrote " + count(written) + " to " + topicName + "."
-                    + (known == 0 ? "" : " Already loaded: " + count(known) + "."));
-        }
-    }
-
-    private TargetTopic create(ApiClient api, List<Checked> checked) {
-        List<InputSummary> summaries =
-                checked.stream().map(file -> file.content().summary()).toList();
-        if (api.createTopic(topicName, partitions, TargetTopic.configsFor(summaries, clock.instant()))) {
-            print("Created the topic " + topicName + ". It keeps records of any age.");
-        }
-        return TargetTopic.find(api, topicName)
-                .orElseThrow(() ->
-                        new CommandFailure("The topic " + topicName + " is being deleted. Try again in a minute."));
-    }
-
-    private long write(ApiClient api, TargetTopic topic, LoadNotes notes, Checked file) {
-        long total = file.content().summary().records();
-        try (BatchSender sender = new BatchSender(api, topic, notes.begin(file.name(), file.fingerprint()), clock);
-                Progress progress = new Progress(spec.commandLine().getErr())) {
-            file.content().read(record -> {
-                sender.add(record);
-                progress.show(() -> "writing " + count(total) + ": " + sender.records() * 100 / total + " %");
-            });
-            long written = sender.finish();
-            notes.finish(file.fingerprint());
-            return written;
-        } catch (CommandFailure e) {
+            return loader.load(file, plan);
+        } catch (Loader.UndecidedException e) {
+            if (file.source().size() == file.bytes()) {
+                throw e;
+            }
+            // Another run has seen more of this file, and is writing it.
+            CheckedFile longer = firstPass.checkWholeLines(file.source());
+            if (longer.bytes() == file.bytes()) {
+                throw e;
+            }
+            return write(loader, longer, loader.plan(longer), firstPass);
+        } catch (CommandFailure | FileBytes.ChangedException e) {
             throw new CommandFailure(
                     e.getMessage() + " The same command continues this load, and writes no record twice.");
         }
     }
 
-    /** Adds the name of the file to a failure. */
-    private static <T> T about(Path file, Supplier<T> step) {
+    /** Opens all files before it reads one, so that a rotation meanwhile does not change what the names mean. */
+    private List<CheckedFile> checkAll(List<SourceFile> opened, FirstPass firstPass, LoadHistory history) {
+        files.forEach(path -> opened.add(Report.about(path, () -> SourceFile.open(path))));
+        List<CheckedFile> checked = new ArrayList<>();
+        for (SourceFile file : opened) {
+            // A log is empty after its rotation. Any other load without a record is a mistake.
+            boolean mayBeEmpty = !checked.isEmpty()
+                    || !file.equals(opened.get(opened.size() - 1))
+                    || opened.stream().anyMatch(any -> history.knows(any.name()));
+            Report.about(file.path(), () -> check(file, mayBeEmpty, firstPass, history))
+                    .ifPresent(checked::add);
+        }
+        return checked;
+    }
+
+    private static Optional<CheckedFile> check(
+            SourceFile file, boolean mayBeEmpty, FirstPass firstPass, LoadHistory history) {
+        file.awaitCopy();
         try {
-            return step.get();
-        } catch (InputException | FileBytes.ChangedException | CommandFailure e) {
-            throw new CommandFailure(file + ": " + e.getMessage());
+            CheckedFile checked = firstPass.check(file, history);
+            firstPass.report().content(checked);
+            return Optional.of(checked);
+        } catch (InputException.NoRecords e) {
+            if (!mayBeEmpty) {
+                throw e;
+            }
+            firstPass.report().print(SourceFile.label(file.path()) + ": no records");
+            return Optional.empty();
         }
     }
 
-    private static String count(long records) {
-        return String.format(Locale.ROOT, records == 1 ? "%,d record" : "%,d records", records);
+    /** Each file has a thread, because its parser waits for the next line. The first failure ends the command. */
+    private void follow(ApiClient api, List<SourceFile> opened, FirstPass firstPass) {
+        Report report = firstPass.report();
+        List<Optional<SourceFile>> sources = files.stream()
+                .map(path -> Report.about(path, () -> SourceFile.find(path)))
+                .toList();
+        sources.forEach(source -> source.ifPresent(opened::add));
+        TargetTopic topic = TargetTopic.find(api, topicName).orElseGet(() -> {
+            requireKnownOrPresent(sources, new LoadHistory());
+            return create(api, checkedSoFar(opened, firstPass), report);
+        });
+        List<Loader> loaders =
+                files.stream().map(path -> loader(api, topic, report)).toList();
+        requireKnownOrPresent(sources, loaders.get(0).notes().history());
+        ExecutorService threads = Executors.newFixedThreadPool(files.size());
+        try {
+            List<CompletableFuture<Path>> running = new ArrayList<>();
+            for (int i = 0; i < files.size(); i++) {
+                Follower follower = new Follower(files.get(i), firstPass, loaders.get(i));
+                Optional<SourceFile> source = sources.get(i);
+                Path path = files.get(i);
+                running.add(CompletableFuture.supplyAsync(
+                        () -> Report.about(path, () -> {
+                            follower.run(source);
+                            return path;
+                        }),
+                        threads));
+            }
+            while (!running.isEmpty()) {
+                CommandFailure.await(CompletableFuture.anyOf(running.toArray(CompletableFuture<?>[]::new)));
+                running.removeIf(work -> work.isDone() && !work.isCompletedExceptionally());
+            }
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
-    private void print(String line) {
-        spec.commandLine().getOut().println(Terminal.safe(line));
+    /** A log that was loaded before can be missing for a moment of its rotation. Another missing file is a mistake. */
+    private void requireKnownOrPresent(List<Optional<SourceFile>> sources, LoadHistory history) {
+        for (int i = 0; i < files.size(); i++) {
+            if (sources.get(i).isEmpty() && !history.knows(SourceFile.name(files.get(i)))) {
+                throw new CommandFailure(files.get(i) + ": there is no such file.");
+            }
+        }
+    }
+
+    /** Returns the files that can be read already. The followers report the problems of the others. */
+    private static List<CheckedFile> checkedSoFar(List<SourceFile> sources, FirstPass firstPass) {
+        return sources.stream()
+                .flatMap(file -> {
+                    try {
+                        return Stream.of(firstPass.checkWholeLines(file));
+                    } catch (InputException | FileBytes.ChangedException e) {
+                        return Stream.<CheckedFile>empty();
+                    }
+                })
+                .toList();
+    }
+
+    private Loader loader(ApiClient api, TargetTopic topic, Report report) {
+        return new Loader(api, topic, again, pace, report);
+    }
+
+    private TargetTopic create(ApiClient api, List<CheckedFile> checked, Report report) {
+        List<InputSummary> summaries =
+                checked.stream().map(CheckedFile::summary).toList();
+        if (api.createTopic(topicName, partitions, TargetTopic.configsFor(summaries, pace.now()))) {
+            report.print("Created the topic " + topicName + ". It keeps records of any age.");
+        }
+        return TargetTopic.find(api, topicName)
+                .orElseThrow(() ->
+                        new CommandFailure("The topic " + topicName + " is being deleted. Try again in a minute."));
     }
 }

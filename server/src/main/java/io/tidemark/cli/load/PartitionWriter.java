@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Writes the records of a file that belong to one partition. Used by one thread at a time.
+ * Writes the records of a part that belong to one partition. Used by one thread at a time.
  *
  * <p>The sequence of a record is its number in the partition. So the partition refuses a record that another run, or
  * a late request, has already stored. The stored batches then show where to go on.
@@ -28,26 +28,24 @@ final class PartitionWriter {
     /** A partition forgets an idle producer after a day, and then accepts any sequence. */
     private static final Duration MAX_PAUSE = Duration.ofHours(1);
 
-    private static final int FETCH_BYTES = 2 << 20;
-
     private final ApiClient api;
     private final String path;
-    private final LoadNotes.Note note;
+    private final Part.Producer producer;
     private final Clock clock;
 
-    /** Below this offset, the partition has exactly {@link #stored} records of the file. */
+    /** Below this offset, the partition has exactly {@link #stored} records of the part. */
     private long knownOffset;
 
     private long stored;
     private long written;
     private Instant checkedAt = Instant.EPOCH;
 
-    PartitionWriter(ApiClient api, TargetTopic topic, int partition, LoadNotes.Note note, Clock clock) {
+    PartitionWriter(ApiClient api, TargetTopic topic, int partition, Part.Producer producer, Clock clock) {
         this.api = api;
         this.path = topic.partitionPath(partition);
-        this.note = note;
+        this.producer = producer;
         this.clock = clock;
-        this.knownOffset = note.startOffsets().get(partition);
+        this.knownOffset = producer.startOffsets().get(partition);
     }
 
     /** Returns the request that appends one batch. */
@@ -72,7 +70,8 @@ final class PartitionWriter {
             try {
                 send(rest);
             } catch (ApiRefusal e) {
-                if (e.is("OUT_OF_ORDER_SEQUENCE_NUMBER")) {
+                // A newer epoch shows that another run has finished this part, and has begun the next one.
+                if (e.is("OUT_OF_ORDER_SEQUENCE_NUMBER") || e.is("INVALID_PRODUCER_EPOCH")) {
                     findStored();
                 }
                 if (stored == before) {
@@ -89,7 +88,7 @@ final class PartitionWriter {
         JsonNode answer = api.json(append(
                 path + "/records",
                 records.stream().map(InputRecord::record).toList(),
-                Optional.of(new ProducerIdAndSequence(note.producerId(), note.producerEpoch(), sequence))));
+                Optional.of(new ProducerIdAndSequence(producer.id(), producer.epoch(), sequence))));
         knownOffset = answer.path("last_offset").asLong() + 1;
         stored += records.size();
         written += records.size();
@@ -99,30 +98,14 @@ final class PartitionWriter {
     /** Counts the records of this load in the batches that this writer has not seen. */
     private void findStored() {
         checkedAt = clock.instant();
-        JsonNode partition = api.json(ApiCall.get(path));
-        if (partition.path("log_start_offset").asLong() > knownOffset) {
+        StoredPart batches = new StoredPart(api, path, producer, knownOffset);
+        if (batches.isPartlyDeleted()) {
             throw new CommandFailure("The topic has deleted records since this load began, so it is not clear which are"
                     + " stored. Load into a new topic.");
         }
-        while (knownOffset < partition.path("high_watermark").asLong()) {
-            Bytes batches = Bytes.wrap(
-                    api.bytes(ApiCall.get(path + "/records?offset=" + knownOffset + "&max_bytes=" + FETCH_BYTES)
-                            .withHeader("Accept", "application/octet-stream")));
-            if (batches.isEmpty()) {
-                throw new CommandFailure("The topic was compacted since this load began. Load into a new topic.");
-            }
-            count(batches);
+        for (Optional<StoredBatch> batch = batches.next(); batch.isPresent(); batch = batches.next()) {
+            stored += batch.get().offsetCount();
         }
-    }
-
-    private void count(Bytes batches) {
-        for (Bytes rest = batches; !rest.isEmpty(); ) {
-            StoredBatch batch = StoredBatch.at(rest.asByteBuffer().getLong(), rest);
-            if (batch.producerId().equals(Optional.of(note.producerId()))) {
-                stored += batch.offsetCount();
-            }
-            knownOffset = batch.lastOffset() + 1;
-            rest = rest.part(batch.sizeBytes(), Integer.MAX_VALUE);
-        }
+        knownOffset = batches.offset();
     }
 }

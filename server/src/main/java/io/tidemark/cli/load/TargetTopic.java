@@ -30,7 +30,7 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
             configs.put("message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
         }
         long batchBytes =
-                files.stream().mapToLong(InputSummary::largestRecordBytes).max().orElseThrow() + OVERHEAD_BYTES;
+                files.stream().mapToLong(InputSummary::largestRecordBytes).max().orElse(0) + OVERHEAD_BYTES;
         if (batchBytes > DEFAULT_MAX_BATCH_BYTES) {
             configs.put("max.message.bytes", Long.toString(batchBytes));
         }

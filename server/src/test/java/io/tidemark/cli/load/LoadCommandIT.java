@@ -105,11 +105,12 @@ class LoadCommandIT {
 
     @Test
     void changedFileNeedsAgain() throws IOException {
-        load("grown", lines(2));
+        load("changed", lines(2));
+        Path file = Files.writeString(lines(3), Files.readString(lines(3)).replace("line 0", "edited"));
 
-        assertThat(load("grown", lines(3)).err()).contains("--again");
-        assertThat(values("grown", 0)).hasSize(2);
-        assertThat(load("grown", lines(3), "--again").out()).contains("Wrote 3 records");
+        assertThat(load("changed", file).err()).contains("--again");
+        assertThat(values("changed", 0)).hasSize(2);
+        assertThat(load("changed", file, "--again").out()).contains("Wrote 3 records");
     }
 
     @Test

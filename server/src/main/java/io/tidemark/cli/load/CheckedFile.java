@@ -1,0 +1,37 @@
+package io.tidemark.cli.load;
+
+import io.tidemark.cli.input.InputFile;
+import io.tidemark.cli.input.InputRecord;
+import io.tidemark.cli.input.InputSummary;
+import io.tidemark.cli.input.RecordHashes;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What the first pass has checked of a file.
+ *
+ * @param bytes how much of the file that is
+ * @param growth how its last record can still change
+ */
+record CheckedFile(SourceFile source, InputFile content, long bytes, LastValue.Growth growth) {
+    /** Takes the records of a file. The first one has the number 1. */
+    interface RecordSink {
+        void accept(long number, InputRecord record);
+    }
+
+    String name() {
+        return source.name();
+    }
+
+    InputSummary summary() {
+        return content.summary();
+    }
+
+    RecordHashes hashes() {
+        return summary().hashes();
+    }
+
+    void read(RecordSink sink) {
+        AtomicLong number = new AtomicLong();
+        content.read(record -> sink.accept(number.incrementAndGet(), record));
+    }
+}

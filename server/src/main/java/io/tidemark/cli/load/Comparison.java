@@ -1,0 +1,117 @@
+package io.tidemark.cli.load;
+
+import io.tidemark.cli.input.InputRecord;
+import io.tidemark.cli.input.InputSummary;
+import io.tidemark.cli.input.RecordHashes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Compares a file with the notes: finds the longest loaded file that it begins with. */
+final class Comparison {
+    private final CheckedFile file;
+    private final LoadHistory history;
+    private final List<Part> candidates;
+    private final Map<String, Part.Producer> wholeFiles;
+    private final Optional<Part> namesake;
+    private final boolean isNameKnown;
+    private final RecordHashes hashes = new RecordHashes();
+    private Optional<Part> loaded = Optional.empty();
+    private InputSummary.Builder newRecords = new InputSummary.Builder();
+    private long firstTimestampMs;
+    private boolean beginsWithNamesake;
+    private boolean overlapsNamesake;
+
+    /** Reads the file, unless the notes show that no loaded file has anything to do with it. */
+    Comparison(CheckedFile file, LoadHistory history) {
+        this.file = file;
+        this.history = history;
+        this.candidates = candidates();
+        this.wholeFiles = Map.copyOf(history.wholeFiles());
+        this.namesake = history.lastLoad(file.name()).flatMap(LoadHistory.LastLoad::part);
+        this.isNameKnown = history.lastLoad(file.name()).isPresent();
+        if (!candidates.isEmpty() || !wholeFiles.isEmpty() || namesake.isPresent()) {
+            Map<Long, List<Part>> byRecords = candidates.stream()
+                    .collect(Collectors.groupingBy(part -> part.to().records()));
+            file.read((number, record) -> take(record, byRecords.getOrDefault(number, List.of())));
+        }
+    }
+
+    private List<Part> candidates() {
+        return history.parts().stream()
+                .filter(part -> !part.differsFrom(file.hashes()))
+                .toList();
+    }
+
+    private void take(InputRecord record, List<Part> endingHere) {
+        hashes.add(record);
+        newRecords.accept(record);
+        Part.Producer producer = wholeFiles.isEmpty() ? null : wholeFiles.get(hashes.all());
+        if (producer != null) {
+            beginsWith(Part.of(
+                    Optional.empty(), hashes, LastValue.Growth.of(file.summary().format(), true), producer));
+        }
+        for (Part part : endingHere) {
+            if (part.to().matches(hashes)) {
+                beginsWith(part);
+            }
+        }
+        namesake.ifPresent(part -> overlapsNamesake |= isEndOf(part.to(), record));
+    }
+
+    private void beginsWith(Part part) {
+        loaded = Optional.of(part);
+        beginsWithNamesake |= loaded.equals(namesake);
+        newRecords = new InputSummary.Builder();
+        part.to().last().gain(hashes.last()).ifPresent(newRecords);
+    }
+
+    /** A new log can repeat the last line of the old one in its first moment, so such a line proves nothing. */
+    private boolean isEndOf(Prefix other, InputRecord record) {
+        long timestampMs = record.record().timestampMs();
+        if (hashes.count() == 1) {
+            firstTimestampMs = timestampMs;
+        }
+        boolean isAtSamePlace = hashes.count() == other.records();
+        return ((isAtSamePlace || timestampMs != firstTimestampMs)
+                        && other.last().isValueOf(record))
+                || (isAtSamePlace && hashes.count() > 2 && hashes.beforeLast().equals(other.hashBeforeLast()));
+    }
+
+    /** Returns whether a note that was read since may change the result. */
+    boolean isOutdated() {
+        return !candidates.equals(candidates()) || !wholeFiles.equals(history.wholeFiles());
+    }
+
+    /** Returns the last part of the longest loaded file that this one begins with. It may be unfinished. */
+    Optional<Part> loaded() {
+        return loaded;
+    }
+
+    /** Returns the summary of what follows {@link #loaded}. */
+    InputSummary newRecords() {
+        return loaded.isEmpty()
+                ? file.summary()
+                : newRecords.build(file.summary().format(), List.of());
+    }
+
+    /** Returns the parts that may have all new records, because this file is an older copy of theirs. */
+    List<Part> longerParts() {
+        return history.childrenOf(loaded.map(Part::to)).stream()
+                .filter(part -> part.mayContainEndOf(file.hashes()))
+                .toList();
+    }
+
+    /**
+     * Returns whether the file seems to be an edited form of the last one with its name, or to be read with other
+     * options. A log that has begun anew is not, because it shares no records with the old one.
+     */
+    boolean repeatsNamesake() {
+        if (namesake.isEmpty()) {
+            // A note of release 7f21046a has too little to tell the two cases apart.
+            return loaded.isEmpty() && isNameKnown;
+        }
+        return !beginsWithNamesake && (overlapsNamesake || namesake.get().sharesBeginningWith(file.hashes()));
+    }
+}

@@ -1,0 +1,137 @@
+package io.tidemark.cli.load;
+
+import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.input.InputException;
+import io.tidemark.cli.input.InputFile;
+import io.tidemark.cli.input.InputFormat;
+import io.tidemark.cli.input.InputOptions;
+import io.tidemark.cli.input.InputSummary;
+import io.tidemark.cli.input.LineEnds;
+import java.io.IOException;
+import java.time.Duration;
+
+/**
+ * Checks a file. A last line without an end belongs to a finished file, but not to one whose writer is in the middle
+ * of that line. Only the signs of a writer tell the two apart.
+ */
+record FirstPass(InputOptions options, Pace pace, Report report) {
+    /** A file that has not changed for so long has no writer in the middle of a line. */
+    static final Duration AT_REST = Duration.ofMinutes(1);
+
+    /** A file that has just changed is watched for so long. */
+    private static final Duration WATCH = Duration.ofSeconds(1);
+
+    private static final Duration WATCH_STEP = Duration.ofMillis(50);
+
+    /** A request to the API can have 4.5 MB of binary data. */
+    private static final long MAX_RECORD_BYTES = 4_400_000;
+
+    /** Checks the file as it is now. Leaves out a last line that is probably being written, and says so. */
+    CheckedFile check(SourceFile file, LoadHistory history) {
+        long size = file.size();
+        long wholeLines = sizeOfWholeLines(file, size);
+        if (wholeLines == size) {
+            return check(file, size, true);
+        }
+        boolean isFresh = !pace.hasPassed(AT_REST, file.modified());
+        if (isFresh && (history.hasGrown(file.name(), size) || grows(file, size))) {
+            CheckedFile checked = checkWholeLines(file);
+            if (checked.bytes() < file.size()) {
+                report.warn(
+                        file.path(),
+                        "the last line has no end yet. A later load writes it, when it has one or the file has not"
+                                + " changed for a minute.");
+            }
+            return checked;
+        }
+        return checkAll(file, size, isFresh || history.knows(file.name()));
+    }
+
+    /** Checks a file that nobody will complete. A last line that was cut off and cannot be read is left out. */
+    CheckedFile checkEnded(SourceFile file) {
+        return checkAll(file, file.size(), true);
+    }
+
+    /** Checks a file that has a writer, up to its last line end. */
+    CheckedFile checkWholeLines(SourceFile file) {
+        long size = file.size();
+        long wholeLines = sizeOfWholeLines(file, size);
+        try {
+            return check(file, wholeLines, true);
+        } catch (InputException e) {
+            // A JSON document is not made of lines, and shows itself whether it is complete.
+            if (wholeLines < size) {
+                CheckedFile all = checkOrThrow(file, size, false, e);
+                if (all.summary().format() == InputFormat.JSON) {
+                    return all;
+                }
+            }
+            throw e;
+        }
+    }
+
+    private CheckedFile checkAll(SourceFile file, long size, boolean mayBeCut) {
+        long wholeLines = sizeOfWholeLines(file, size);
+        try {
+            return check(file, size, wholeLines == size);
+        } catch (InputException e) {
+            if (!mayBeCut || wholeLines == size) {
+                throw e;
+            }
+            CheckedFile checked = checkOrThrow(file, wholeLines, true, e);
+            report.warn(
+                    file.path(),
+                    "the last line has no end and cannot be read yet, so it is left out. A later load writes it when"
+                            + " it is complete. The reason is: " + e.getMessage());
+            return checked;
+        }
+    }
+
+    private CheckedFile checkOrThrow(SourceFile file, long size, boolean isLineEnd, InputException firstProblem) {
+        try {
+            return check(file, size, isLineEnd);
+        } catch (InputException e) {
+            throw firstProblem;
+        }
+    }
+
+    private CheckedFile check(SourceFile file, long size, boolean isLineEnd) {
+        InputFile content;
+        try (Progress progress = report.progress()) {
+            content = InputFile.check(
+                    file.firstBytes(size),
+                    options,
+                    pace.clock(),
+                    record -> progress.show(() -> "checking line " + record.line()));
+        }
+        requireFitsRequest(content.summary());
+        return new CheckedFile(
+                file, content, size, LastValue.Growth.of(content.summary().format(), isLineEnd));
+    }
+
+    static void requireFitsRequest(InputSummary summary) {
+        if (summary.largestRecordBytes() > MAX_RECORD_BYTES) {
+            throw new InputException(
+                    summary.largestRecordLine(), "the record has more than 4.4 MB. Write it with a Kafka client.");
+        }
+    }
+
+    private boolean grows(SourceFile file, long size) {
+        // The time of a file can be in the future, so the number of steps has a limit too.
+        for (long i = 0; i < WATCH.dividedBy(WATCH_STEP) && !pace.hasPassed(WATCH, file.modified()); i++) {
+            if (file.size() != size) {
+                break;
+            }
+            pace.sleep(WATCH_STEP);
+        }
+        return file.size() != size;
+    }
+
+    long sizeOfWholeLines(SourceFile file, long size) {
+        try {
+            return LineEnds.sizeOfWholeLines(file.firstBytes(size), options);
+        } catch (IOException e) {
+            throw SourceFile.unreadable(e);
+        }
+    }
+}

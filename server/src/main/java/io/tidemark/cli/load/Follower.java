@@ -1,0 +1,255 @@
+package io.tidemark.cli.load;
+
+import io.tidemark.cli.client.ApiOutage;
+import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.input.FileBytes;
+import io.tidemark.cli.input.InputException;
+import io.tidemark.cli.input.InputFormat;
+import io.tidemark.cli.input.LineEnds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps loading a log, over its rotations. It keeps no position: whenever something unusual happens, it loads the files
+ * again, and the notes say what is new. A start after a kill does the same.
+ */
+final class Follower {
+    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration LOOK_FOR_ROTATED = Duration.ofSeconds(5);
+    private static final Duration AFTER_OUTAGE = Duration.ofSeconds(5);
+
+    /** A file up to this size may have only its banner or header so far. */
+    private static final long YOUNG_FILE_BYTES = 16 << 10;
+
+    private final Path path;
+    private final FirstPass firstPass;
+    private final Loader loader;
+    private final LoadHistory history;
+    private final Pace pace;
+    private final Report report;
+    private final RotatedFiles rotated;
+    private final Set<List<Object>> loadedStates = new HashSet<>();
+    private Instant lookedAt = Instant.EPOCH;
+    private boolean hasReportedContent;
+    private String lastWarning = "";
+
+    /** What was last seen of the open file, and since when. */
+    private List<Object> state = List.of();
+
+    private Instant changedAt = Instant.EPOCH;
+
+    Follower(Path path, FirstPass firstPass, Loader loader) {
+        this.path = path;
+        this.firstPass = firstPass;
+        this.loader = loader;
+        this.history = loader.notes().history();
+        this.pace = firstPass.pace();
+        this.report = firstPass.report();
+        this.rotated = new RotatedFiles(path);
+    }
+
+    /** Returns only at the end of a pipe. Closes the file. */
+    void run(Optional<SourceFile> first) {
+        if (history.firstSeen(SourceFile.name(path)).isEmpty()) {
+            Instant modified = first.map(SourceFile::modified).orElseGet(pace::now);
+            loader.notes().write(LoadHistory.seenNote(SourceFile.name(path), modified));
+        }
+        for (Optional<SourceFile> next = first; ; next = SourceFile.find(path)) {
+            if (next.isEmpty()) {
+                attempt(() -> loadRotated(Optional.empty()));
+                pace.sleep(POLL);
+                continue;
+            }
+            try (SourceFile file = next.get()) {
+                followToItsEnd(file);
+                if (file.isPipe()) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private void followToItsEnd(SourceFile file) {
+        state = List.of();
+        while (!hasEnded(file)) {
+            attempt(() -> follow(file));
+        }
+        file.awaitCopy();
+        while (!attempt(() -> loadEnded(file))) {
+            pace.sleep(POLL);
+        }
+    }
+
+    /** Returns whether the step has succeeded. Throws unless another attempt can succeed. */
+    private boolean attempt(Runnable step) {
+        try {
+            step.run();
+            return true;
+        } catch (FileBytes.ChangedException e) {
+            pace.sleep(POLL);
+        } catch (ApiOutage e) {
+            warnOnce(e.getMessage() + " The load goes on when the server answers.");
+            pace.sleep(AFTER_OUTAGE);
+        }
+        return false;
+    }
+
+    /** Loads the file, and returns when it must be looked at from its beginning again. */
+    private void follow(SourceFile file) {
+        List<Object> checkedState = state;
+        loadRotated(Optional.of(file));
+        Optional<CheckedFile> checked = loadWholeLines(file);
+        Optional<Prefix> end = checked.filter(this::growsByLines).flatMap(this::loadedPrefix);
+        if (end.isPresent()) {
+            try (Progress progress = report.progress()) {
+                new GrowingEnd(checked.orElseThrow(), end.get(), loader, pace, progress).follow(() -> awaitMore(file));
+            }
+            return;
+        }
+        boolean goesOn = true;
+        while (goesOn && state.equals(checkedState)) {
+            goesOn = awaitMore(file);
+        }
+    }
+
+    private Optional<CheckedFile> loadWholeLines(SourceFile file) {
+        try {
+            CheckedFile checked = firstPass.checkWholeLines(file);
+            load(checked);
+            return Optional.of(checked);
+        } catch (InputException.NoRecords e) {
+            return Optional.empty();
+        } catch (InputException e) {
+            if (file.size() > YOUNG_FILE_BYTES) {
+                throw e;
+            }
+            warnOnce(e.getMessage() + " Waiting for more lines.");
+        } catch (Loader.UndecidedException e) {
+            warnOnce(e.getMessage() + " Waiting for more lines.");
+        }
+        return Optional.empty();
+    }
+
+    private boolean growsByLines(CheckedFile file) {
+        try {
+            return file.summary().format() != InputFormat.JSON
+                    && !LineEnds.isPacked(file.source().firstBytes(file.bytes()));
+        } catch (IOException e) {
+            throw SourceFile.unreadable(e);
+        }
+    }
+
+    /** Returns empty if no part ends exactly where the file does, as for an older copy. */
+    private Optional<Prefix> loadedPrefix(CheckedFile file) {
+        String hash = file.hashes().all();
+        return history.part(hash).isPresent() || history.wholeFiles().containsKey(hash)
+                ? Optional.of(Prefix.of(file.hashes(), file.growth()))
+                : Optional.empty();
+    }
+
+    /** Pauses, and returns false if the file will get no more lines. */
+    private boolean awaitMore(SourceFile file) {
+        pace.sleep(POLL);
+        if (pace.hasPassed(LOOK_FOR_ROTATED, lookedAt) && !file.isReplaced()) {
+            loadRotated(Optional.of(file));
+        }
+        return !hasEnded(file);
+    }
+
+    /** A writer goes on with a renamed file until it is told to open the new one. */
+    private boolean hasEnded(SourceFile file) {
+        Optional<BasicFileAttributes> atPath = file.atPath();
+        List<Object> now = List.of(file.size(), atPath.filter(file::is).map(BasicFileAttributes::lastModifiedTime));
+        if (!now.equals(state)) {
+            state = now;
+            changedAt = pace.now();
+        }
+        boolean hasSuccessor = atPath.filter(next -> next.size() > 0).isPresent();
+        return file.isReplaced()
+                && (file.isPipe() || pace.hasPassed(hasSuccessor ? GrowingEnd.QUIET : FirstPass.AT_REST, changedAt));
+    }
+
+    private void loadEnded(SourceFile file) {
+        try {
+            load(firstPass.checkEnded(file));
+        } catch (InputException.NoRecords e) {
+            // A log that got no line before its rotation is as it should be.
+        }
+    }
+
+    /** Loads the rotated files, which have lines that this run has not seen if it was behind or not running. */
+    private void loadRotated(Optional<SourceFile> current) {
+        lookedAt = pace.now();
+        if (current.filter(SourceFile::isPipe).isPresent()) {
+            return;
+        }
+        List<RotatedFiles.Found> files =
+                rotated.since(history.firstSeen(SourceFile.name(path)).orElse(lookedAt));
+        for (RotatedFiles.Found found : files) {
+            boolean isCurrent =
+                    current.filter(file -> file.is(found.attributes())).isPresent();
+            if (!isCurrent && !loadedStates.contains(found.state()) && loadRotated(found)) {
+                loadedStates.add(found.state());
+            }
+        }
+        loadedStates.retainAll(files.stream().map(RotatedFiles.Found::state).collect(Collectors.toSet()));
+    }
+
+    /** Returns whether the file needs no further look while it stays as it is. A bad file does not stop the log. */
+    private boolean loadRotated(RotatedFiles.Found found) {
+        boolean isAtRest = pace.hasPassed(GrowingEnd.QUIET, found.modified());
+        try {
+            Optional<SourceFile> opened = SourceFile.find(found.path());
+            if (opened.isEmpty()) {
+                return false;
+            }
+            try (SourceFile file = opened.get()) {
+                // A file that has just changed may be a copy that is not complete.
+                CheckedFile checked = isAtRest ? firstPass.checkEnded(file) : firstPass.checkWholeLines(file);
+                load(checked);
+                return file.is(found.attributes())
+                        && (isAtRest || checked.bytes() == found.attributes().size());
+            }
+        } catch (InputException.NoRecords e) {
+            return isAtRest;
+        } catch (InputException | Loader.UndecidedException e) {
+            if (isAtRest) {
+                report.warn(found.path(), e.getMessage() + " This rotated file is left out.");
+            }
+            return isAtRest;
+        }
+    }
+
+    private void load(CheckedFile file) {
+        boolean isFirst = !hasReportedContent;
+        if (isFirst) {
+            hasReportedContent = true;
+            report.content(file);
+        }
+        loader.notes().readNew();
+        long written = loader.load(file, loader.plan(file));
+        lastWarning = "";
+        if (isFirst || written > 0) {
+            report.written(
+                    SourceFile.label(file.source().path()) + ": ",
+                    loader.topicName(),
+                    written,
+                    file.hashes().count());
+        }
+    }
+
+    private void warnOnce(String warning) {
+        if (!warning.equals(lastWarning)) {
+            lastWarning = warning;
+            report.warn(path, warning);
+        }
+    }
+}

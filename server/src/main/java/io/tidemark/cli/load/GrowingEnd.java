@@ -1,0 +1,146 @@
+package io.tidemark.cli.load;
+
+import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.input.InputRecord;
+import io.tidemark.cli.input.InputSummary;
+import io.tidemark.cli.input.RecordHashes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Reads on at the end of a loaded file, and writes what is appended in parts. It reads each new line only once. */
+final class GrowingEnd {
+    /** A record waits so long for others to share its part. Each part costs a note. */
+    private static final Duration LINGER = Duration.ofSeconds(1);
+
+    /** A record of a log is complete if no line has followed it for so long. */
+    static final Duration QUIET = Duration.ofSeconds(2);
+
+    /** The next part shows that this one is finished. Only a longer pause is worth a note of its own. */
+    private static final Duration IDLE = Duration.ofSeconds(30);
+
+    private static final long MAX_PART_BYTES = 8 << 20;
+    private static final int MAX_PART_RECORDS = 50_000;
+
+    private final CheckedFile file;
+    private final Loader loader;
+    private final Pace pace;
+    private final Progress progress;
+    private final RecordHashes hashes = new RecordHashes();
+    private final List<InputRecord> collected = new ArrayList<>();
+    private Prefix loaded;
+    private Optional<InputRecord> open = Optional.empty();
+    private boolean isLastHashedOpen;
+    private long collectedBytes;
+    private long written;
+    private Instant firstCollectedAt = Instant.EPOCH;
+    private Instant changedAt;
+
+    /** Leaves the parser, which otherwise reads until the file ends. */
+    private static final class Stop extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** The topic has all records of the checked file, which are those of {@code loaded}. */
+    GrowingEnd(CheckedFile file, Prefix loaded, Loader loader, Pace pace, Progress progress) {
+        this.file = file;
+        this.loaded = loaded;
+        this.loader = loader;
+        this.pace = pace;
+        this.progress = progress;
+        this.changedAt = pace.now();
+    }
+
+    /**
+     * Returns when another run has continued the file, or {@code awaitMore} says false. What it has only collected by
+     * then is not written.
+     */
+    void follow(BooleanSupplier awaitMore) {
+        try {
+            file.content().follow(this::takeComplete, last -> {
+                writeWhatIsDue(last);
+                if (!awaitMore.getAsBoolean()) {
+                    throw new Stop();
+                }
+            });
+        } catch (Stop e) {
+            progress.clear();
+        }
+    }
+
+    private void takeComplete(InputRecord record) {
+        take(record);
+        isLastHashedOpen = false;
+        if (collectedBytes >= MAX_PART_BYTES || collected.size() >= MAX_PART_RECORDS || hasLingered()) {
+            writePart();
+        }
+    }
+
+    private boolean hasLingered() {
+        return !collected.isEmpty() && pace.hasPassed(LINGER, firstCollectedAt);
+    }
+
+    private void take(InputRecord record) {
+        if (isLastHashedOpen) {
+            hashes.replaceLast(record);
+        } else {
+            hashes.add(record);
+        }
+        if (loaded.after(hashes.count(), record).isPresent()) {
+            changedAt = pace.now();
+            firstCollectedAt = collected.isEmpty() ? changedAt : firstCollectedAt;
+            collected.add(record);
+            collectedBytes += record.record().payloadBytes();
+        }
+    }
+
+    private void writeWhatIsDue(Optional<InputRecord> last) {
+        if (!last.equals(open)) {
+            open = last;
+            changedAt = pace.now();
+        }
+        if (open.isPresent() && pace.hasPassed(QUIET, changedAt)) {
+            take(open.get());
+            isLastHashedOpen = true;
+            writePart();
+        } else if (hasLingered()) {
+            writePart();
+        }
+        if (pace.hasPassed(IDLE, changedAt) && !loader.notes().history().isFinished(loaded.hash())) {
+            loader.finish(loaded.hash());
+        }
+    }
+
+    private void writePart() {
+        if (collected.isEmpty()) {
+            return;
+        }
+        requireKept();
+        if (loader.notes().history().childCount(Optional.of(loaded)) > 0) {
+            throw new Stop();
+        }
+        Part part = loader.begin(file, LoadHistory.STILL_GROWING, Optional.of(loaded), hashes, file.growth())
+                .orElseThrow(Stop::new);
+        long first = hashes.count() - collected.size() + 1;
+        written += loader.write(file, part, sink -> {
+            for (int i = 0; i < collected.size(); i++) {
+                sink.accept(first + i, collected.get(i));
+            }
+        });
+        loaded = part.to();
+        collected.clear();
+        collectedBytes = 0;
+        progress.show(() -> "following " + file.name() + ": wrote " + Report.count(written));
+    }
+
+    private void requireKept() {
+        InputSummary.Builder builder = new InputSummary.Builder();
+        collected.forEach(builder);
+        InputSummary summary = builder.build(file.summary().format(), List.of());
+        FirstPass.requireFitsRequest(summary);
+        loader.requireKept(summary);
+    }
+}

@@ -1,0 +1,175 @@
+package io.tidemark.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What the notes say about the loads into one topic. Every run takes the notes in the same order, so all runs agree on
+ * which note has won. Does no I/O.
+ *
+ * <p>The parts form a tree. A note for a new part says how many children of its parent the writer has seen. It counts
+ * only if there is no other one yet. So of two runs that want to continue a file, the second one must look again.
+ */
+final class LoadHistory {
+    /** A file that is followed gets a part every few seconds. Only so many parts that have a successor are kept. */
+    static final int MAX_CONTINUED_PARTS = 20_000;
+
+    /** Stands for the size of a file that was followed. */
+    static final long STILL_GROWING = -1;
+
+    /** The parent of the first part of each file. */
+    private static final String ROOT = "";
+
+    private final Map<String, Part> parts = new LinkedHashMap<>();
+    private final Map<String, Part.Producer> wholeFiles = new HashMap<>();
+    private final Map<String, Integer> children = new HashMap<>();
+    private final Set<String> finished = new HashSet<>();
+    private final Deque<String> continued = new ArrayDeque<>();
+    private final Map<String, LastLoad> lastLoads = new HashMap<>();
+    private final Map<String, Instant> firstSeen = new HashMap<>();
+
+    /**
+     * The newest part of a file name.
+     *
+     * @param part empty for a note of release 7f21046a
+     * @param fileBytes how much of the file was read for it
+     */
+    record LastLoad(Optional<Part> part, long fileBytes) {}
+
+    /** Returns the note that a file with this name exists. Files that were changed later may be its rotations. */
+    static ObjectNode seenNote(String file, Instant modified) {
+        return JsonNodeFactory.instance.objectNode().put("seen", file).put("modified", modified.toString());
+    }
+
+    /** Returns the note that must be stored before the first record of a part. */
+    ObjectNode beginNote(Part part, String file, long fileBytes, Instant modified) {
+        return part.encode()
+                .put("siblings", childCount(part.from()))
+                .put("file", file)
+                .put("file_bytes", fileBytes)
+                .put("modified", modified.toString());
+    }
+
+    /** Returns the note that all records with this hash are stored, so that a later run need not read them. */
+    static ObjectNode finishNote(String hash) {
+        return JsonNodeFactory.instance.objectNode().put("records_sha256", hash).put("finished", true);
+    }
+
+    void take(JsonNode note) {
+        String file = note.path("file").asText(note.path("seen").asText());
+        if (note.has("modified")) {
+            firstSeen.putIfAbsent(file, Instant.parse(note.path("modified").asText()));
+        }
+        if (note.path("finished").asBoolean()) {
+            finished.add(note.path("records_sha256").asText());
+        } else if (note.has("to")) {
+            takePart(file, note);
+        } else if (note.has("producer_id")) {
+            takeWholeFile(file, note);
+        }
+    }
+
+    private void takePart(String file, JsonNode note) {
+        Part part = Part.decode(note);
+        String parent = hashOf(part.from());
+        if (isKnown(part.to().hash())
+                || (part.from().isPresent() && !isKnown(parent))
+                || note.path("siblings").asInt() != childCount(part.from())) {
+            return;
+        }
+        parts.put(part.to().hash(), part);
+        lastLoads.put(
+                file, new LastLoad(Optional.of(part), note.path("file_bytes").asLong()));
+        if (children.merge(parent, 1, Integer::sum) == 1 && part.from().isPresent()) {
+            // A run begins a part only after the one before it is stored.
+            finished.add(parent);
+            continued.add(parent);
+        }
+        if (continued.size() > MAX_CONTINUED_PARTS) {
+            forget(continued.remove());
+        }
+    }
+
+    private void takeWholeFile(String file, JsonNode note) {
+        String hash = note.path("records_sha256").asText();
+        if (!isKnown(hash)) {
+            wholeFiles.put(hash, Part.Producer.decode(note));
+            lastLoads.put(file, new LastLoad(Optional.empty(), 0));
+        }
+    }
+
+    private void forget(String hash) {
+        parts.remove(hash);
+        wholeFiles.remove(hash);
+        children.remove(hash);
+        finished.remove(hash);
+    }
+
+    private boolean isKnown(String hash) {
+        return parts.containsKey(hash) || wholeFiles.containsKey(hash);
+    }
+
+    private static String hashOf(Optional<Prefix> prefix) {
+        return prefix.map(Prefix::hash).orElse(ROOT);
+    }
+
+    /** Returns the parts in the order of their notes. */
+    Collection<Part> parts() {
+        return parts.values();
+    }
+
+    Optional<Part> part(String hash) {
+        return Optional.ofNullable(parts.get(hash));
+    }
+
+    /** Returns the loads of release 7f21046a by their hash. Their notes do not say how many records they have. */
+    Map<String, Part.Producer> wholeFiles() {
+        return wholeFiles;
+    }
+
+    List<Part> childrenOf(Optional<Prefix> prefix) {
+        return parts.values().stream()
+                .filter(part -> hashOf(part.from()).equals(hashOf(prefix)))
+                .toList();
+    }
+
+    int childCount(Optional<Prefix> prefix) {
+        return children.getOrDefault(hashOf(prefix), 0);
+    }
+
+    boolean isFinished(String hash) {
+        return finished.contains(hash);
+    }
+
+    Optional<LastLoad> lastLoad(String file) {
+        return Optional.ofNullable(lastLoads.get(file));
+    }
+
+    /** Returns when the file was last changed before the first note about its name. */
+    Optional<Instant> firstSeen(String file) {
+        return Optional.ofNullable(firstSeen.get(file));
+    }
+
+    /** Returns whether the notes show that this file is a log with a writer: it was followed, or had another size. */
+    boolean hasGrown(String file, long bytes) {
+        return lastLoad(file)
+                .map(last -> last.part().isPresent() && last.fileBytes() != bytes)
+                .orElse(firstSeen.containsKey(file));
+    }
+
+    boolean knows(String file) {
+        return lastLoads.containsKey(file) || firstSeen.containsKey(file);
+    }
+}

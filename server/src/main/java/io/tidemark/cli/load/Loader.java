@@ -1,0 +1,203 @@
+package io.tidemark.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.input.InputSummary;
+import io.tidemark.cli.input.RecordHashes;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Writes the records of files that a topic does not have yet. Used by one thread at a time. */
+final class Loader {
+    /** Each attempt but the last has lost against a note of another run. */
+    private static final int MAX_ATTEMPTS = 1_000;
+
+    private final ApiClient api;
+    private final TargetTopic topic;
+    private final LoadNotes notes;
+    private final LoadHistory history;
+    private final boolean again;
+    private final Pace pace;
+    private final Report report;
+
+    /** The producer of the last part that this run has begun. It is idle once all records of that part are stored. */
+    private Optional<Part.Producer> ownProducer = Optional.empty();
+
+    private boolean isOwnProducerIdle;
+
+    /** Thrown if the file may be an older copy of one whose records are not all in the topic. */
+    static final class UndecidedException extends CommandFailure {
+        private static final long serialVersionUID = 1L;
+
+        UndecidedException() {
+            super("This file may be the beginning of a longer one, whose load is not finished or whose records are"
+                    + " deleted. Load the longer file. With --again, the records of this one are added anyway.");
+        }
+    }
+
+    /** With {@code again}, it also loads a file that may repeat stored records. */
+    Loader(ApiClient api, TargetTopic topic, boolean again, Pace pace, Report report) {
+        this.api = api;
+        this.topic = topic;
+        this.notes = new LoadNotes(api, topic);
+        this.history = notes.history();
+        this.again = again;
+        this.pace = pace;
+        this.report = report;
+    }
+
+    String topicName() {
+        return topic.name();
+    }
+
+    LoadNotes notes() {
+        return notes;
+    }
+
+    /** Throws if the file must not be loaded. Returns empty if the notes show at once that all its records are stored. */
+    Optional<Comparison> plan(CheckedFile file) {
+        if (history.isFinished(file.hashes().all())) {
+            return Optional.empty();
+        }
+        Comparison comparison = new Comparison(file, history);
+        if (!again && comparison.repeatsNamesake() && !isOlderCopy(file, comparison)) {
+            throw new CommandFailure("A file with this name was loaded into " + topic.name() + " with other content or"
+                    + " options. Nothing was written. With --again, all its records are added, also those that are"
+                    + " there.");
+        }
+        requireKept(comparison.newRecords());
+        return Optional.of(comparison);
+    }
+
+    void requireKept(InputSummary records) {
+        if (records.records() > 0) {
+            topic.requireKeeps(records, pace.now());
+        }
+    }
+
+    /** Stores all records of the file, and returns how many this run has written. */
+    long load(CheckedFile file, Optional<Comparison> firstPlan) {
+        long written = 0;
+        Optional<Comparison> plan = firstPlan;
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            if (plan.isEmpty() || history.isFinished(file.hashes().all())) {
+                return written;
+            }
+            Comparison comparison = plan.get();
+            Optional<Part> loaded = comparison.loaded();
+            if (comparison.isOutdated()) {
+                plan = plan(file);
+            } else if (loaded.isPresent()
+                    && !history.isFinished(loaded.get().to().hash())) {
+                written += complete(file, loaded.get());
+            } else if (comparison.newRecords().records() == 0) {
+                return written;
+            } else if (isOlderCopy(file, comparison)) {
+                finish(file.hashes().all());
+            } else {
+                Optional<Part> begun = begin(file, file.bytes(), loaded.map(Part::to), file.hashes(), file.growth());
+                written += begun.map(part -> complete(file, part)).orElse(0L);
+            }
+        }
+        throw new CommandFailure("Too many other loads write to " + topic.name() + " at the same time.");
+    }
+
+    private boolean isOlderCopy(CheckedFile file, Comparison comparison) {
+        List<OlderCopy.Verdict> verdicts = comparison.longerParts().stream()
+                .map(part -> new OlderCopy(file, part)
+                        .compare(api, topic, history.isFinished(part.to().hash())))
+                .toList();
+        if (verdicts.contains(OlderCopy.Verdict.STORED)) {
+            return true;
+        }
+        if (!again && verdicts.contains(OlderCopy.Verdict.UNKNOWN)) {
+            throw new UndecidedException();
+        }
+        return false;
+    }
+
+    /**
+     * Notes a part that ends with the last hashed record. Returns empty if the note of another run came first.
+     *
+     * @param from a prefix whose records are all stored. The caller has made sure that no known part after it has the
+     *     new records.
+     */
+    Optional<Part> begin(
+            CheckedFile file, long fileBytes, Optional<Prefix> from, RecordHashes hashes, LastValue.Growth growth) {
+        Part part = Part.of(from, hashes, growth, nextProducer());
+        notes.write(
+                history.beginNote(part, file.name(), fileBytes, file.source().modified()));
+        return history.part(part.to().hash()).filter(part::equals);
+    }
+
+    /**
+     * A new epoch begins its sequences at 0, like a new producer, but needs no further place in the partitions. It also
+     * fences the epoch before it, so that one must have nothing left to write.
+     */
+    private Part.Producer nextProducer() {
+        List<Long> ends = api.list(ApiCall.topicPath(topic.name()) + "/partitions").stream()
+                .map(partition -> partition.path("high_watermark").asLong())
+                .toList();
+        Part.Producer next = ownProducer
+                .filter(producer -> isOwnProducerIdle && producer.epoch() < Short.MAX_VALUE - 1)
+                .map(producer -> new Part.Producer(producer.id(), (short) (producer.epoch() + 1), ends))
+                .orElseGet(() -> newProducer(ends));
+        ownProducer = Optional.of(next);
+        isOwnProducerIdle = false;
+        return next;
+    }
+
+    private Part.Producer newProducer(List<Long> ends) {
+        JsonNode producer = api.json(ApiCall.json("POST", "/producers", JsonNodeFactory.instance.objectNode())
+                .repeatable());
+        return new Part.Producer(
+                producer.path("producer_id").asLong(),
+                producer.path("producer_epoch").shortValue(),
+                ends);
+    }
+
+    private long complete(CheckedFile file, Part part) {
+        long total = part.to().records();
+        try (Progress progress = report.progress()) {
+            long written = write(
+                    file,
+                    part,
+                    sink -> file.read((number, record) -> {
+                        sink.accept(number, record);
+                        progress.show(() ->
+                                "writing " + Report.count(total) + ": " + Math.min(100, number * 100 / total) + " %");
+                    }));
+            finish(part.to().hash());
+            return written;
+        }
+    }
+
+    /**
+     * Stores what the partitions lack of a part, and returns how many records that was.
+     *
+     * @param records gives the records of the file to a sink; at least those of the part
+     */
+    long write(CheckedFile file, Part part, Consumer<CheckedFile.RecordSink> records) {
+        try (BatchSender sender = new BatchSender(api, topic, part.producer(), pace.clock())) {
+            records.accept((number, record) -> part.share(number, record).ifPresent(share -> {
+                part.from()
+                        .filter(from -> from.records() == number)
+                        .ifPresent(from -> report.grown(
+                                file.source().path(), share.line(), from.last().growth()));
+                sender.add(number, share);
+            }));
+            long written = sender.finish();
+            isOwnProducerIdle |= ownProducer.equals(Optional.of(part.producer()));
+            return written;
+        }
+    }
+
+    void finish(String hash) {
+        notes.write(LoadHistory.finishNote(hash));
+    }
+}

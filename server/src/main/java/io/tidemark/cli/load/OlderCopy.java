@@ -1,0 +1,93 @@
+package io.tidemark.cli.load;
+
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.input.InputRecord;
+import io.tidemark.cli.input.RecordHashes;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.StoredBatch;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Finds out whether a file that ends inside a part has the records of that part. No note has a hash for this place, so
+ * it compares the file with the stored records.
+ */
+final class OlderCopy {
+    enum Verdict {
+        STORED,
+        DIFFERENT,
+
+        /** The topic does not have enough records of the part to tell. */
+        UNKNOWN
+    }
+
+    private final CheckedFile file;
+    private final Part part;
+    private final Map<Integer, RecordHashes> expected = new TreeMap<>();
+    private int partitionOfLast;
+
+    OlderCopy(CheckedFile file, Part part) {
+        this.file = file;
+        this.part = part;
+        file.read((number, record) -> part.from()
+                .map(from -> from.after(number, record))
+                .orElse(Optional.of(record))
+                .ifPresent(share -> expect(number, share)));
+    }
+
+    private void expect(long number, InputRecord record) {
+        partitionOfLast = part.producer().partitionOf(number, record);
+        NewRecord content = record.record();
+        expected.computeIfAbsent(partitionOfLast, partition -> new RecordHashes())
+                .add(withoutTime(content.key(), content.value()));
+    }
+
+    /** The hashes of the notes cover the times. Here they are left out, because a time can be that of the load. */
+    private static InputRecord withoutTime(Optional<Bytes> key, Optional<Bytes> value) {
+        return new InputRecord(0, new NewRecord(0, key, value, List.of()));
+    }
+
+    Verdict compare(ApiClient api, TargetTopic topic, boolean isPartFinished) {
+        Verdict verdict = Verdict.STORED;
+        for (Map.Entry<Integer, RecordHashes> wanted : expected.entrySet()) {
+            int partition = wanted.getKey();
+            StoredPart batches = new StoredPart(
+                    api,
+                    topic.partitionPath(partition),
+                    part.producer(),
+                    part.producer().startOffsets().get(partition));
+            if (batches.isPartlyDeleted()) {
+                verdict = Verdict.UNKNOWN;
+                continue;
+            }
+            RecordHashes stored = first(wanted.getValue().count(), batches);
+            if (stored.count() < wanted.getValue().count() && !isPartFinished) {
+                verdict = Verdict.UNKNOWN;
+            } else if (!Prefix.of(wanted.getValue(), growthIn(partition)).matches(stored)) {
+                return Verdict.DIFFERENT;
+            }
+        }
+        return verdict;
+    }
+
+    private LastValue.Growth growthIn(int partition) {
+        return partition == partitionOfLast ? file.growth() : LastValue.Growth.NONE;
+    }
+
+    private static RecordHashes first(long count, StoredPart batches) {
+        RecordHashes stored = new RecordHashes();
+        while (stored.count() < count) {
+            Optional<StoredBatch> batch = batches.next();
+            if (batch.isEmpty()) {
+                break;
+            }
+            batch.get().records().stream()
+                    .limit(count - stored.count())
+                    .forEach(record -> stored.add(withoutTime(record.key(), record.value())));
+        }
+        return stored;
+    }
+}

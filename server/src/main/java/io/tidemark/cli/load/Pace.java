@@ -1,0 +1,36 @@
+package io.tidemark.cli.load;
+
+import io.tidemark.cli.client.CommandFailure;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.function.Consumer;
+
+/** The time of a load: how it reads the clock, and how it waits. */
+record Pace(Clock clock, Consumer<Duration> sleeper) {
+    static Pace real() {
+        return new Pace(Clock.system(ZoneId.systemDefault()), Pace::sleepReally);
+    }
+
+    private static void sleepReally(Duration pause) {
+        try {
+            Thread.sleep(pause.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("Interrupted.");
+        }
+    }
+
+    Instant now() {
+        return clock.instant();
+    }
+
+    boolean hasPassed(Duration duration, Instant since) {
+        return !now().isBefore(since.plus(duration));
+    }
+
+    void sleep(Duration pause) {
+        sleeper.accept(pause);
+    }
+}

@@ -1,0 +1,110 @@
+package io.tidemark.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.input.InputRecord;
+import io.tidemark.cli.input.RecordHashes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The records of a file between two of its prefixes. Each run that writes them uses the same producer and partitions.
+ *
+ * @param from what was loaded before; empty for the first part of a file
+ * @param milestones some of {@link RecordHashes#milestones}, by their position in that list. They tell most other files
+ *     apart without a pass over them.
+ */
+record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milestones, Producer producer) {
+    /**
+     * Who writes a part.
+     *
+     * @param startOffsets where each partition ended before the first record. Partitions that were added later get none.
+     */
+    record Producer(long id, short epoch, List<Long> startOffsets) {
+        /** Each run must choose the same partition, so only the key and the number of the record decide. */
+        int partitionOf(long number, InputRecord input) {
+            int partitions = startOffsets.size();
+            return input.record().partitionByKey(partitions).orElse((int) ((number - 1) % partitions));
+        }
+
+        static Producer decode(JsonNode note) {
+            List<Long> offsets = new ArrayList<>();
+            note.path("start_offsets").forEach(offset -> offsets.add(offset.asLong()));
+            return new Producer(
+                    note.path("producer_id").asLong(),
+                    note.path("producer_epoch").shortValue(),
+                    offsets);
+        }
+    }
+
+    /** Returns the part that ends with the last hashed record. */
+    static Part of(Optional<Prefix> from, RecordHashes file, LastValue.Growth growth, Producer producer) {
+        SortedMap<Integer, String> milestones = new TreeMap<>();
+        List<String> all = file.milestones();
+        for (int i = 0; i < all.size(); i++) {
+            if (i == 0 || 1L << i > from.map(Prefix::records).orElse(0L)) {
+                milestones.put(i, all.get(i));
+            }
+        }
+        return new Part(from, Prefix.of(file, growth), milestones, producer);
+    }
+
+    /** Returns what this part has of the record with this number. */
+    Optional<InputRecord> share(long number, InputRecord record) {
+        Optional<InputRecord> inside = to.inside(number, record);
+        return from.isEmpty() ? inside : inside.flatMap(old -> from.get().after(number, old));
+    }
+
+    /** Returns whether it is certain that neither of the two files begins with the other. */
+    boolean differsFrom(RecordHashes file) {
+        List<String> others = file.milestones();
+        return milestones.headMap(others.size()).entrySet().stream()
+                .anyMatch(milestone -> !milestone.getValue().equals(others.get(milestone.getKey())));
+    }
+
+    /** Returns whether the file may end inside this part, if it has all records before the part. */
+    boolean mayContainEndOf(RecordHashes file) {
+        // A file with one record has no milestone, and would resemble all others.
+        boolean resembles =
+                (file.count() == 1 && from.isEmpty()) ? file.all().equals(milestones.get(0)) : !differsFrom(file);
+        return to.records() >= file.count() && resembles;
+    }
+
+    /** Returns whether it is certain that the file has four or more records in common with this part's file. */
+    boolean sharesBeginningWith(RecordHashes file) {
+        List<String> others = file.milestones();
+        return milestones.headMap(others.size()).entrySet().stream()
+                .anyMatch(milestone ->
+                        milestone.getKey() > 1 && milestone.getValue().equals(others.get(milestone.getKey())));
+    }
+
+    ObjectNode encode() {
+        ObjectNode note = JsonNodeFactory.instance.objectNode();
+        // Release 7f21046a writes a whole file for a note with records_sha256, so a later part must not have it.
+        from.ifPresentOrElse(prefix -> note.set("from", prefix.encode()), () -> note.put("records_sha256", to.hash()));
+        note.set("to", to.encode());
+        ObjectNode hashes = note.putObject("milestones");
+        milestones.forEach((position, hash) -> hashes.put(position.toString(), hash));
+        note.put("producer_id", producer.id()).put("producer_epoch", producer.epoch());
+        producer.startOffsets().forEach(note.putArray("start_offsets")::add);
+        return note;
+    }
+
+    static Part decode(JsonNode note) {
+        SortedMap<Integer, String> milestones = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> milestone : note.path("milestones").properties()) {
+            milestones.put(
+                    Integer.parseInt(milestone.getKey()), milestone.getValue().asText());
+        }
+        return new Part(
+                Optional.ofNullable(note.get("from")).map(Prefix::decode),
+                Prefix.decode(note.path("to")),
+                milestones,
+                Producer.decode(note));
+    }
+}

@@ -1,0 +1,66 @@
+package io.tidemark.cli.load;
+
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.client.Terminal;
+import io.tidemark.cli.input.FileBytes;
+import io.tidemark.cli.input.InputException;
+import io.tidemark.cli.input.InputSummary;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/** Tells the user what a load finds and does. */
+record Report(PrintWriter out, PrintWriter err) {
+    static String count(long records) {
+        return String.format(Locale.ROOT, records == 1 ? "%,d record" : "%,d records", records);
+    }
+
+    /** Adds the name of the file to a failure. */
+    static <T> T about(Path file, Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (InputException | FileBytes.ChangedException | CommandFailure e) {
+            throw new CommandFailure(SourceFile.label(file) + ": " + e.getMessage());
+        }
+    }
+
+    void print(String line) {
+        out.println(Terminal.safe(line));
+    }
+
+    void warn(Path file, String text) {
+        err.println(Terminal.safe("tidemark: " + SourceFile.label(file) + ": " + text));
+    }
+
+    Progress progress() {
+        return new Progress(err);
+    }
+
+    void content(CheckedFile file) {
+        InputSummary summary = file.summary();
+        print(SourceFile.label(file.source().path()) + ": "
+                + summary.format().name().toLowerCase(Locale.ROOT) + ", " + count(summary.records())
+                + " from " + Instant.ofEpochMilli(summary.minTimestampMs()) + " to "
+                + Instant.ofEpochMilli(summary.maxTimestampMs()));
+        print("  " + String.join("; ", summary.notes()));
+    }
+
+    void written(String prefix, String topic, long written, long records) {
+        print(prefix + "Wrote " + count(written) + " to " + topic + "."
+                + (written >= records ? "" : " Already loaded: " + count(records - written) + "."));
+    }
+
+    /** Says that a record has grown after it was loaded. */
+    void grown(Path file, long line, LastValue.Growth growth) {
+        warn(
+                file,
+                "line " + line + ": "
+                        + (growth == LastValue.Growth.OPEN_ROW
+                                ? "this row was loaded before its last field was complete. The whole row follows it."
+                                : "this record has grown since it was loaded. Its new text is a record of its own,"
+                                        + " with the same time."));
+    }
+}

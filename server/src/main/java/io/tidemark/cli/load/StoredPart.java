@@ -1,0 +1,67 @@
+package io.tidemark.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.StoredBatch;
+import java.util.Optional;
+
+/** Reads the batches that one partition has of a part, from an offset to the present end of the partition. */
+final class StoredPart {
+    private static final int FETCH_BYTES = 2 << 20;
+
+    private final ApiClient api;
+    private final String path;
+    private final Part.Producer producer;
+    private final boolean isPartlyDeleted;
+    private final long end;
+    private Bytes fetched = Bytes.EMPTY;
+    private long offset;
+
+    StoredPart(ApiClient api, String partitionPath, Part.Producer producer, long offset) {
+        JsonNode partition = api.json(ApiCall.get(partitionPath));
+        this.api = api;
+        this.path = partitionPath;
+        this.producer = producer;
+        this.isPartlyDeleted = partition.path("log_start_offset").asLong() > offset;
+        this.end = partition.path("high_watermark").asLong();
+        this.offset = offset;
+    }
+
+    /** Returns whether the partition no longer has the first offset. Then {@link #next} must not be called. */
+    boolean isPartlyDeleted() {
+        return isPartlyDeleted;
+    }
+
+    /** Returns the first offset that was not looked at. */
+    long offset() {
+        return offset;
+    }
+
+    Optional<StoredBatch> next() {
+        while (offset < end) {
+            if (fetched.isEmpty()) {
+                fetch();
+            }
+            StoredBatch batch = StoredBatch.at(fetched.asByteBuffer().getLong(), fetched);
+            fetched = fetched.part(batch.sizeBytes(), Integer.MAX_VALUE);
+            offset = batch.lastOffset() + 1;
+            if (batch.producer()
+                    .filter(other -> other.producerId() == producer.id() && other.producerEpoch() == producer.epoch())
+                    .isPresent()) {
+                return Optional.of(batch);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void fetch() {
+        fetched = Bytes.wrap(api.bytes(ApiCall.get(path + "/records?offset=" + offset + "&max_bytes=" + FETCH_BYTES)
+                .withHeader("Accept", "application/octet-stream")));
+        if (fetched.isEmpty()) {
+            throw new CommandFailure("The topic was compacted since this load began. Load into a new topic.");
+        }
+    }
+}

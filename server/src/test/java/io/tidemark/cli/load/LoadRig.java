@@ -1,0 +1,207 @@
+package io.tidemark.cli.load;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.UnreliableProxy;
+import io.tidemark.cli.client.UnreliableProxy.Fate;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import picocli.CommandLine;
+
+/** Runs {@code load} against a real server, with a topic, files and a clock that the test controls. */
+final class LoadRig {
+    private final URI server;
+    private final ApiClient api;
+    private final Path directory;
+    private final String topic = UUID.randomUUID().toString();
+    private final AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
+
+    /** A file operation. */
+    interface Change {
+        void run() throws IOException;
+    }
+
+    /** With so small batches, a load of a few dozen lines needs several requests for each partition. */
+    LoadRig(URI server, Path parent, int partitions) {
+        this.server = server;
+        this.api = CommandLine.populateCommand(new ConnectionOptions(), "--url", server.toString())
+                .connect();
+        this.directory = parent.resolve(topic);
+        io(() -> Files.createDirectory(directory));
+        api.createTopic(topic, Optional.of(partitions), Map.of("retention.ms", "-1", "max.message.bytes", "2500"));
+    }
+
+    static void io(Change change) {
+        try {
+            change.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    ApiClient api() {
+        return api;
+    }
+
+    String topic() {
+        return topic;
+    }
+
+    Path path(String name) {
+        return directory.resolve(name);
+    }
+
+    void pass(Duration time) {
+        now.updateAndGet(before -> before.plus(time));
+    }
+
+    void append(String name, String text) {
+        append(name, text.getBytes(UTF_8));
+    }
+
+    void append(String name, byte[] bytes) {
+        io(() -> Files.write(path(name), bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+        touch(name);
+    }
+
+    /** Keeps the file, and gives it other content. */
+    void overwrite(String name, String text) {
+        io(() -> Files.writeString(path(name), text));
+        touch(name);
+    }
+
+    void rename(String from, String to) {
+        io(() -> Files.move(path(from), path(to)));
+    }
+
+    void copy(String from, String to) {
+        io(() -> Files.copy(path(from), path(to)));
+        touch(to);
+    }
+
+    /** Works like the program gzip. */
+    void gzip(String name) {
+        io(() -> {
+            try (OutputStream packed = new GZIPOutputStream(Files.newOutputStream(path(name + ".gz")))) {
+                Files.copy(path(name), packed);
+            }
+            Files.setLastModifiedTime(path(name + ".gz"), Files.getLastModifiedTime(path(name)));
+            Files.delete(path(name));
+        });
+    }
+
+    private void touch(String name) {
+        pass(Duration.ofMillis(1));
+        io(() -> Files.setLastModifiedTime(path(name), FileTime.from(now.get())));
+    }
+
+    /** Loads files. An argument that does not begin with a minus is the name of one. */
+    CommandResult load(String... arguments) {
+        return run(server.toString(), pause -> true, arguments);
+    }
+
+    /** Loads files through a proxy. If a request fails, all later ones do, as if the process had died there. */
+    CommandResult load(IntFunction<Fate> fates, String... arguments) {
+        return run(fates, pause -> true, arguments);
+    }
+
+    /** Follows a file. At each pause, the test gets its number, from 1 on, and returns false to kill the command. */
+    CommandResult follow(IntPredicate pauses, String name) {
+        return run(server.toString(), pauses, name, "--follow");
+    }
+
+    CommandResult follow(IntFunction<Fate> fates, IntPredicate pauses, String name) {
+        return run(fates, pauses, name, "--follow");
+    }
+
+    private CommandResult run(IntFunction<Fate> fates, IntPredicate pauses, String... arguments) {
+        AtomicReference<Fate> last = new AtomicReference<>(Fate.FORWARD);
+        IntFunction<Fate> untilDeath = number -> {
+            boolean isDead = last.get() == Fate.FAIL_BEFORE || last.get() == Fate.FAIL_AFTER;
+            last.set(isDead ? Fate.FAIL_BEFORE : fates.apply(number));
+            return last.get();
+        };
+        try (UnreliableProxy proxy = new UnreliableProxy(server.toString(), untilDeath)) {
+            return run(proxy.url(), pauses, arguments);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private CommandResult run(String url, IntPredicate pauses, String... arguments) {
+        AtomicInteger pauseCount = new AtomicInteger();
+        InstantSource time = now::get;
+        LoadCommand command = new LoadCommand(new Pace(time.withZone(ZoneOffset.UTC), pause -> {
+            pass(pause);
+            if (!pauses.test(pauseCount.incrementAndGet())) {
+                throw new CommandFailure("killed");
+            }
+        }));
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        new CommandLine(command)
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .parseArgs(Stream.concat(
+                                Stream.of("--url", url, topic),
+                                Stream.of(arguments)
+                                        .map(word -> word.startsWith("-")
+                                                ? word
+                                                : path(word).toString()))
+                        .toArray(String[]::new));
+        try {
+            return new CommandResult(command.call(), out.toString(), err.toString());
+        } catch (CommandFailure e) {
+            return new CommandResult(1, out.toString(), err + e.getMessage());
+        }
+    }
+
+    /** Returns the records of the topic, one partition after the other. */
+    List<JsonNode> records() {
+        List<JsonNode> records = new ArrayList<>();
+        String path = ApiCall.topicPath(topic) + "/records?order=partition&value_format=string";
+        for (String query = ""; ; ) {
+            JsonNode page = api.json(ApiCall.get(path + query));
+            page.path("data").forEach(records::add);
+            if (!page.has("next_page_token")) {
+                return records;
+            }
+            query = "&page_token=" + ApiCall.encode(page.path("next_page_token").asText());
+        }
+    }
+
+    List<String> values() {
+        return records().stream()
+                .map(record -> record.at("/value/data").asText())
+                .toList();
+    }
+}
