@@ -161,7 +161,7 @@ public final class BatchProduceService {
      */
     Supplier<List<ResultOrError<BatchAppendResult>>> begin(
             List<ResultOrError<PendingBatch>> validated, Optional<Object> source) {
-        QueuedRequest request = new QueuedRequest(validated);
+        QueuedRequest request = new QueuedRequest(validated, Optional.empty());
         queue.add(request, source);
         return () -> queue.await(request);
     }

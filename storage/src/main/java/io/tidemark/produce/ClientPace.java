@@ -4,26 +4,34 @@ import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
- * Watches how one connection sends Produce requests, and decides which of them must not wait for the commit interval.
- * Waiting saves nothing if the client cannot send more before it has an answer. Does no I/O. Not thread-safe.
+ * What {@link FlushSchedule} knows about one connection: its unanswered requests, and its habits. Waiting saves nothing
+ * if the client cannot send more before it has an answer. Does no I/O. Not thread-safe.
  */
 final class ClientPace {
     /** A client with random arrivals is prompt now and then. So only a longer series exempts it. */
     static final int PROMPT_SERIES = 3;
 
     /** An idempotent producer has at most this many unanswered requests. */
-    static final int FULL_WINDOW_REQUESTS = 5;
+    private static final int FULL_WINDOW_REQUESTS = 5;
 
-    /** A full window is flushed early if it has this many bytes for one partition. Less fits into the next batches. */
-    static final int FULL_WINDOW_BYTES = 40 << 10;
+    /** Half of a Java producer's usual batch. If each request has this much for one partition, its batches are full. */
+    private static final int FULL_BATCH_BYTES = 8 << 10;
+
+    /** If each request has a batch of this size, the partitions do not matter. */
+    private static final int LARGE_BATCH_BYTES = 40 << 10;
+
+    /** Nearly five times the usual size limit of a request. */
+    private static final int FULL_WINDOW_BYTES = 4_500_000;
 
     /** This many bytes for one partition are flushed early, however many requests they have. */
     static final int BULK_BYTES = 512 << 10;
@@ -31,12 +39,26 @@ final class ClientPace {
     /** This many requests are flushed early, so that the server never stops reading from the connection. */
     static final int MAX_HELD_REQUESTS = 512;
 
-    private final Deque<QueuedRequest> held = new ArrayDeque<>();
-    private final Map<PartitionId, Integer> heldBytes = new LinkedHashMap<>();
+    /** A narrow client gets enough answers to send a batch for each of its partitions in this time. */
+    private static final Duration NARROW_ROUND = Duration.ofMillis(1_250);
+
+    private static final int MAX_COUNTED_PARTITIONS = 2_048;
+
+    private final Duration interval;
+    private final SpeedProbe probe;
+    private final Deque<Batches> held = new ArrayDeque<>();
+    private final Map<PartitionId, Long> heldBytes = new LinkedHashMap<>();
     private int unanswered;
     private int unansweredAtLastArrival;
     private int promptInARow;
     private Optional<Instant> lastAnswer = Optional.empty();
+
+    /** Whether the client has never had several partitions in a request, nor more requests than a window. */
+    private boolean isNarrow = true;
+
+    private final BitSet partitionsInCycle = new BitSet(0);
+    private int partitionsInLastCycle;
+    private long cycle;
 
     /**
      * What is known about a request when it arrives.
@@ -45,6 +67,19 @@ final class ClientPace {
      * @param window how many requests the client seems to send without waiting for an answer
      */
     record Arrival(boolean isExempt, int window) {}
+
+    /**
+     * The valid batches of a request.
+     *
+     * @param bytes the size of each batch before compression, because clients close a batch by that size
+     * @param isWaiting whether a batch is still in the queue
+     */
+    record Batches(Map<PartitionId, Integer> bytes, long records, BooleanSupplier isWaiting) {}
+
+    ClientPace(Duration interval) {
+        this.interval = interval;
+        this.probe = new SpeedProbe(interval);
+    }
 
     /**
      * Notes the arrival of a request. It is <i>prompt</i> if no other request is unanswered, and it follows the last
@@ -61,50 +96,103 @@ final class ClientPace {
         boolean isExempt = isPrompt && promptInARow == PROMPT_SERIES;
         promptInARow = isPrompt ? Math.min(promptInARow + 1, PROMPT_SERIES) : 0;
         unanswered++;
+        isNarrow &= wantsAnswer && unanswered <= FULL_WINDOW_REQUESTS;
         int window = Math.max(unanswered, unansweredAtLastArrival);
         unansweredAtLastArrival = unanswered;
         return new Arrival(isExempt, window);
     }
 
-    void answered(Instant now) {
+    /** @param waits whether the client waits for an answer that only a probe could make come earlier */
+    void hold(Instant now, Batches request, boolean waits) {
+        forgetFlushed();
+        held.add(request);
+        request.bytes().forEach((partition, bytes) -> heldBytes.merge(partition, (long) bytes, Long::sum));
+        probe.sent(now, request.records(), waits);
+        isNarrow &= request.bytes().size() <= 1;
+        if (isNarrow) {
+            request.bytes().keySet().forEach(this::countPartition);
+        }
+        if (!isNarrow || unanswered == FULL_WINDOW_REQUESTS) {
+            probe.setGrowsSlowly(isNarrow && partitionCount() > 2 * FULL_WINDOW_REQUESTS);
+        }
+    }
+
+    private void countPartition(PartitionId partition) {
+        if (cycle != probe.tick() / SpeedProbe.CYCLE_TICKS) {
+            cycle = probe.tick() / SpeedProbe.CYCLE_TICKS;
+            partitionsInLastCycle = partitionsInCycle.cardinality();
+            partitionsInCycle.clear();
+        }
+        partitionsInCycle.set(
+                Math.floorMod(partition.topic().hashCode() + partition.partition(), MAX_COUNTED_PARTITIONS));
+    }
+
+    /** @param records those that {@link #hold} got for the request */
+    void answered(Instant now, long records) {
         unanswered--;
         lastAnswer = Optional.of(now);
+        probe.answered(now, records);
         forgetFlushed();
+    }
+
+    private void forgetFlushed() {
+        while (!held.isEmpty() && !held.getFirst().isWaiting().getAsBoolean()) {
+            held.removeFirst()
+                    .bytes()
+                    .forEach((partition, bytes) ->
+                            heldBytes.computeIfPresent(partition, (id, sum) -> sum > bytes ? sum - bytes : null));
+        }
     }
 
     boolean isIdle() {
         return unanswered == 0;
     }
 
-    /** Notes that a request has joined the queue. */
-    void hold(QueuedRequest request) {
-        forgetFlushed();
-        held.add(request);
-        request.batches().forEach(batch -> heldBytes.merge(batch.partition(), batch.sizeBytes(), Integer::sum));
+    SpeedProbe probe() {
+        return probe;
     }
 
-    private void forgetFlushed() {
-        while (!held.isEmpty() && !held.getFirst().isWaiting()) {
-            for (PendingBatch batch : held.removeFirst().batches()) {
-                heldBytes.computeIfPresent(
-                        batch.partition(),
-                        (id, bytes) -> bytes == batch.sizeBytes() ? null : bytes - batch.sizeBytes());
-            }
-        }
-    }
-
-    /** Returns whether the interval would limit the throughput of this client, now that this request is held. */
-    boolean isBulk(QueuedRequest newest) {
-        if (held.size() == FULL_WINDOW_REQUESTS) {
-            return heldBytes.values().stream().anyMatch(bytes -> bytes >= FULL_WINDOW_BYTES);
-        }
+    /** Returns whether the client cannot make its batches or requests any larger, now that this request is held. */
+    boolean isBulk(Batches newest) {
         return held.size() >= MAX_HELD_REQUESTS
-                || newest.batches().stream()
-                        .anyMatch(batch -> heldBytes.getOrDefault(batch.partition(), 0) >= BULK_BYTES);
+                || newest.bytes().keySet().stream().anyMatch(id -> heldBytes.getOrDefault(id, 0L) >= BULK_BYTES)
+                || (held.size() == FULL_WINDOW_REQUESTS && isWindowFullOfBytes(newest));
+    }
+
+    private boolean isWindowFullOfBytes(Batches newest) {
+        return newest.bytes().keySet().stream().anyMatch(this::hasOnlyFullBatches)
+                || held.stream().allMatch(ClientPace::hasLargeBatch)
+                || heldBytes.values().stream().mapToLong(Long::longValue).sum() >= FULL_WINDOW_BYTES;
+    }
+
+    private boolean hasOnlyFullBatches(PartitionId partition) {
+        return held.stream().allMatch(request -> request.bytes().getOrDefault(partition, 0) >= FULL_BATCH_BYTES);
+    }
+
+    private static boolean hasLargeBatch(Batches request) {
+        return request.bytes().values().stream().anyMatch(bytes -> bytes >= LARGE_BATCH_BYTES);
+    }
+
+    /**
+     * Returns how many flushes in an interval a <i>narrow</i> client with a full window needs. Returns 1 for other
+     * clients. A narrow client, like librdkafka with idempotence, gets only five partitions written by a flush.
+     */
+    int flushesOfNarrowWindow() {
+        if (!isNarrow || unanswered < FULL_WINDOW_REQUESTS) {
+            return 1;
+        }
+        long flushes =
+                interval.multipliedBy(partitionCount()).dividedBy(NARROW_ROUND.multipliedBy(FULL_WINDOW_REQUESTS));
+        return (int) Math.max(1, Math.min(flushes, interval.toMillis()));
+    }
+
+    private int partitionCount() {
+        return Math.max(partitionsInLastCycle, partitionsInCycle.cardinality());
     }
 
     /** Forgets the held requests, and returns their partitions. */
     Set<PartitionId> release() {
+        forgetFlushed();
         Set<PartitionId> partitions = new LinkedHashSet<>(heldBytes.keySet());
         held.clear();
         heldBytes.clear();

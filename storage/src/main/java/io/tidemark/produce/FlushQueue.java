@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
  * arrival order. So a batch never waits for a predecessor that is still in the queue.
  *
  * <p>The queue has no thread and no clock. A thread that waits for its request runs the flush itself, which is all that
- * a function needs. {@link IntervalWriter} adds the commit interval and the threads of a server.
+ * a function needs. The requests of an {@link IntervalWriter} bring the threads for their flushes.
  */
-final class FlushQueue {
+final class FlushQueue implements FlushSchedule.Queue {
     /** A flush takes at most this many bytes, or one larger batch. If so many bytes wait, they are flushed at once. */
     static final int MAX_FLUSH_BYTES = 8 << 20;
 
@@ -52,7 +52,6 @@ final class FlushQueue {
     private final Map<PartitionId, Deque<Entry>> waiting = new LinkedHashMap<>();
     private final Set<PartitionId> due = new LinkedHashSet<>();
     private final Deque<Caller> callers = new ArrayDeque<>();
-    private Optional<Executor> background = Optional.empty();
     private long waitingBytes;
     private int uploads;
 
@@ -122,19 +121,15 @@ final class FlushQueue {
         }
     }
 
-    /** Sets the threads for flushes that no caller waits for. */
-    synchronized void runFlushesOn(Executor threads) {
-        background = Optional.of(threads);
-    }
-
-    synchronized void makeDue(PartitionId partition) {
+    @Override
+    public synchronized void makeDue(PartitionId partition) {
         if (waiting.containsKey(partition)) {
             due.add(partition);
         }
     }
 
-    /** Makes all other partitions due. Returns whether any batch waits, also in a skipped partition. */
-    synchronized boolean makeAllDueExcept(Set<PartitionId> skipped) {
+    @Override
+    public synchronized boolean makeAllDueExcept(Set<PartitionId> skipped) {
         waiting.keySet().stream().filter(id -> !skipped.contains(id)).forEach(due::add);
         return !waiting.isEmpty();
     }
@@ -151,7 +146,7 @@ final class FlushQueue {
         Optional<Caller> caller;
         Optional<Executor> threads;
         synchronized (this) {
-            threads = background;
+            threads = threadsOfWaitingRequests();
             if ((callers.isEmpty() && threads.isEmpty()) || !reserveUpload()) {
                 return;
             }
@@ -173,6 +168,17 @@ final class FlushQueue {
                 startFlushIfDue();
             }
         }
+    }
+
+    private synchronized Optional<Executor> threadsOfWaitingRequests() {
+        for (Deque<Entry> entries : waiting.values()) {
+            for (Entry entry : entries) {
+                if (entry.request().threads().isPresent()) {
+                    return entry.request().threads();
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private synchronized boolean hasCallers() {

@@ -10,10 +10,10 @@ import io.tidemark.transaction.EndTransactionResult;
 import io.tidemark.transaction.TransactionCoordinator;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,8 +23,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Appends the requests of Kafka connections, with one flush in each commit interval. An idle writer flushes at once.
- * {@link ClientPace} chooses the clients that do not wait. A waiting request holds no thread. Thread-safe.
+ * Appends the requests of Kafka connections. It validates and queues them in their order, and runs the flushes when
+ * {@link FlushSchedule} says so. A waiting request holds no thread. Thread-safe.
  */
 public final class IntervalWriter {
     /** Without an interval, a client's requests wait at most this long for the others that it usually sends with them. */
@@ -37,26 +37,22 @@ public final class IntervalWriter {
     private final CommitMarkerQueue markers;
     private final Timing timing;
     private final Scheduler scheduler;
-    private final Clock clock;
-    private final TransactionPace transactions = new TransactionPace();
 
     // All fields below, and the state of the connections, are guarded by this.
+    private final FlushSchedule schedule;
     private final Map<String, Connection> busy = new HashMap<>();
     private final LruCache<String, Connection> idle = new LruCache<>(MAX_IDLE_CONNECTIONS);
     private final Set<Received> unanswered = new HashSet<>();
-
-    /** The next regular flush skips these partitions. It would split the requests that a bulk producer sends at once. */
-    private final Set<PartitionId> flushedEarly = new HashSet<>();
-
-    private boolean isIntervalRunning;
-    private boolean isStopping;
-    private long exemptRequests;
 
     /**
      * @param interval the time between two regular flushes; zero if requests do not wait for other clients
      * @param promptWindow a client that sends again within this time after an answer has waited for that answer
      */
-    public record Timing(Duration interval, Duration promptWindow) {}
+    public record Timing(Duration interval, Duration promptWindow) {
+        boolean hasInterval() {
+            return !interval.isZero();
+        }
+    }
 
     /**
      * The sender of a request.
@@ -67,18 +63,22 @@ public final class IntervalWriter {
 
     private record Received(
             Sender sender,
-            ClientPace.Arrival arrival,
+            FlushSchedule.Request scheduled,
             Supplier<ProduceRequest> request,
             CompletableFuture<List<ResultOrError<BatchAppendResult>>> answer) {}
 
     private static final class Connection {
-        private final ClientPace pace = new ClientPace();
+        private final ClientPace pace;
         private final List<Received> unread = new ArrayList<>();
         private long unreadBytes;
         private long gatheredGroups;
 
         /** Whether a thread validates and queues the requests. Only one does, so they keep their order. */
         private boolean hasReader;
+
+        Connection(Duration interval) {
+            this.pace = new ClientPace(interval);
+        }
     }
 
     public IntervalWriter(
@@ -92,8 +92,16 @@ public final class IntervalWriter {
         this.markers = coordinator.newMarkerQueue(timing.interval(), scheduler);
         this.timing = timing;
         this.scheduler = scheduler;
-        this.clock = clock;
-        queue.runFlushesOn(scheduler);
+        this.schedule = new FlushSchedule(timing, clock, queue, this::runStepLater);
+    }
+
+    private void runStepLater(Duration delay, Runnable step) {
+        scheduler.schedule(delay, () -> {
+            synchronized (this) {
+                step.run();
+            }
+            queue.flushIfDue();
+        });
     }
 
     /**
@@ -108,8 +116,8 @@ public final class IntervalWriter {
         CompletableFuture<List<ResultOrError<BatchAppendResult>>> answer = new CompletableFuture<>();
         Connection connection;
         synchronized (this) {
-            connection = busy.computeIfAbsent(sender.connectionId(), id -> idle.getOrPut(id, Connection::new));
-            Received received = new Received(sender, arrived(connection, sender), request, answer);
+            connection = busy.computeIfAbsent(sender.connectionId(), id -> idle.getOrPut(id, () -> new Connection(timing.interval())));
+            Received received = new Received(sender, schedule.arrived(connection.pace, sender), request, answer);
             connection.unread.add(received);
             connection.unreadBytes += sizeBytes;
             unanswered.add(received);
@@ -134,8 +142,8 @@ public final class IntervalWriter {
      */
     private boolean gathers(Connection connection) {
         Received first = connection.unread.get(0);
-        if (hasInterval()
-                || connection.unread.size() >= first.arrival().window()
+        if (timing.hasInterval()
+                || connection.unread.size() >= first.scheduled().window()
                 || connection.unreadBytes >= ClientPace.BULK_BYTES) {
             return false;
         }
@@ -154,21 +162,6 @@ public final class IntervalWriter {
             connection.hasReader = true;
         }
         read(connection);
-    }
-
-    private ClientPace.Arrival arrived(Connection connection, Sender sender) {
-        Optional<Instant> otherAnswer = sender.transactionalId().flatMap(transactions::lastAnswer);
-        ClientPace.Arrival arrival =
-                connection.pace.arrived(clock.instant(), sender.wantsAnswer(), otherAnswer, timing.promptWindow());
-        if (arrival.isExempt() && hasInterval()) {
-            exemptRequests++;
-        }
-        sender.transactionalId().ifPresent(id -> transactions.produced(id, arrival.isExempt()));
-        return arrival;
-    }
-
-    private boolean hasInterval() {
-        return !timing.interval().isZero();
     }
 
     /** Queues the requests of a connection. Then runs their flush, if it is due, which saves a change of threads. */
@@ -196,25 +189,17 @@ public final class IntervalWriter {
 
     private void enqueue(Connection connection, Received received, TransactionBinder binder) {
         QueuedRequest request;
-        boolean mayWait;
+        boolean isUrgent;
         try {
-            request = new QueuedRequest(append.validate(received.request().get()));
-            mayWait = hasInterval() && !received.arrival().isExempt() && binder.bind(request.batches());
+            request = new QueuedRequest(append.validate(received.request().get()), Optional.of(scheduler));
+            isUrgent = schedule.mayWait(received.scheduled()) && !binder.bind(request.batches());
         } catch (RuntimeException | Error e) {
             fail(connection, received, e);
             return;
         }
         synchronized (this) {
             queue.add(request, Optional.of(received.sender().connectionId()));
-            connection.pace.hold(request);
-            if (!mayWait || isStopping) {
-                connection.pace.release().forEach(queue::makeDue);
-            } else if (connection.pace.isBulk(request)) {
-                flushEarly(connection.pace.release());
-            } else if (!isIntervalRunning) {
-                queue.makeAllDueExcept(Set.of());
-                beginInterval();
-            }
+            schedule.queued(received.scheduled(), sizes(request), isUrgent);
         }
         CompletableFuture<?> unused = request.results().whenComplete((results, failure) -> {
             if (failure == null) {
@@ -226,27 +211,14 @@ public final class IntervalWriter {
         });
     }
 
-    private void flushEarly(Set<PartitionId> partitions) {
-        partitions.forEach(queue::makeDue);
-        if (isIntervalRunning) {
-            flushedEarly.addAll(partitions);
+    private static ClientPace.Batches sizes(QueuedRequest request) {
+        Map<PartitionId, Integer> bytes = new LinkedHashMap<>();
+        long records = 0;
+        for (PendingBatch batch : request.batches()) {
+            bytes.put(batch.partition(), batch.content().uncompressedSizeBytes());
+            records += batch.content().recordCount();
         }
-    }
-
-    private void beginInterval() {
-        isIntervalRunning = true;
-        scheduler.schedule(timing.interval(), this::endInterval);
-    }
-
-    private void endInterval() {
-        synchronized (this) {
-            isIntervalRunning = false;
-            if (queue.makeAllDueExcept(flushedEarly) || !flushedEarly.isEmpty()) {
-                beginInterval();
-            }
-            flushedEarly.clear();
-        }
-        queue.flushIfDue();
+        return new ClientPace.Batches(bytes, records, request::isWaiting);
     }
 
     private void fail(Connection connection, Received received, Throwable failure) {
@@ -256,7 +228,7 @@ public final class IntervalWriter {
 
     private synchronized void forget(Connection connection, Received received) {
         unanswered.remove(received);
-        connection.pace.answered(clock.instant());
+        schedule.answered(received.scheduled());
         if (connection.pace.isIdle()) {
             busy.remove(received.sender().connectionId());
             idle.put(received.sender().connectionId(), connection);
@@ -265,22 +237,30 @@ public final class IntervalWriter {
 
     /**
      * Commits or aborts a transaction. Blocks while the decision is stored. Commit markers wait for an interval of their
-     * own, unless no batch of the transaction has waited.
+     * own, unless that would slow the producer.
      */
     public CompletableFuture<ResultOrError<EndTransactionResult>> endTransaction(EndTransactionRequest request) {
-        boolean wasExempt = transactions.ended(request.transactionalId());
-        return markers.endTransaction(request, hasInterval() && !wasExempt)
+        boolean mayWait;
+        synchronized (this) {
+            mayWait = schedule.transactionEnds(request.transactionalId());
+        }
+        return markers.endTransaction(request, mayWait)
                 .whenComplete((result, failure) -> answered(request.transactionalId()));
     }
 
     /** Notes that the server has answered a request of this transactional id. The next Produce may then be prompt. */
-    public void answered(String transactionalId) {
-        transactions.answered(transactionalId, clock.instant());
+    public synchronized void answered(String transactionalId) {
+        schedule.transactionAnswered(transactionalId);
     }
 
     /** Returns how many requests did not wait for the interval, because their client waits for each answer. */
-    public synchronized long promptRequests() {
-        return exemptRequests;
+    public long promptRequests() {
+        return earlyRequests(EarlyFlushCause.PROMPT);
+    }
+
+    /** Returns how many requests were planned for an early flush, for this cause. */
+    public synchronized long earlyRequests(EarlyFlushCause cause) {
+        return schedule.earlyRequests(cause);
     }
 
     /**
@@ -291,8 +271,7 @@ public final class IntervalWriter {
     public CompletableFuture<Boolean> stopWaiting() {
         CompletableFuture<?> allAnswered;
         synchronized (this) {
-            isStopping = true;
-            queue.makeAllDueExcept(Set.of());
+            schedule.stop();
             allAnswered = CompletableFuture.allOf(
                     unanswered.stream().map(Received::answer).toArray(CompletableFuture<?>[]::new));
         }

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 
 /** The batches of one request on their way through the {@link FlushQueue}. Several flushes can share them. Thread-safe. */
 final class QueuedRequest {
     private final List<ResultOrError<PendingBatch>> validated;
+    private final Optional<Executor> threads;
     private final List<PendingBatch> batches = new ArrayList<>();
     private final CompletableFuture<List<ResultOrError<BatchAppendResult>>> results = new CompletableFuture<>();
 
@@ -17,8 +19,12 @@ final class QueuedRequest {
     private int unfinished;
     private Optional<Throwable> failure = Optional.empty();
 
-    /** @param validated each batch of the request, or the reason why it is invalid */
-    QueuedRequest(List<ResultOrError<PendingBatch>> validated) {
+    /**
+     * @param validated each batch of the request, or the reason why it is invalid
+     * @param threads can run a flush for the request; empty if its own thread waits for it, and runs the flush
+     */
+    QueuedRequest(List<ResultOrError<PendingBatch>> validated, Optional<Executor> threads) {
+        this.threads = threads;
         this.validated = validated;
         validated.forEach(batch -> batch.map(batches::add));
         this.waiting = batches.size();
@@ -26,6 +32,10 @@ final class QueuedRequest {
         if (batches.isEmpty()) {
             complete(Optional.empty());
         }
+    }
+
+    Optional<Executor> threads() {
+        return threads;
     }
 
     /** Returns the valid batches. */

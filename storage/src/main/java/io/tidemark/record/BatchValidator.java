@@ -155,6 +155,7 @@ public final class BatchValidator {
         boolean isLogAppendTime = rules.timestampType() == TimestampType.LOG_APPEND_TIME;
         return new ValidatedBatch(
                 stored.bytes(),
+                checked.uncompressedSizeBytes(),
                 stored.recordCount(),
                 checked.minTimestampMs(),
                 stored.kafka().maxTimestamp(),

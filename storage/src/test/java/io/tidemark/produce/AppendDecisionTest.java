@@ -243,7 +243,7 @@ final class AppendDecisionTest {
         PendingBatch batch = new PendingBatch(
                 new TopicPartition(name, 0),
                 new ResolvedPartition(topic, topic.partition(0)),
-                new ValidatedBatch(Bytes.utf8("content"), 3, 5, 5, Optional.empty(), idAndSequence, transactional),
+                new ValidatedBatch(Bytes.utf8("content"), 7, 3, 5, 5, Optional.empty(), idAndSequence, transactional),
                 new PendingBatch.Client(Optional.empty(), true, RequestDeadline.NONE, Optional.empty()));
         batch.arrived(ARRIVED, Optional.empty());
         return batch;

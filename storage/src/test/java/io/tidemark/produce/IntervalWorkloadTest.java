@@ -35,7 +35,7 @@ final class IntervalWorkloadTest {
     private static final int WINDOW = 5;
     private static final Duration LINGER = Duration.ofMillis(5);
     private static final Duration TRANSACTION = Duration.ofMillis(100);
-    private static final int INTERVALS = 12;
+    private static final int INTERVALS = 10;
 
     private final Random random = new Random(26);
     private int requests;
@@ -45,6 +45,8 @@ final class IntervalWorkloadTest {
     void busyProducersCauseOneFlushInEachIntervalAndAreHardlyEverPrompt(
             int recordsPerSecond, int partitions, boolean transactional) throws InterruptedException {
         SimulatedServer server = new SimulatedServer(partitions, INTERVAL);
+        // From this time, the run ends before the first probe. FlushScheduleTest counts what probes cost.
+        server.env.passes(INTERVAL);
         List<Producer> producers = IntStream.range(0, PRODUCERS)
                 .mapToObj(number -> new Producer(server, partitions, number, transactional))
                 .toList();

@@ -13,7 +13,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.layout.BatchReference;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.NewRecord;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreCall.CallType;
@@ -37,6 +40,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the requests of Kafka connections are flushed. All times are simulated. */
@@ -103,6 +107,63 @@ final class IntervalWriterTest {
     @Test
     void fullWindowOfABulkProducerIsFlushedEarly() throws InterruptedException {
         assertFlushedEarly(() -> IntStream.range(0, 5).forEach(i -> send("a", 1, kibibytes(16))));
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = CompressionCodec.class, names = "UNCOMPRESSED", mode = EnumSource.Mode.EXCLUDE)
+    void fullWindowOfBatchesThatAreFullBeforeCompressionIsFlushedEarly(CompressionCodec codec)
+            throws InterruptedException {
+        NewRecord record = new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("a".repeat(16_000))), List.of());
+        Bytes batch = BatchWriter.write(List.of(record), codec, Optional.empty(), false);
+        assertThat(batch.size()).isLessThan(2_000);
+
+        assertFlushedEarly(() -> IntStream.range(0, 5).forEach(i -> send("a", 1, batch)));
+    }
+
+    @Test
+    void fullWindowWithOneLargeRequestWaits() throws InterruptedException {
+        server.run(() -> {
+            server.becomeBusy();
+            IntStream.range(0, 5).forEach(i -> send("a", 1, kibibytes(i == 0 ? 60 : 1)));
+            server.time.sleep(UPLOAD.plusMillis(1));
+
+            assertThat(server.env.head(1).tail()).isEmpty();
+        });
+    }
+
+    @Test
+    void callersThatShareAConnectionStopWaitingAfterAProbe() throws InterruptedException {
+        Instant start = server.env.now();
+        AtomicInteger inLastSecond = new AtomicInteger();
+        Runnable caller = () -> {
+            while (server.env.now().isBefore(start.plusSeconds(8))) {
+                value(server.await(server.send("a", 0, plain("v", 1))));
+                if (server.env.now().isAfter(start.plusSeconds(7))) {
+                    inLastSecond.incrementAndGet();
+                }
+                server.time.sleep(Duration.ofMillis(30));
+            }
+        };
+
+        server.run(caller, caller);
+
+        assertThat(inLastSecond).as("8 if they waited, 22 without an interval").hasValueGreaterThan(16);
+        assertThat(server.writer.earlyRequests(EarlyFlushCause.PROBE)).isPositive();
+    }
+
+    @Test
+    void clockThatJumpsDelaysNoAnswer() throws InterruptedException {
+        server.run(() -> {
+            for (int i = 0; i < 120; i++) {
+                Duration sent = server.time.elapsed();
+                value(server.await(server.send("a", 0, plain("v", 1))));
+                assertThat(server.time.elapsed().minus(sent)).isLessThanOrEqualTo(INTERVAL.plus(UPLOAD));
+                server.time.sleep(Duration.ofMillis(30));
+                if (i % 40 == 39) {
+                    server.env.clock().advance(Duration.ofMinutes(i == 39 ? -2 : 2));
+                }
+            }
+        });
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.MemoryBudget;
+import io.tidemark.produce.EarlyFlushCause;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.access.AccessRules;
 import io.tidemark.server.access.Security;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -249,12 +251,27 @@ public final class KafkaServer implements AutoCloseable {
         return writer.promptRequests();
     }
 
+    long earlyRequests(EarlyFlushCause cause) {
+        return writer.earlyRequests(cause);
+    }
+
     public void addMetricsTo(PrometheusRegistry registry) {
         CounterWithCallback.builder()
                 .name("tidemark_produce_prompt_requests_total")
                 .help("Produce requests that did not wait for the commit interval, because their client waits for each"
                         + " answer. Each costs a write of its own")
                 .callback(counter -> counter.call((double) promptRequests()))
+                .register(registry);
+        CounterWithCallback.builder()
+                .name("tidemark_produce_early_requests_total")
+                .help("Produce requests that did not wait for the whole commit interval, because that would slow their"
+                        + " client. They cause more writes")
+                .labelNames("cause")
+                .callback(counter -> {
+                    for (EarlyFlushCause cause : EarlyFlushCause.values()) {
+                        counter.call((double) earlyRequests(cause), cause.name().toLowerCase(Locale.ROOT));
+                    }
+                })
                 .register(registry);
     }
 

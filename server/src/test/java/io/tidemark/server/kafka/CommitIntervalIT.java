@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.produce.EarlyFlushCause;
 import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.RawBatchBuilder;
@@ -12,7 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -26,6 +31,8 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the commit interval over the network. An interval of an hour shows that a request does not wait for it. */
 final class CommitIntervalIT {
@@ -69,6 +76,60 @@ final class CommitIntervalIT {
                 assertThat(offset(client, sent.get(i))).isEqualTo(1 + i);
             }
             assertThat(calls.count(CallType.PUT_OBJECT)).isEqualTo(uploads + 1);
+        }
+    }
+
+    /** The last batches do not fill the window. They wait for the end of the interval, or of the server. */
+    @ParameterizedTest
+    @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd"})
+    void compressedBacklogOfAJavaProducerDoesNotWait(String codec) throws Exception {
+        AtomicInteger acknowledged = new AtomicInteger();
+        try (TestServer server = start(HOUR)) {
+            KafkaProducer<String, String> producer =
+                    server.producer(Map.of("compression.type", codec, "linger.ms", 10_000));
+            try {
+                for (int i = 0; i < 10_000; i++) {
+                    var unused = producer.send(
+                            new ProducerRecord<>(TOPIC, "GET /index.html 200 ".repeat(5) + i),
+                            (written, failure) -> acknowledged.addAndGet(failure == null ? 1 : 0));
+                }
+
+                ConditionWaiter.holds("most records are acknowledged", () -> acknowledged.get() >= 8_000);
+            } finally {
+                producer.close(Duration.ZERO);
+            }
+        }
+    }
+
+    /** The pause keeps the callers from being prompt. While they are held, a record waits for the next interval. */
+    @Test
+    void threadsThatShareAJavaProducerAreReleasedAndStaySo() throws Exception {
+        try (TestServer server = start(Duration.ofMillis(250));
+                KafkaProducer<String, String> producer = server.producer(Map.of("linger.ms", 0))) {
+            AtomicBoolean isDone = new AtomicBoolean();
+            AtomicInteger sent = new AtomicInteger();
+            Callable<Boolean> caller = () -> {
+                while (!isDone.get()) {
+                    sent.incrementAndGet();
+                    producer.send(new ProducerRecord<>(TOPIC, "v")).get();
+                    Thread.sleep(25);
+                }
+                return true;
+            };
+            List<FutureTask<Boolean>> callers = List.of(new FutureTask<>(caller), new FutureTask<>(caller));
+            callers.forEach(task -> new Thread(task).start());
+            try {
+                // Probes without gain would take several minutes for so many requests.
+                ConditionWaiter.holds("they are released", () -> server.earlyRequests(EarlyFlushCause.PROBE) >= 100);
+            } finally {
+                isDone.set(true);
+            }
+            for (FutureTask<Boolean> task : callers) {
+                task.get();
+            }
+
+            assertThat(producer.send(new ProducerRecord<>(TOPIC, "last")).get().offset())
+                    .isEqualTo(sent.get());
         }
     }
 

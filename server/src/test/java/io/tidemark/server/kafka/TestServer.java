@@ -7,6 +7,7 @@ import io.tidemark.TidemarkSettings;
 import io.tidemark.access.AccessStore;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.maintenance.MaintenanceSettings;
+import io.tidemark.produce.EarlyFlushCause;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.SystemEnvironment;
@@ -241,6 +242,10 @@ public final class TestServer implements AutoCloseable {
 
     public String bootstrapServers() {
         return server.bootstrapServers();
+    }
+
+    long earlyRequests(EarlyFlushCause cause) {
+        return server.earlyRequests(cause);
     }
 
     int port() {

@@ -1,0 +1,234 @@
+package io.tidemark.produce;
+
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.produce.IntervalWriter.Sender;
+import io.tidemark.produce.IntervalWriter.Timing;
+import io.tidemark.topic.PartitionId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides when the requests of Kafka connections are flushed, and whether a commit waits. All partitions are due once in
+ * each commit interval. The partitions of a client that this would slow are due earlier. Does no I/O, and has no
+ * thread. Not thread-safe.
+ */
+final class FlushSchedule {
+    /** A shorter wait saves no flush, and a timer cannot keep it. */
+    private static final long MIN_WAIT_MS = 2;
+
+    private static final int MAX_TRANSACTIONAL_IDS = 10_000;
+
+    private final Timing timing;
+    private final InstantSource clock;
+    private final Queue queue;
+    private final Timer timer;
+
+    /** The next regular flush skips these partitions. It would split the requests that a bulk producer sends at once. */
+    private final Set<PartitionId> flushedInBulk = new HashSet<>();
+
+    /** The clients that share each early flush, by its time in epoch milliseconds. */
+    private final Map<Long, Set<ClientPace>> earlyFlushes = new HashMap<>();
+
+    // The keys are hash codes, because an id that is not validated yet can be large. A collision changes only when a
+    // request is flushed.
+    private final LruCache<Integer, TransactionPace> transactions = new LruCache<>(MAX_TRANSACTIONAL_IDS);
+
+    private final Map<EarlyFlushCause, Long> earlyRequests = new EnumMap<>(EarlyFlushCause.class);
+    private boolean isIntervalRunning;
+    private boolean isStopping;
+
+    /** The batches that wait. */
+    interface Queue {
+        void makeDue(PartitionId partition);
+
+        /** Makes all other partitions due. Returns whether any batch waits, also in a skipped partition. */
+        boolean makeAllDueExcept(Set<PartitionId> skipped);
+    }
+
+    /** Runs a step of the schedule after a delay, and then flushes what is due. */
+    interface Timer {
+        void after(Duration delay, Runnable step);
+    }
+
+    /** A request from its arrival to its answer. */
+    static final class Request {
+        private final ClientPace client;
+        private final Sender sender;
+        private final ClientPace.Arrival arrival;
+        private long records;
+
+        private Request(ClientPace client, Sender sender, ClientPace.Arrival arrival) {
+            this.client = client;
+            this.sender = sender;
+            this.arrival = arrival;
+        }
+
+        /** Returns how many requests the client seems to send without waiting for an answer. */
+        int window() {
+            return arrival.window();
+        }
+    }
+
+    /** A producer can send its commits on another connection than its batches, and to another server. */
+    private static final class TransactionPace {
+        private final SpeedProbe commits;
+        private Optional<Instant> lastAnswer = Optional.empty();
+        private boolean hasBatches;
+        private boolean hasWaited;
+
+        TransactionPace(Duration interval) {
+            this.commits = new SpeedProbe(interval);
+        }
+    }
+
+    FlushSchedule(Timing timing, InstantSource clock, Queue queue, Timer timer) {
+        this.timing = timing;
+        this.clock = clock;
+        this.queue = queue;
+        this.timer = timer;
+    }
+
+    /** Notes a request before it is validated. Call {@link #answered} for each. */
+    Request arrived(ClientPace client, Sender sender) {
+        Optional<Instant> otherAnswer = sender.transactionalId().flatMap(id -> transaction(id).lastAnswer);
+        return new Request(
+                client,
+                sender,
+                client.arrived(clock.instant(), sender.wantsAnswer(), otherAnswer, timing.promptWindow()));
+    }
+
+    /** Returns false if the request will be flushed at once, whatever it contains. */
+    boolean mayWait(Request request) {
+        return timing.hasInterval() && !request.arrival.isExempt();
+    }
+
+    /**
+     * Decides when a request that has joined the queue is due. Answers keep their order, so the earlier requests of its
+     * connection are due with it.
+     *
+     * @param isUrgent whether its batches must not wait
+     */
+    void queued(Request request, ClientPace.Batches batches, boolean isUrgent) {
+        ClientPace client = request.client;
+        boolean waits = mayWait(request) && !isUrgent && !isStopping;
+        request.records = batches.records();
+        client.hold(clock.instant(), batches, waits && request.sender.wantsAnswer());
+        request.sender.transactionalId().map(this::transaction).ifPresent(transaction -> {
+            transaction.hasBatches = true;
+            transaction.hasWaited |= waits && !client.probe().isReleased();
+        });
+        if (!waits) {
+            if (timing.hasInterval() && request.arrival.isExempt()) {
+                count(EarlyFlushCause.PROMPT);
+            }
+            client.release().forEach(queue::makeDue);
+        } else if (client.isBulk(batches)) {
+            count(EarlyFlushCause.BULK);
+            flushBulk(client.release());
+        } else if (isIntervalRunning) {
+            planEarlyFlush(client);
+        } else {
+            queue.makeAllDueExcept(Set.of());
+            beginInterval();
+        }
+    }
+
+    void answered(Request request) {
+        request.client.answered(clock.instant(), request.records);
+    }
+
+    private void flushBulk(Set<PartitionId> partitions) {
+        partitions.forEach(queue::makeDue);
+        if (isIntervalRunning) {
+            flushedInBulk.addAll(partitions);
+        }
+    }
+
+    private void planEarlyFlush(ClientPace client) {
+        int narrow = client.flushesOfNarrowWindow();
+        int flushes = Math.max(narrow, client.probe().flushesPerInterval());
+        if (flushes == 1) {
+            return;
+        }
+        count(flushes == narrow ? EarlyFlushCause.NARROW : EarlyFlushCause.PROBE);
+        long intervalMs = timing.interval().toMillis();
+        if (intervalMs < MIN_WAIT_MS * flushes) {
+            client.release().forEach(queue::makeDue);
+            return;
+        }
+        long nowMs = clock.millis();
+        long inTickMs = Math.floorMod(nowMs, intervalMs);
+        long part = inTickMs * flushes / intervalMs + 1;
+        long waitMs = (part * intervalMs + flushes - 1) / flushes - inTickMs;
+        long dueMs = nowMs + waitMs;
+        if (!earlyFlushes.containsKey(dueMs)) {
+            timer.after(Duration.ofMillis(waitMs), () -> flushEarly(dueMs));
+        }
+        earlyFlushes.computeIfAbsent(dueMs, time -> new LinkedHashSet<>()).add(client);
+    }
+
+    private void flushEarly(long dueMs) {
+        for (ClientPace client : earlyFlushes.getOrDefault(dueMs, Set.of())) {
+            client.release().forEach(queue::makeDue);
+        }
+        earlyFlushes.remove(dueMs);
+    }
+
+    private void beginInterval() {
+        isIntervalRunning = true;
+        timer.after(timing.interval(), this::endInterval);
+    }
+
+    private void endInterval() {
+        isIntervalRunning = false;
+        if (queue.makeAllDueExcept(flushedInBulk) || !flushedInBulk.isEmpty()) {
+            beginInterval();
+        }
+        flushedInBulk.clear();
+    }
+
+    /**
+     * Notes the end of a transaction, and returns whether its markers may wait. They do if one of its batches has waited.
+     * If all batches went to other servers, a probe of the commits decides.
+     */
+    boolean transactionEnds(String transactionalId) {
+        TransactionPace transaction = transaction(transactionalId);
+        transaction.commits.sent(clock.instant(), 1, !transaction.hasBatches);
+        transaction.commits.answered(clock.instant(), 1);
+        boolean waits = transaction.hasBatches ? transaction.hasWaited : !transaction.commits.isReleased();
+        transaction.hasBatches = false;
+        transaction.hasWaited = false;
+        return waits && timing.hasInterval();
+    }
+
+    /** Notes an answer to this transactional id. Its next Produce may then be prompt. */
+    void transactionAnswered(String transactionalId) {
+        transaction(transactionalId).lastAnswer = Optional.of(clock.instant());
+    }
+
+    private TransactionPace transaction(String transactionalId) {
+        return transactions.getOrPut(transactionalId.hashCode(), () -> new TransactionPace(timing.interval()));
+    }
+
+    /** Makes all that waits due, and lets no later request wait. */
+    void stop() {
+        isStopping = true;
+        queue.makeAllDueExcept(Set.of());
+    }
+
+    private void count(EarlyFlushCause cause) {
+        earlyRequests.merge(cause, 1L, Long::sum);
+    }
+
+    long earlyRequests(EarlyFlushCause cause) {
+        return earlyRequests.getOrDefault(cause, 0L);
+    }
+}

@@ -1,0 +1,290 @@
+package io.tidemark.produce;
+
+import static io.tidemark.produce.ModelledApplications.FOREVER;
+import static io.tidemark.produce.ModelledApplications.SMALL_RECORD_BYTES;
+import static io.tidemark.produce.ModelledApplications.backlog;
+import static io.tidemark.produce.ModelledApplications.bursts;
+import static io.tidemark.produce.ModelledApplications.callers;
+import static io.tidemark.produce.ModelledApplications.lists;
+import static io.tidemark.produce.ModelledApplications.poisson;
+import static io.tidemark.produce.ModelledApplications.startBacklog;
+import static io.tidemark.produce.ModelledApplications.startCallers;
+import static io.tidemark.produce.ModelledApplications.startStream;
+import static io.tidemark.produce.ModelledApplications.streams;
+import static io.tidemark.produce.ModelledApplications.streamsInTransactions;
+import static io.tidemark.produce.ModelledApplications.timer;
+import static io.tidemark.produce.ModelledApplications.transactionsOf;
+import static io.tidemark.produce.ModelledProducer.Library.IDEMPOTENT_LIBRDKAFKA;
+import static io.tidemark.produce.ModelledProducer.Library.JAVA;
+import static io.tidemark.produce.ModelledProducer.Library.JAVA_WITHOUT_LINGER;
+import static io.tidemark.produce.ModelledProducer.Library.KAFKAJS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
+
+import io.tidemark.produce.ModelledApplications.Application;
+import io.tidemark.produce.ModelledProducer.Library;
+import io.tidemark.store.SeededTestRunner;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Counts the records that modelled clients get written, and the writes that they cause. Each case runs with three
+ * intervals, on one server and on two. {@code benchmarks/aws-bill.sh} measures real clients.
+ */
+final class FlushScheduleTest {
+    private static final int HOUR_MS = 3_600_000;
+
+    /** Long enough to hide the four intervals in which a released client is measured again. */
+    private static final int COUNTED_INTERVALS = 20;
+
+    private record Setup(int intervalMs, int servers, long seed) {
+        ModelledCluster start(Application application) {
+            ModelledCluster cluster = new ModelledCluster(intervalMs, servers, seed);
+            application.accept(cluster);
+            return cluster;
+        }
+    }
+
+    private interface Case {
+        void run(Setup setup);
+    }
+
+    static List<Named<Application>> clientsThatWaitForAnswers() {
+        List<Named<Application>> all = new ArrayList<>();
+        for (Named<Library> library :
+                List.of(named("Java", JAVA), named("no linger", JAVA_WITHOUT_LINGER), named("KafkaJS", KAFKAJS))) {
+            for (int threads : List.of(1, 2, 8, 32)) {
+                String name = library.getName() + ", " + threads + " callers";
+                all.add(named(name, callers(library.getPayload(), threads, record -> 0)));
+                all.add(named(name + ", work after each", callers(library.getPayload(), threads, record -> 30)));
+                all.add(named(
+                        name + ", work after every tenth",
+                        callers(library.getPayload(), threads, record -> record % 10 == 0 ? 30 : 0)));
+            }
+        }
+        for (int partitions : List.of(1, 6, 100)) {
+            all.add(named("lists, " + partitions + " partitions", lists(JAVA, partitions, 1)));
+            all.add(named("lists in one request, " + partitions + " partitions", lists(KAFKAJS, partitions, 1)));
+            for (int compression : List.of(1, 3, 30)) {
+                all.add(named(
+                        "backlog compressed by " + compression + ", " + partitions + " partitions",
+                        backlog(JAVA, partitions, compression)));
+            }
+        }
+        all.add(named("a transaction for each record, 1 partition", transactionsOf(1, 1)));
+        all.add(named("a transaction for each record, 6 partitions", transactionsOf(1, 6)));
+        return all;
+    }
+
+    /** The rule was not tuned with these. */
+    static List<Named<Application>> lessUsualClients() {
+        return List.of(
+                named(
+                        "callers with random work",
+                        cluster -> callers(JAVA, 4, record -> 20 * cluster.random.nextExponential())
+                                .accept(cluster)),
+                named("one caller with 80 ms of work", callers(JAVA, 1, record -> 80)),
+                named("200 callers", callers(JAVA, 200, record -> 10)),
+                named("callers of librdkafka", callers(IDEMPOTENT_LIBRDKAFKA, 8, record -> 5)),
+                named("callers beside a heartbeat", cluster -> {
+                    ModelledProducer producer = new ModelledProducer(cluster, JAVA, 6);
+                    startStream(cluster, producer, SMALL_RECORD_BYTES, timer(1_000, 1), FOREVER);
+                    startCallers(cluster, producer, 2, record -> 0);
+                }),
+                named("a caller beside streaming producers", cluster -> {
+                    streams(JAVA, 2, 6, SMALL_RECORD_BYTES, poisson(2)).accept(cluster);
+                    callers(JAVA, 1, record -> 30).accept(cluster);
+                }),
+                named("lists with 50 ms of work", lists(JAVA, 6, 50)),
+                named("backlog with two requests in flight", backlog(new Library(5, 2, 16_384, false), 1, 1)),
+                named("backlog in batches of 1 KB", backlog(new Library(5, 5, 1_024, false), 6, 1)),
+                named("backlog on 400 partitions", backlog(JAVA, 400, 1)),
+                named("backlog of librdkafka", backlog(new Library(5, 5, 100_000, true), 100, 1)),
+                named("transactions of 100 records", transactionsOf(100, 6)));
+    }
+
+    @ParameterizedTest
+    @MethodSource({"clientsThatWaitForAnswers", "lessUsualClients"})
+    void clientSoonGetsHalfOfItsRateWithoutAnInterval(Application application) throws InterruptedException {
+        double[] freeRates = {freeRate(application, 1), freeRate(application, 2)};
+        forEachSetup(setup -> assertSoonHasHalf(setup.start(application), setup, freeRates[setup.servers() - 1]));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 8})
+    void callersOnFourServersSoonGetHalfOfTheirRate(int threads) throws InterruptedException {
+        Application application = callers(JAVA, threads, record -> 0);
+        double freeRate = freeRate(application, 4);
+        SeededTestRunner.forEach(3, 20, seed -> {
+            Setup setup = new Setup(250, 4, seed);
+            assertSoonHasHalf(setup.start(application), setup, freeRate);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 16384", "6, 16384", "100, 16384", "6, 1024"})
+    void backlogOnAConnectionThatHasStreamedForAnHourSoonGetsHalfOfItsRate(int partitions, int batchBytes)
+            throws InterruptedException {
+        Library library = new Library(5, 5, batchBytes, false);
+        Application alone = backlog(library, partitions, 10);
+        double[] freeRates = {freeRate(alone, 1), freeRate(alone, 2)};
+        forEachSetup(setup -> {
+            ModelledCluster cluster = setup.start(idle -> {});
+            ModelledProducer producer = new ModelledProducer(cluster, library, partitions);
+            startStream(cluster, producer, SMALL_RECORD_BYTES, poisson(3), HOUR_MS);
+            cluster.run(HOUR_MS);
+
+            startBacklog(producer, library, partitions, 10);
+
+            assertSoonHasHalf(cluster, setup, freeRates[setup.servers() - 1]);
+        });
+    }
+
+    @Test
+    void callersOnAConnectionThatHasStreamedAtTheirRateGetHalfOfItAfterTheLongGap() throws InterruptedException {
+        Application alone = callers(JAVA, 8, record -> 30);
+        double[] freeRates = {freeRate(alone, 1), freeRate(alone, 2)};
+        forEachSetup(setup -> {
+            ModelledCluster cluster = setup.start(idle -> {});
+            ModelledProducer producer = new ModelledProducer(cluster, JAVA, 6);
+            startStream(cluster, producer, SMALL_RECORD_BYTES, poisson(8_000.0 / setup.intervalMs()), 100_000);
+            cluster.run(100_000);
+
+            startCallers(cluster, producer, 8, record -> 30);
+            cluster.run(SpeedProbe.LONG_GAP_TICKS * setup.intervalMs());
+
+            assertSoonHasHalf(cluster, setup, freeRates[setup.servers() - 1]);
+        });
+    }
+
+    @Test
+    void callersKeepHalfOfTheirRateWhileTheyAreMeasuredAgainAndAgain() throws InterruptedException {
+        Application application = callers(JAVA, 1, record -> 30);
+        double freeRate = freeRate(application, 2);
+        forEachSetup(setup -> {
+            ModelledCluster cluster = setup.start(application);
+            for (int i = 0; i < 10; i++) {
+                assertSoonHasHalf(cluster, setup, freeRate);
+            }
+        });
+    }
+
+    /** Returns the records in a millisecond, with an interval of 0. */
+    private static double freeRate(Application application, int servers) {
+        return (double) new Setup(0, servers, 1).start(application).run(4_000).records / 4_000;
+    }
+
+    private static void assertSoonHasHalf(ModelledCluster cluster, Setup setup, double freeRate) {
+        cluster.run(Math.max(10_000, 20 * setup.intervalMs()));
+        int ms = COUNTED_INTERVALS * setup.intervalMs();
+        assertThat((double) cluster.run(ms).records / ms / freeRate)
+                .as("share of the rate, %s", setup)
+                .isGreaterThanOrEqualTo(0.5);
+    }
+
+    /** The timeout of the producer must be above the wait. librdkafka's default is five minutes. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 120, 200, 400})
+    void idempotentLibrdkafkaOnManyPartitionsWaitsAtMost15Seconds(int partitions) throws InterruptedException {
+        forEachSetup(setup -> {
+            ModelledCluster cluster = setup.start(idle -> {});
+            ModelledProducer producer = new ModelledProducer(cluster, IDEMPOTENT_LIBRDKAFKA, partitions);
+            startStream(cluster, producer, SMALL_RECORD_BYTES, poisson(300), FOREVER);
+
+            assertThat(Math.max(cluster.run(60_000).longestWaitMs, producer.oldestUnsentMs()))
+                    .as("%s", setup)
+                    .isLessThanOrEqualTo(setup.intervalMs() == 250 ? 15_000 : 20_000);
+        });
+    }
+
+    static List<Named<Application>> workloads() {
+        return List.of(
+                named("1", streams(JAVA, 1, 6, 500, poisson(11))),
+                named("2", streams(JAVA, 10, 24, 1_000, poisson(100))),
+                named("3", streams(JAVA, 10, 100, 1_000, poisson(500))),
+                named("4", streamsInTransactions(10, 24, 100)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("workloads")
+    void streamingCostsAtMost8PercentMoreThanIfEveryRequestWaited(Application application) {
+        assertCostsAtMost(1.08, application, SeededTestRunner.size(1, 3));
+    }
+
+    static List<Named<Application>> irregularClients() {
+        return List.of(
+                named("timer of 100 ms", streams(JAVA, 10, 24, 1_000, timer(100, 1))),
+                named("timer of 250 ms", streams(JAVA, 10, 24, 1_000, timer(250, 1))),
+                named("50 records each second", streams(JAVA, 10, 24, 1_000, timer(1_000, 50))),
+                named("50 records every 5 seconds", streams(JAVA, 10, 24, 1_000, timer(5_000, 50))),
+                named("50 producers with 2 records a second", streams(JAVA, 50, 24, 1_000, poisson(2))),
+                named("bursts of a second", streams(JAVA, 5, 24, 1_000, bursts(100, 1_000, 3_000))),
+                named("bursts of 100 ms", streams(JAVA, 5, 24, 1_000, bursts(300, 100, 1_000))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("irregularClients")
+    void irregularTrafficCostsLessThanHalfMore(Application application) {
+        assertCostsAtMost(1.5, application, SeededTestRunner.size(2, 10));
+    }
+
+    /** Five batches in an interval are too few for this client. So it is bulk at times, and a probe can find a gain. */
+    @Test
+    void streamThatJustOverfillsItsWindowCostsLessThanTwiceAsMuch() {
+        assertCostsAtMost(2, streams(JAVA, 1, 1, 4_000, poisson(100)), SeededTestRunner.size(2, 10));
+    }
+
+    /** Each connection is probed once. The longer the interval is, the larger is that part of its life. */
+    @ParameterizedTest
+    @CsvSource({"250, 1.4", "500, 1.6", "1000, 1.9"})
+    void connectionsOfTenSecondsPayForOneProbe(int intervalMs, double factor) {
+        for (int servers = 1; servers <= 2; servers++) {
+            assertThat(costFactor(ModelledApplications::startShortConnections, intervalMs, servers, 1))
+                    .isLessThanOrEqualTo(factor);
+        }
+    }
+
+    private static void assertCostsAtMost(double factor, Application application, int runs) {
+        for (int intervalMs : List.of(250, 500, 1_000)) {
+            for (int servers = 1; servers <= 2; servers++) {
+                assertThat(costFactor(application, intervalMs, servers, runs))
+                        .as("%d ms, %d servers", intervalMs, servers)
+                        .isLessThanOrEqualTo(factor);
+            }
+        }
+    }
+
+    /** Leaves out the probes of the new connections, and then counts one long gap. So it includes one probe of each. */
+    private static double costFactor(Application application, int intervalMs, int servers, int runs) {
+        double bill = 0;
+        double lowestBill = 0;
+        for (int seed = 1; seed <= runs; seed++) {
+            bill += bill(new ModelledCluster(intervalMs, servers, seed), application, intervalMs);
+            lowestBill +=
+                    bill(new ModelledCluster(intervalMs, servers, seed).holdingEverything(), application, intervalMs);
+        }
+        return bill / lowestBill;
+    }
+
+    private static double bill(ModelledCluster cluster, Application application, int intervalMs) {
+        application.accept(cluster);
+        cluster.run(32 * intervalMs);
+        return cluster.run(SpeedProbe.LONG_GAP_TICKS * intervalMs).bill;
+    }
+
+    private static void forEachSetup(Case test) throws InterruptedException {
+        SeededTestRunner.forEach(1, 10, seed -> {
+            for (int intervalMs : List.of(250, 500, 1_000)) {
+                for (int servers = 1; servers <= 2; servers++) {
+                    test.run(new Setup(intervalMs, servers, seed * 10_000 + intervalMs + servers));
+                }
+            }
+        });
+    }
+}
