@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.api.HandlerDependencies;
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.nio.file.Path;
@@ -36,7 +35,7 @@ class HandlerDependencyFactoryTest {
     @Test
     void dataOfANewerLayoutPreventsTheStart() {
         try (EmbeddedStore store = EmbeddedStore.open(directory)) {
-            store.items().put(StoreLayout.key(), StoreLayout.encode(ItemFormatVersion.NEWEST + 1), List.of());
+            store.items().put(StoreLayout.key(), StoreLayout.encode(StoreLayout.NEWEST + 1), List.of());
         }
         HandlerDependencyFactory wiring = new HandlerDependencyFactory();
 

@@ -30,6 +30,9 @@ public record ItemAndObjectStores(
         implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ItemAndObjectStores.class);
 
+    /** A server does not raise a directory from this layout on, so that the release that wrote it still opens it. */
+    private static final long LAYOUT_THAT_STAYS = 3;
+
     /**
      * Opens the stores for a server. Converts a data directory of an earlier release. A table is only checked, because
      * other processes may use it.
@@ -132,6 +135,9 @@ public record ItemAndObjectStores(
     private void convert(Path directory, RuntimeEnvironment environment) {
         Migration migration = new Migration(items, environment);
         long layout = migration.layout();
+        if (layout >= LAYOUT_THAT_STAYS && copyOfItemFiles().isEmpty()) {
+            return;
+        }
         if (layout == 1 || copyOfItemFiles().isPresent()) {
             LOG.warn(
                     "converting data directory {} from layout {} to layout {}, which earlier releases cannot open{}",

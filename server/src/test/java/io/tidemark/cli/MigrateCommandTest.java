@@ -2,9 +2,12 @@ package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.migration.ReleasedSample;
+import io.tidemark.server.ItemAndObjectStores;
+import io.tidemark.server.StartupException;
+import io.tidemark.server.StorageBackend;
 import io.tidemark.store.embedded.DirectoryContent;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;
@@ -30,10 +33,10 @@ class MigrateCommandTest {
         assertThat(first.status()).isZero();
         assertThat(first.out())
                 .contains("Copied the item files to " + data.resolve("before-upgrade"))
-                .contains("Migrated from layout " + layout + " to layout 3");
+                .contains("Migrated from layout " + layout + " to layout 4");
         assertThat(first.err().contains("items so far")).isEqualTo(layout == 1);
         assertThat(run("migrate", data).out())
-                .isEqualTo("The data has layout 3, the newest. There is nothing to do.\n");
+                .isEqualTo("The data has layout 4, the newest. There is nothing to do.\n");
         // The samples age, and an old sweep would be a finding of its own.
         assertThat(CommandResult.of("audit", "--data", data.toString(), "--deep", "--topic", "payments")
                         .status())
@@ -41,15 +44,27 @@ class MigrateCommandTest {
     }
 
     @Test
-    void directoryOfLayout3NeedsNoMigrationAndNoCopy() throws IOException {
+    void directoryOfLayout3IsRaisedWithoutConvertingAnItem() throws IOException {
         Path data = ReleasedSample.killed(3, directory).data();
 
         assertThat(run("migrate", data))
-                .isEqualTo(new CommandResult(0, "The data has layout 3, the newest. There is nothing to do.\n", ""));
+                .isEqualTo(new CommandResult(0, "Migrated from layout 3 to layout 4, and converted 0 items.\n", ""));
         assertThat(data.resolve("before-upgrade")).doesNotExist();
         assertThat(CommandResult.of("audit", "--data", data.toString(), "--deep", "--topic", "visits")
                         .status())
                 .isZero();
+    }
+
+    @Test
+    void serverLeavesADirectoryOfLayout3InItsLayout() throws IOException, StartupException {
+        Path data = ReleasedSample.killed(3, directory).data();
+
+        ItemAndObjectStores.open(new StorageBackend.Directory(data), ProductionRuntimeEnvironment.create())
+                .close();
+
+        assertThat(CommandResult.of("migrate", "--data", data.toString(), "--dry-run")
+                        .out())
+                .startsWith("Would migrate from layout 3 to layout 4");
     }
 
     @ParameterizedTest
@@ -62,7 +77,7 @@ class MigrateCommandTest {
         CommandResult audit = CommandResult.of("audit", "--data", data.toString(), "--deep", "--topic", "payments");
 
         assertThat(dryRun.status()).isZero();
-        assertThat(dryRun.out()).startsWith("Would migrate from layout " + layout + " to layout 3");
+        assertThat(dryRun.out()).startsWith("Would migrate from layout " + layout + " to layout 4");
         assertThat(audit.status()).isEqualTo(layout == 1 ? 2 : 0);
         assertThat(audit.err().contains("run `tidemark migrate`")).isEqualTo(layout == 1);
         assertThat(DirectoryContent.of(data)).isEqualTo(before);
@@ -73,7 +88,7 @@ class MigrateCommandTest {
     void newerLayoutIsRefusedUntouched(String command) throws IOException {
         DirectoryContent killed;
         try (EmbeddedStore store = EmbeddedStore.open(directory.resolve("newer"))) {
-            store.items().put(StoreLayout.key(), StoreLayout.encode(ItemFormatVersion.NEWEST + 1), List.of());
+            store.items().put(StoreLayout.key(), StoreLayout.encode(StoreLayout.NEWEST + 1), List.of());
             killed = DirectoryContent.of(directory.resolve("newer"));
         }
         Path data = killed.writeTo(directory.resolve("killed"));
@@ -81,7 +96,7 @@ class MigrateCommandTest {
         CommandResult result = run(command, data);
 
         assertThat(result.status()).isNotZero();
-        assertThat(result.err()).contains("layout version 4").contains("Run the release that wrote it");
+        assertThat(result.err()).contains("layout version 5").contains("Run the release that wrote it");
         assertThat(DirectoryContent.of(data)).isEqualTo(killed);
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.admin;
 
-import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TableItem;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -10,17 +9,14 @@ import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableColumn;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
-import java.time.Clock;
 import java.util.Optional;
 
 /** The rules for the two table configs that depend on the store or on earlier values. Thread-safe. */
 final class TableConfigRules {
     private final ItemStore items;
-    private final StoreLayout layout;
 
-    TableConfigRules(ItemStore items, Clock clock) {
+    TableConfigRules(ItemStore items) {
         this.items = items;
-        this.layout = new StoreLayout(items, clock);
     }
 
     /** Returns the new topic, or INVALID_CONFIG. */
@@ -32,11 +28,6 @@ final class TableConfigRules {
     /** Returns {@code wanted}, or INVALID_CONFIG. Reads the store only if a table config changes. */
     ResultOrError<TopicConfig> checkChange(Topic topic, TopicConfig wanted) {
         TopicConfig current = topic.config();
-        if (wanted.hasTableConfigs() && !current.hasTableConfigs() && !layout.isNewestOrUnused()) {
-            return invalid("The configs " + TopicConfig.TABLE_ENABLE + " and " + TopicConfig.TABLE_COLUMNS
-                    + " need layout 3, because a process of an earlier release would take the topic for damaged."
-                    + " Upgrade all processes, then run `tidemark migrate`.");
-        }
         Optional<TableColumn> lost = wanted.tableColumns().firstNotKept(current.tableColumns());
         if (lost.isPresent() && hasTable(topic)) {
             return invalid("The table's column '" + lost.get() + "' cannot be changed, moved or removed. Add new"

@@ -17,6 +17,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicDefaults;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
@@ -57,6 +58,7 @@ final class TopicCreator {
     private final UncachedTopicReader topics;
     private final TopicDeleter deletion;
     private final TopicDefaults defaults;
+    private final ConfigLayoutGate layoutGate;
     private final TableConfigRules tableRules;
 
     TopicCreator(ItemStore items, RuntimeEnvironment environment, TopicDefaults defaults) {
@@ -64,7 +66,8 @@ final class TopicCreator {
         this.items = items;
         this.environment = environment;
         this.topics = new UncachedTopicReader(items, environment.executor());
-        this.tableRules = new TableConfigRules(items, environment.clock());
+        this.layoutGate = new ConfigLayoutGate(items, environment.clock());
+        this.tableRules = new TableConfigRules(items);
         this.deletion = new TopicDeleter(items, environment);
     }
 
@@ -88,6 +91,8 @@ final class TopicCreator {
                         TopicId.random(environment.random()),
                         now,
                         name.isInternal() ? TopicDefaults.KAFKA : defaults)
+                .then(topic ->
+                        layoutGate.check(TopicConfig.DEFAULTS, topic.config()).map(config -> topic))
                 .then(tableRules::checkNew);
     }
 

@@ -13,8 +13,8 @@ public final class ItemFormatVersion {
     public static final long CURRENT = 2;
 
     /**
-     * The newest layout that this release reads and writes. Only heads, pages and segments can have this version. See
-     * {@link StoreLayout}.
+     * The newest version of an item that this release reads and writes. Only heads, pages and segments can have it. The
+     * layout of the store can be higher; see {@link StoreLayout}.
      */
     public static final long NEWEST = 3;
 

@@ -19,8 +19,15 @@ import java.util.Optional;
  *
  * <p>The item has the partition key {@code N} and the sort key {@code layout}. Without the item, processes append in
  * layout 2, so that they can run beside processes that read nothing newer. Readers never need the item.
+ *
+ * <p>Layout 4 changes no item. It says that no process of an earlier release is left, so topics may have newer configs.
  */
 public final class StoreLayout {
+    /** The newest layout of a store that this release knows. */
+    public static final long NEWEST = 4;
+
+    private static final long FIRST_WITH_RUNS = 3;
+
     /** A process notices after at most this time that the layout was raised. */
     public static final Duration MAX_AGE = Duration.ofMinutes(1);
 
@@ -29,7 +36,7 @@ public final class StoreLayout {
 
     private final ItemStore items;
     private final Clock clock;
-    private volatile boolean isNewest;
+    private volatile boolean hasRuns;
     private volatile Instant nextRead = Instant.MIN;
 
     public StoreLayout(ItemStore items, Clock clock) {
@@ -39,13 +46,13 @@ public final class StoreLayout {
 
     /**
      * Returns whether appends use {@link BatchReference.Run}s. Reads the item at most once per {@link #MAX_AGE}, and
-     * never again after it has named layout 3. Throws like {@link #read}.
+     * never again after it has named layout 3 or higher. Throws like {@link #read}.
      */
     public boolean allowsRuns() {
-        if (!isNewest && !clock.instant().isBefore(nextRead)) {
+        if (!hasRuns && !clock.instant().isBefore(nextRead)) {
             read();
         }
-        return isNewest;
+        return hasRuns;
     }
 
     /**
@@ -57,8 +64,8 @@ public final class StoreLayout {
     public long read() {
         Instant now = clock.instant();
         long layout = items.get(KEY).map(StoreLayout::decode).orElse(ItemFormatVersion.CURRENT);
-        if (layout == ItemFormatVersion.NEWEST) {
-            isNewest = true;
+        if (layout >= FIRST_WITH_RUNS) {
+            hasRuns = true;
         }
         nextRead = now.plus(MAX_AGE);
         return layout;
@@ -72,9 +79,8 @@ public final class StoreLayout {
      */
     public boolean raise() {
         boolean raised = putIf(ItemFormatVersion.absentCondition())
-                || (read() < ItemFormatVersion.NEWEST
-                        && putIf(ItemCondition.atMost(LAYOUT, ItemFormatVersion.NEWEST - 1)));
-        isNewest = true;
+                || (read() < NEWEST && putIf(ItemCondition.atMost(LAYOUT, NEWEST - 1)));
+        hasRuns = true;
         return raised;
     }
 
@@ -88,9 +94,13 @@ public final class StoreLayout {
         }
     }
 
-    /** Returns whether the store has the newest layout, or gets it with its first topic. Throws like {@link #read}. */
-    public boolean isNewestOrUnused() {
-        return isNewest || hasNoTopic() || read() == ItemFormatVersion.NEWEST;
+    /**
+     * Returns whether the store has at least this layout, or gets it with its first topic. Throws like {@link #read}.
+     */
+    public boolean reaches(long layout) {
+        return items.get(KEY)
+                .map(item -> decode(item) >= layout)
+                .orElseGet(() -> layout <= ItemFormatVersion.CURRENT || hasNoTopic());
     }
 
     private boolean hasNoTopic() {
@@ -98,8 +108,7 @@ public final class StoreLayout {
     }
 
     private boolean putIf(ItemCondition condition) {
-        return items.put(KEY, encode(ItemFormatVersion.NEWEST), List.of(condition))
-                instanceof ConditionalWriteResult.Applied<Item>;
+        return items.put(KEY, encode(NEWEST), List.of(condition)) instanceof ConditionalWriteResult.Applied<Item>;
     }
 
     public static ItemKey key() {
@@ -114,8 +123,8 @@ public final class StoreLayout {
     public static long decode(Item item) {
         AttributeReader attributes = ItemFormatVersion.read("the item that names the layout", item);
         long layout = attributes.number(LAYOUT);
-        if (layout > ItemFormatVersion.NEWEST) {
-            throw ItemFormatVersion.tooNew("the store", layout, ItemFormatVersion.NEWEST);
+        if (layout > NEWEST) {
+            throw ItemFormatVersion.tooNew("the store", layout, NEWEST);
         }
         if (layout < ItemFormatVersion.CURRENT) {
             throw attributes.damaged(LAYOUT.attribute(), "at least " + ItemFormatVersion.CURRENT);

@@ -137,7 +137,7 @@ public record TopicItem(Topic topic, long revision) {
             defaults = decodeTexts(attributes, DEFAULTS);
             overrides.entrySet().removeAll(decodeTexts(attributes, INHERITED).entrySet());
         }
-        ResultOrError<TopicConfig> config = TopicConfig.of(overrides, defaults);
+        ResultOrError<TopicConfig> config = TopicConfig.ofStored(overrides, defaults);
         if (config instanceof ResultOrError.Failure<TopicConfig> refused) {
             throw attributes.damaged(
                     CONFIGS.attribute(), "valid: " + refused.details().message());

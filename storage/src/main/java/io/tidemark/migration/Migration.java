@@ -1,6 +1,5 @@
 package io.tidemark.migration;
 
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
@@ -40,7 +39,7 @@ import java.util.function.Supplier;
  * topic that is half converted, and the topics show whether work is left.
  */
 public final class Migration {
-    public static final long NEWEST_LAYOUT = ItemFormatVersion.NEWEST;
+    public static final long NEWEST_LAYOUT = StoreLayout.NEWEST;
 
     /** Half of what DynamoDB allows for one partition key, and an eighth of what it allows for a new table. */
     static final int WRITE_UNITS_PER_SECOND = 500;

@@ -11,6 +11,8 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -82,6 +84,13 @@ public final class BatchProduceService {
 
     FlushQueue queue() {
         return queue;
+    }
+
+    /** Returns false if the topic cannot be read. */
+    boolean isCommitImmediate(TopicName name) {
+        return PartitionErrorConverter.guard(name, () -> partitions.topic(name, List.of()))
+                        instanceof ResultOrError.Success<Topic> found
+                && found.value().config().isCommitImmediate();
     }
 
     TransactionBinder newTransactionBinder() {

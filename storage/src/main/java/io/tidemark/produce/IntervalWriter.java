@@ -116,7 +116,8 @@ public final class IntervalWriter {
         CompletableFuture<List<ResultOrError<BatchAppendResult>>> answer = new CompletableFuture<>();
         Connection connection;
         synchronized (this) {
-            connection = busy.computeIfAbsent(sender.connectionId(), id -> idle.getOrPut(id, () -> new Connection(timing.interval())));
+            connection = busy.computeIfAbsent(
+                    sender.connectionId(), id -> idle.getOrPut(id, () -> new Connection(timing.interval())));
             Received received = new Received(sender, schedule.arrived(connection.pace, sender), request, answer);
             connection.unread.add(received);
             connection.unreadBytes += sizeBytes;
@@ -192,7 +193,8 @@ public final class IntervalWriter {
         boolean isUrgent;
         try {
             request = new QueuedRequest(append.validate(received.request().get()), Optional.of(scheduler));
-            isUrgent = schedule.mayWait(received.scheduled()) && !binder.bind(request.batches());
+            isUrgent = schedule.mayWait(received.scheduled())
+                    && (hasImmediateTopic(request) || !binder.bind(request.batches()));
         } catch (RuntimeException | Error e) {
             fail(connection, received, e);
             return;
@@ -209,6 +211,11 @@ public final class IntervalWriter {
                 fail(connection, received, failure);
             }
         });
+    }
+
+    private static boolean hasImmediateTopic(QueuedRequest request) {
+        return request.batches().stream()
+                .anyMatch(batch -> batch.found().topic().config().isCommitImmediate());
     }
 
     private static ClientPace.Batches sizes(QueuedRequest request) {
@@ -237,14 +244,14 @@ public final class IntervalWriter {
 
     /**
      * Commits or aborts a transaction. Blocks while the decision is stored. Commit markers wait for an interval of their
-     * own, unless that would slow the producer.
+     * own, unless that would slow the producer, or one of its topics forbids it.
      */
     public CompletableFuture<ResultOrError<EndTransactionResult>> endTransaction(EndTransactionRequest request) {
         boolean mayWait;
         synchronized (this) {
             mayWait = schedule.transactionEnds(request.transactionalId());
         }
-        return markers.endTransaction(request, mayWait)
+        return markers.endTransaction(request, mayWait, append::isCommitImmediate)
                 .whenComplete((result, failure) -> answered(request.transactionalId()));
     }
 

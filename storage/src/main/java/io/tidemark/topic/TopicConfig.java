@@ -8,6 +8,7 @@ import io.tidemark.record.TimestampType;
 import io.tidemark.topic.DescribedTopicConfig.ConfigValueSource;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The configs of a topic. A value that was set for this topic is called an override. Configs without an override have
@@ -36,6 +38,9 @@ public final class TopicConfig {
 
     /** The name of the config that declares the typed columns of that table. */
     public static final String TABLE_COLUMNS = "tidemark.table.columns";
+
+    /** The name of the config with which the topic's records and commits never wait for the commit interval. */
+    public static final String COMMIT_IMMEDIATE = "tidemark.commit.immediate";
 
     public static final TopicConfig DEFAULTS = new TopicConfig(Map.of(), Map.of(), Map.of());
 
@@ -61,6 +66,18 @@ public final class TopicConfig {
 
     /** Works like {@link #of(Map)}. The values in {@code defaults} replace Kafka's defaults. */
     public static ResultOrError<TopicConfig> of(Map<String, String> overrides, Map<String, String> defaults) {
+        return Stream.concat(overrides.keySet().stream(), defaults.keySet().stream())
+                .filter(name -> TopicConfigKeys.find(name).isEmpty())
+                .min(Comparator.naturalOrder())
+                .map(TopicConfig::<TopicConfig>unknown)
+                .orElseGet(() -> ofStored(overrides, defaults));
+    }
+
+    /**
+     * Works like {@link #of(Map, Map)}, but accepts names that this release does not know, because a later release may
+     * have stored them. They stay in {@link #overrides} through all changes, have no effect, and are not described.
+     */
+    public static ResultOrError<TopicConfig> ofStored(Map<String, String> overrides, Map<String, String> defaults) {
         Map<String, String> given = new TreeMap<>(defaults);
         given.putAll(overrides);
         Map<String, String> normalized = new HashMap<>();
@@ -119,7 +136,7 @@ public final class TopicConfig {
                 altered.remove(change.name());
             }
         }
-        return of(altered, defaults);
+        return ofStored(altered, defaults);
     }
 
     /** Returns the values that were set for this topic, exactly as the client sent them. */
@@ -146,6 +163,15 @@ public final class TopicConfig {
     /** Returns one config with its current value. Returns empty if there is no config with this name. */
     public Optional<DescribedTopicConfig> described(String name) {
         return TopicConfigKeys.find(name).map(this::describe);
+    }
+
+    /** Returns the layout that a store needs before a topic may have this config. Returns 1 for an unknown name. */
+    public static int layoutNeededFor(String name) {
+        return TopicConfigKeys.find(name).map(TopicConfigKey::layout).orElse(1);
+    }
+
+    public boolean isCommitImmediate() {
+        return Boolean.parseBoolean(value(TopicConfigKeys.COMMIT_IMMEDIATE));
     }
 
     public boolean isTableEnabled() {
@@ -316,7 +342,7 @@ public final class TopicConfig {
     private static ResultOrError<String> normalize(String name, String given) {
         Optional<TopicConfigKey> key = TopicConfigKeys.find(name);
         if (key.isEmpty()) {
-            return unknown(name);
+            return ResultOrError.of(given);
         }
         if (given.length() > MAX_VALUE_CHARS) {
             return invalid("The value of " + name + " has " + given.length() + " characters, but may have at most "

@@ -7,5 +7,6 @@ package io.tidemark.topic;
  * @param defaultValue the default value, written as Kafka's DescribeConfigs returns it
  * @param hasEffect false for configs about files, replicas, leaders and flushes, because Tidemark has none of these.
  *     Clients can still set and describe such a config, so that tools for Kafka work.
+ * @param layout the lowest layout of a store in which every process knows the config
  */
-record TopicConfigKey(String name, TopicConfigType type, String defaultValue, boolean hasEffect) {}
+record TopicConfigKey(String name, TopicConfigType type, String defaultValue, boolean hasEffect, int layout) {}

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The topic configs of Apache Kafka 4.3 with their default values, and two for tables. Clients can set the configs that are defined with
- * {@code ignored(…)}, but these configs have no effect.
+ * The topic configs of Apache Kafka 4.3 with their default values, and those of Tidemark. Clients can set the configs
+ * that are defined with {@code ignored(…)}, but these configs have no effect.
  *
  * <p>Kafka defines them in {@code org.apache.kafka.storage.internals.log.LogConfig}. The config
  * {@code internal.segment.bytes} is left out, because Kafka uses it only in its own tests.
@@ -85,11 +85,12 @@ final class TopicConfigKeys {
         ignored("unclean.leader.election.enable", new Flag(), "false");
     }
 
-    static final TopicConfigKey TABLE_COLUMNS = new TopicConfigKey(TopicConfig.TABLE_COLUMNS, new Columns(), "", true);
-    static final TopicConfigKey TABLE_ENABLE = new TopicConfigKey(TopicConfig.TABLE_ENABLE, new Flag(), "false", true);
+    static final TopicConfigKey COMMIT_IMMEDIATE = own(TopicConfig.COMMIT_IMMEDIATE, new Flag(), "false", 4);
+    static final TopicConfigKey TABLE_COLUMNS = own(TopicConfig.TABLE_COLUMNS, new Columns(), "", 3);
+    static final TopicConfigKey TABLE_ENABLE = own(TopicConfig.TABLE_ENABLE, new Flag(), "false", 3);
 
     /** The configs that Kafka does not have, sorted by name. */
-    static final List<TopicConfigKey> OWN = List.of(TABLE_COLUMNS, TABLE_ENABLE);
+    static final List<TopicConfigKey> OWN = List.of(COMMIT_IMMEDIATE, TABLE_COLUMNS, TABLE_ENABLE);
 
     private static final Map<String, TopicConfigKey> BY_NAME =
             Stream.concat(DEFINED.stream(), OWN.stream()).collect(toUnmodifiableMap(TopicConfigKey::name, identity()));
@@ -115,11 +116,15 @@ final class TopicConfigKeys {
     }
 
     private static TopicConfigKey active(String name, TopicConfigType type, String defaultValue) {
-        return define(new TopicConfigKey(name, type, defaultValue, true));
+        return define(new TopicConfigKey(name, type, defaultValue, true, 1));
     }
 
     private static TopicConfigKey ignored(String name, TopicConfigType type, String defaultValue) {
-        return define(new TopicConfigKey(name, type, defaultValue, false));
+        return define(new TopicConfigKey(name, type, defaultValue, false, 1));
+    }
+
+    private static TopicConfigKey own(String name, TopicConfigType type, String defaultValue, int layout) {
+        return new TopicConfigKey(name, type, defaultValue, true, layout);
     }
 
     private static TopicConfigKey define(TopicConfigKey key) {

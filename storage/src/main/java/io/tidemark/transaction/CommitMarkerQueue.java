@@ -1,11 +1,13 @@
 package io.tidemark.transaction;
 
 import io.tidemark.concurrent.Scheduler;
+import io.tidemark.layout.PartitionInTransaction;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionState;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * Writes the commit markers of many transactions once in each commit interval, with one head update for each partition.
@@ -56,19 +59,28 @@ public final class CommitMarkerQueue {
      * wait. Aborts and clients before Kafka 4.0 never wait, because their markers cannot share an update.
      *
      * @param mayWait whether the markers may wait for the interval
+     * @param isImmediate says whether a topic forbids that.
      * @return completes when the markers are written, or left to maintenance
      */
     public CompletableFuture<ResultOrError<EndTransactionResult>> endTransaction(
-            EndTransactionRequest request, boolean mayWait) {
+            EndTransactionRequest request, boolean mayWait, Predicate<TopicName> isImmediate) {
         if (!mayWait || !request.committed() || !request.newEpoch()) {
             return CompletableFuture.completedFuture(coordinator.endTransaction(request));
         }
         ResultOrError<TransactionItem> decision = coordinator.decideEnd(request);
         if (!(decision instanceof ResultOrError.Success<TransactionItem> decided
-                && decided.value().state() instanceof TransactionState.Prepare)) {
+                && decided.value().state() instanceof TransactionState.Prepare prepare)) {
             return CompletableFuture.completedFuture(decision.map(EndTransactionResult::of));
         }
         Commit commit = new Commit(decided.value(), new CompletableFuture<>());
+        boolean isUrgent = prepare.partitions().stream()
+                .map(PartitionInTransaction::topic)
+                .distinct()
+                .anyMatch(isImmediate);
+        if (isUrgent) {
+            write(List.of(commit));
+            return commit.answer();
+        }
         List<Commit> due;
         synchronized (this) {
             waiting.add(commit);

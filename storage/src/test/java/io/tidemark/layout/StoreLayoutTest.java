@@ -33,23 +33,32 @@ final class StoreLayoutTest {
     }
 
     @Test
+    void layout3AllowsRunsAndIsRaisedTo4() {
+        env.items().put(StoreLayout.key(), StoreLayout.encode(3), List.of());
+
+        assertThat(layout.allowsRuns()).isTrue();
+        assertThat(layout.raise()).isTrue();
+        assertThat(layout.read()).isEqualTo(4);
+    }
+
+    @Test
     void raisingCanBeRepeatedAfterALostReply() {
         env.keepLayout2();
         calls.lose(call -> call.isWrite(), 2, FaultInjector.Loss.LOST_REPLY);
 
         assertThatThrownBy(layout::raise).isInstanceOf(StoreUnavailableException.class);
         assertThat(layout.raise()).isFalse();
-        assertThat(layout.read()).isEqualTo(3);
+        assertThat(layout.read()).isEqualTo(4);
     }
 
     @Test
     void newerLayoutIsRefusedAndNeverLowered() {
-        env.items().put(StoreLayout.key(), StoreLayout.encode(4), List.of());
+        env.items().put(StoreLayout.key(), StoreLayout.encode(5), List.of());
 
-        assertThatThrownBy(layout::raise).hasMessageContaining("the store has layout version 4");
+        assertThatThrownBy(layout::raise).hasMessageContaining("the store has layout version 5");
         assertThatThrownBy(layout::allowsRuns).isInstanceOf(UnreadableItemException.class);
         layout.startIfNoTopicExists();
-        assertThat(env.items().get(StoreLayout.key())).contains(StoreLayout.encode(4));
+        assertThat(env.items().get(StoreLayout.key())).contains(StoreLayout.encode(5));
         assertThat(env.audit().findings()).extracting(AuditFinding::rule).containsExactly(AuditRule.ITEM_IS_READABLE);
     }
 
@@ -57,7 +66,7 @@ final class StoreLayoutTest {
     void firstTopicOfAStoreRaisesTheLayout() {
         env.create("first", 1, Map.of());
 
-        assertThat(layout.read()).isEqualTo(3);
+        assertThat(layout.read()).isEqualTo(4);
     }
 
     @Test

@@ -102,10 +102,10 @@ final class TopicItemTest {
     @Test
     void topicItemWithInvalidConfigsIsRejected() {
         StoredItemExample golden = StoredItemExample.read("topic-new.txt");
-        Item unknown = golden.with("configs", new ItemValue.Dictionary(Map.of("nope", ItemValue.of("1"))));
+        Item invalid = golden.with("configs", new ItemValue.Dictionary(Map.of("retention.ms", ItemValue.of("nope"))));
         Item noText = golden.with("configs", new ItemValue.Dictionary(Map.of("retention.ms", ItemValue.of(1))));
 
-        assertThatThrownBy(() -> TopicItem.decode(golden.key(), unknown))
+        assertThatThrownBy(() -> TopicItem.decode(golden.key(), invalid))
                 .isInstanceOf(UnreadableItemException.class)
                 .hasMessageContaining("'nope'");
         assertThatThrownBy(() -> TopicItem.decode(golden.key(), noText))

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.Tidemark;
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.UnreadableItemException;
@@ -112,7 +111,7 @@ class MigrationTest {
         FaultInjector second = new FaultInjector();
 
         assertThat(run(items, first, Mode.UNPACED)).isEqualTo(new Migration.Result(1, old.size(), List.of()));
-        assertThat(run(items, second, Mode.UNPACED)).isEqualTo(new Migration.Result(3, 0, List.of()));
+        assertThat(run(items, second, Mode.UNPACED)).isEqualTo(new Migration.Result(4, 0, List.of()));
 
         assertThat(first.count(StoreCall.CallType.PUT))
                 .as("with the item that names the layout")
@@ -143,7 +142,7 @@ class MigrationTest {
     @Test
     void newerLayoutIsRefusedWithoutAWrite() {
         ItemStore items = layout1();
-        items.put(StoreLayout.key(), StoreLayout.encode(ItemFormatVersion.NEWEST + 1), List.of());
+        items.put(StoreLayout.key(), StoreLayout.encode(StoreLayout.NEWEST + 1), List.of());
         FaultInjector calls = new FaultInjector();
 
         assertThatThrownBy(() -> run(items, calls, Mode.UNPACED))

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.Tidemark;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.Item;
@@ -45,7 +45,7 @@ class ReleasedDirectoriesTest {
             Migration migration = new MigratedSample(sample, store.objects(), store.items()).migration();
             assertThat(migration.run(Migration.Mode.UNPACED, progress -> {}).from())
                     .isEqualTo(layout);
-            assertThat(migration.layout()).isEqualTo(ItemFormatVersion.NEWEST);
+            assertThat(migration.layout()).isEqualTo(StoreLayout.NEWEST);
         }
         assertThat(AllItems.in(sample.data()).values()).noneMatch(Layout1Items::hasLayout1);
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {

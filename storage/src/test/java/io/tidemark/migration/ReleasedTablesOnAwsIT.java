@@ -2,7 +2,7 @@ package io.tidemark.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.aws.AwsStores;
@@ -42,7 +42,7 @@ class ReleasedTablesOnAwsIT {
 
             assertThat(result.from()).isEqualTo(layout);
             assertThat(result.damaged()).isEmpty();
-            assertThat(migrated.migration().layout()).isEqualTo(ItemFormatVersion.NEWEST);
+            assertThat(migrated.migration().layout()).isEqualTo(StoreLayout.NEWEST);
             migrated.assertAnswersLikeItsRelease();
             migrated.assertWorkGoesOn();
         }

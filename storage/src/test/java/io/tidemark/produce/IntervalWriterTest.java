@@ -21,6 +21,8 @@ import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
@@ -254,6 +256,28 @@ final class IntervalWriterTest {
 
         assertThat(server.writer.promptRequests()).isZero();
         assertThat(server.values(0)).hasSize(8);
+    }
+
+    @Test
+    void requestForAnImmediateTopicDoesNotWaitAndTakesAlongTheEarlierOnesOfItsConnection() throws InterruptedException {
+        TopicPartition schemas = new TopicPartition(new TopicName("_schemas"), 0);
+        server.env.create(schemas.topic(), 1);
+        server.makeCommitsImmediate(schemas.topic());
+        server.run(() -> {
+            server.becomeBusy();
+            send("a", 1, plain("earlier", 1));
+            send("other", 2, plain("other", 1));
+            Instant sent = server.env.now();
+
+            value(server.await(server.send(
+                            "a",
+                            new ProduceRequest(Optional.empty(), List.of(new PartitionBatch(schemas, plain("v", 1))))))
+                    .get(0));
+
+            assertThat(Duration.between(sent, server.env.now())).isEqualTo(UPLOAD);
+            assertThat(server.values(1)).containsExactly("earlier.0");
+            assertThat(server.values(2)).isEmpty();
+        });
     }
 
     @Test

@@ -120,6 +120,19 @@ final class SharedCommitMarkersTest {
     }
 
     @Test
+    void commitsForAnImmediateTopicDoNotWaitThoughAnotherServerHadTheirBatches() throws InterruptedException {
+        server.makeCommitsImmediate(TopicEnvironment.TOPIC);
+        List<Open> open = begin(3);
+
+        server.run(() -> {
+            open.forEach(each -> value(server.await(server.end(each.end(true, true)))));
+
+            assertThat(server.env.now()).isEqualTo(TopicEnvironment.START);
+        });
+        assertAllCommittedOnce(open);
+    }
+
+    @Test
     void stoppingServerWritesWaitingMarkersAtOnce() throws InterruptedException {
         List<Open> open = begin(2);
 

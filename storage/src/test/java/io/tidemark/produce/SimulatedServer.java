@@ -11,6 +11,9 @@ import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.VirtualTime;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicName;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
 import java.time.Duration;
@@ -83,6 +86,11 @@ final class SimulatedServer {
     /** Starts an interval with a batch for partition 0, and waits for its answer. Later requests then have to wait. */
     void becomeBusy() {
         TopicEnvironment.value(await(send("first", 0, RawBatchBuilder.plain("first", 1))));
+    }
+
+    void makeCommitsImmediate(TopicName topic) {
+        TopicEnvironment.value(tidemark.topics()
+                .alterConfigs(topic, List.of(TopicConfigChange.set(TopicConfig.COMMIT_IMMEDIATE, "true"))));
     }
 
     long uploads() {

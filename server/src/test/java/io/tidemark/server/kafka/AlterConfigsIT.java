@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.layout.TopicItem;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.ItemUpdate;
+import io.tidemark.store.ItemValue;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import java.io.IOException;
@@ -94,6 +98,26 @@ final class AlterConfigsIT {
 
         replace("segment.ms", "7000", false);
         assertThat(overrides()).isEqualTo(Map.of("segment.ms", "7000"));
+    }
+
+    @Test
+    void configOfALaterReleaseIsNotListedAndSurvivesAlterConfigs() throws Exception {
+        create(Map.of());
+        TopicName name = new TopicName(TOPIC.name());
+        ItemValue configs = new ItemValue.Dictionary(Map.of("tidemark.later", ItemValue.of("on")));
+        server.items()
+                .update(
+                        TopicItem.key(name),
+                        ItemUpdate.builder().set(TopicItem.CONFIGS, configs).build());
+
+        replace("tidemark.commit.immediate", "true", false);
+
+        assertThat(admin.listTopics().names().get()).contains(TOPIC.name());
+        assertThat(overrides()).isEqualTo(Map.of("tidemark.commit.immediate", "true"));
+        assertThat(TestEnvironment.value(server.process().topics().describe(name))
+                        .config()
+                        .overrides())
+                .containsEntry("tidemark.later", "on");
     }
 
     private void create(Map<String, String> configs) throws Exception {

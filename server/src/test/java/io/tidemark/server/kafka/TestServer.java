@@ -16,6 +16,7 @@ import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.TopicName;
@@ -197,6 +198,10 @@ public final class TestServer implements AutoCloseable {
     /** Simulates another Tidemark process, with the same store but its own caches. */
     public Tidemark process() {
         return process(StoreInterceptor.NONE);
+    }
+
+    ItemStore items() {
+        return store.items();
     }
 
     AccessStore access() {

@@ -122,8 +122,10 @@ public final class AlterConfigsApi {
             set.add(config.name());
             changes.add(TopicConfigChange.set(config.name(), config.value()));
         }
+        // A config of a later release stays. The client has never seen it, so it has not left it out on purpose.
         topic.config().overrides().keySet().stream()
-                .filter(name -> !set.contains(name))
+                .filter(name ->
+                        !set.contains(name) && topic.config().described(name).isPresent())
                 .forEach(name -> changes.add(TopicConfigChange.reset(name)));
         return changes;
     }

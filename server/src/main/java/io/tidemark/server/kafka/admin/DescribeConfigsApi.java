@@ -55,6 +55,12 @@ public final class DescribeConfigsApi {
         ConfigDef keys = new ConfigDef();
         LogConfig.configKeys().values().forEach(keys::define);
         return keys.define(
+                        TopicConfig.COMMIT_IMMEDIATE,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.MEDIUM,
+                        "The records and commits of the topic never wait for the commit interval.")
+                .define(
                         TopicConfig.TABLE_ENABLE,
                         ConfigDef.Type.BOOLEAN,
                         false,
