@@ -614,6 +614,11 @@
         <version>3.5.5</version>
         <configuration>
           <argLine>@{argLine} ${test.jvm} ${test.jit}</argLine>
+          <!-- Commands that run inside a test's JVM must wait for an emulator on a busy machine. -->
+          <environmentVariables>
+            <TIDEMARK_STORE_ATTEMPT_MS>20000</TIDEMARK_STORE_ATTEMPT_MS>
+            <TIDEMARK_STORE_CALL_MS>60000</TIDEMARK_STORE_CALL_MS>
+          </environmentVariables>
           <forkCount>2</forkCount>
           <!-- In this order, tests that mostly wait (store.aws, server.kafka) run beside tests that need the CPU. -->
           <runOrder>reversealphabetical</runOrder>

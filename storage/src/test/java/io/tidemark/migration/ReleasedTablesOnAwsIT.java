@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.store.ObjectStore;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.aws.AwsTestEndpoint;
@@ -13,9 +14,10 @@ import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Copies the items and objects that the releases have written to a table and a bucket, and migrates them there. */
 @NeedsAws
@@ -23,8 +25,13 @@ class ReleasedTablesOnAwsIT {
     @TempDir
     Path directory;
 
+    /** The emulator needs long to convert layout 1, so only the thorough run has it. */
+    static IntStream layouts() {
+        return IntStream.rangeClosed(SeededTestRunner.size(2, 1), 3);
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @MethodSource("layouts")
     void migratedTableAnswersLikeItsReleaseAndWorkGoesOn(int layout) throws IOException {
         ReleasedSample sample = ReleasedSample.stopped(layout, directory);
         try (AwsStores stores = AwsTestEndpoint.open(AwsTestEndpoint.newStores());

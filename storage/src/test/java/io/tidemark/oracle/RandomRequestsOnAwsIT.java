@@ -14,6 +14,6 @@ class RandomRequestsOnAwsIT {
     @Test
     void resultsOfRandomRequestsMatchTheModel() throws InterruptedException {
         SeededTestRunner.forEach(
-                3, 3, seed -> new RandomRequestsCheck(seed, TestStores.onEndpoint(), Optional.empty()).run());
+                1, 3, seed -> new RandomRequestsCheck(seed, TestStores.onEndpoint(), Optional.empty()).run());
     }
 }

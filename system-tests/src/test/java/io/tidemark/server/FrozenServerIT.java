@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the other server has taken over. {@code -Dtidemark.endurance=true} runs more and longer freezes.
  */
 @NeedsAws
+@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 final class FrozenServerIT {
     private static final boolean IS_LONG = Boolean.getBoolean("tidemark.endurance");
     private static final int ROUNDS = IS_LONG ? 10 : 1;

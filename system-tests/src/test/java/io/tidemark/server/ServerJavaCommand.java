@@ -20,10 +20,10 @@ final class ServerJavaCommand {
     private static final Path SAVED_CLASSES = Path.of("target", "server-classes.jsa");
     private static final Path LOCK = Path.of("target", "server-classes.lock");
 
-    /** The class path of the tests, without the test classes. Java can save classes only if they come from jars. */
+    /** The class path of the tests, without this module. Java can save classes only if they come from jars. */
     private static final List<String> CLASS_PATH = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> !entry.endsWith("test-classes"))
+            .filter(entry -> !Path.of(entry).startsWith(Path.of("target").toAbsolutePath()))
             .toList();
 
     private ServerJavaCommand() {}
@@ -33,6 +33,8 @@ final class ServerJavaCommand {
         // Do not save the classes if some are in directories, as in an IDE.
         if (CLASS_PATH.stream().allMatch(entry -> entry.endsWith(".jar"))) {
             saveClassesOnce();
+        } else {
+            System.out.println("The server starts slowly, because some of its classes are not in jars.");
         }
         return command("-XX:SharedArchiveFile=" + SAVED_CLASSES, options);
     }

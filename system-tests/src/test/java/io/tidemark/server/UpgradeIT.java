@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts the server on the data of the releases, and on damaged data. */
@@ -109,6 +110,7 @@ class UpgradeIT {
 
     @Nested
     @NeedsAws
+    @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
     class OnAws {
         @Test
         void serverOnATableOfLayout1AsksForTheMigration() throws Exception {

@@ -12,7 +12,11 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +53,7 @@ class HttpLimitsIT {
     }
 
     private void start(ServerApiHost host) {
-        server = host.started();
+        server = host.started(clockThatRunsBackwards());
         ApiReply done = ApiReply.binary(Bytes.utf8("done"));
         server.dispatcher()
                 .add(Map.of(
@@ -64,6 +69,13 @@ class HttpLimitsIT {
                         }));
         server.send("POST", InMemoryApiClient.TOPICS, JSON, "{\"topic_name\":\"t\"}");
         http = new RawHttpClient(server.url());
+    }
+
+    /** With this clock, a long poll never reaches its end. So only a disconnect or a shutdown can end it. */
+    private static Clock clockThatRunsBackwards() {
+        AtomicLong readings = new AtomicLong();
+        InstantSource source = () -> Instant.now().minus(Duration.ofHours(readings.incrementAndGet()));
+        return source.withZone(ZoneOffset.UTC);
     }
 
     @AfterEach

@@ -49,9 +49,14 @@ public final class ServerApiHost implements ApiHost {
 
     /** Starts the host with a log in memory, whose cluster is "test". */
     ServerApiHost started() {
+        return started(Clock.systemUTC());
+    }
+
+    /** @param clock the clock of the routes */
+    ServerApiHost started(Clock clock) {
         EmbeddedStore store = EmbeddedStore.inMemory();
         Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
-        start(new HandlerDependencies(tidemark, InMemoryApiClient.CLUSTER, Clock.systemUTC()));
+        start(new HandlerDependencies(tidemark, InMemoryApiClient.CLUSTER, clock));
         return this;
     }
 

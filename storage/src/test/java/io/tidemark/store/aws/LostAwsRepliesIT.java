@@ -7,6 +7,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.aws.LogWithLostRequests.FetchedValue;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,11 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that each acknowledged record is stored exactly once, even if S3 and DynamoDB requests or responses are lost.
@@ -116,8 +118,12 @@ class LostAwsRepliesIT {
         assertThat(log.all()).extracting(FetchedValue::value).containsExactly("first", "second");
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, SeededTestRunner.size(1, 4));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @MethodSource("seeds")
     void acknowledgedRecordsAreStoredExactlyOnceDespiteRandomFaults(long seed) {
         PROXY.reset();
         RandomGenerator random = new SplittableRandom(seed);
