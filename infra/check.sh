@@ -15,6 +15,8 @@ for tool in terraform python3; do
 done
 
 . ./offline.sh
+# Each test loads the large schema of the AWS provider. With fewer garbage collections, that takes a fifth less time.
+export GOGC=${GOGC:-400}
 
 plan=$(mktemp)
 project=$(mktemp -d)
@@ -45,13 +47,17 @@ for folder in modules/tidemark modules/tidemark/examples/{minimal,server,tables,
     echo "infra: $folder"
     terraform -chdir="$folder" "${init[@]}" >/dev/null
     terraform -chdir="$folder" validate -no-color
+    if [[ $folder != */examples/* ]]; then
+        terraform -chdir="$folder" test -no-color
+        continue
+    fi
     # The JSON output contains the plans. After a failure, run the tests again with readable output.
     terraform -chdir="$folder" test -json -verbose >"$plan" || {
         terraform -chdir="$folder" test -no-color
         exit 1
     }
     python3 -c 'import json, sys; print(json.loads(sys.stdin.readlines()[-1])["@message"])' <"$plan"
-    [[ $folder != */examples/* ]] || python3 -B policy/check.py "$plan"
+    python3 -B policy/check.py "$plan"
 done
 
 # Plan the example of the module's README in a project outside this repository.
