@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -49,11 +48,11 @@ class HttpLimitsIT {
 
     @BeforeEach
     void start() {
-        start(new ServerApiHost());
+        start(new ServerApiHost().started());
     }
 
     private void start(ServerApiHost host) {
-        server = host.started(clockThatRunsBackwards());
+        server = host;
         ApiReply done = ApiReply.binary(Bytes.utf8("done"));
         server.dispatcher()
                 .add(Map.of(
@@ -71,11 +70,12 @@ class HttpLimitsIT {
         http = new RawHttpClient(server.url());
     }
 
-    /** With this clock, a long poll never reaches its end. So only a disconnect or a shutdown can end it. */
-    private static Clock clockThatRunsBackwards() {
+    /** Gives the routes a clock that runs backwards. So a long poll never reaches its end by itself. */
+    private void restartWithEndlessPolls() {
         AtomicLong readings = new AtomicLong();
         InstantSource source = () -> Instant.now().minus(Duration.ofHours(readings.incrementAndGet()));
-        return source.withZone(ZoneOffset.UTC);
+        server.close();
+        start(new ServerApiHost().started(source.withZone(ZoneOffset.UTC)));
     }
 
     @AfterEach
@@ -100,7 +100,7 @@ class HttpLimitsIT {
     void requestsWithUnfinishedBodiesDoNotDelayOtherRequests() throws Exception {
         // Without ticks, the server closes no stalled request. A request that waits for one would never be answered.
         server.close();
-        start(new ServerApiHost(HttpCapacity.ofHeap(768L << 20, Duration.ofHours(1)), List.of()));
+        start(new ServerApiHost(HttpCapacity.ofHeap(768L << 20, Duration.ofHours(1)), List.of()).started());
         byte[] part = (UPLOAD + HEAD + "Content-Length: 5000000\r\n\r\n" + "x".repeat(1_000))
                 .getBytes(StandardCharsets.ISO_8859_1);
         List<Socket> unfinished = new ArrayList<>();
@@ -144,6 +144,7 @@ class HttpLimitsIT {
 
     @Test
     void fetchEndsWhenItsClientDisconnects() throws Exception {
+        restartWithEndlessPolls();
         List<Socket> readers = new ArrayList<>();
         for (int i = 0; i < HttpRequestDispatcher.MAX_LONG_POLLS; i++) {
             Socket socket = new Socket(server.url().getHost(), server.url().getPort());
@@ -190,6 +191,7 @@ class HttpLimitsIT {
 
     @Test
     void shutdownAnswersALongPollWithoutRecords() throws Exception {
+        restartWithEndlessPolls();
         List<CompletableFuture<RawHttpClient.RawResponse>> polls = poll(1);
 
         server.stop(ConditionWaiter.PATIENCE);
