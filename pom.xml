@@ -72,6 +72,8 @@
     <version.slf4j>2.0.17</version.slf4j>
     <version.testcontainers>2.0.5</version.testcontainers>
     <version.woodstox>7.1.1</version.woodstox>
+    <!-- The version that kafka-clients uses. -->
+    <version.zstd>1.5.6-10</version.zstd>
     <!-- Error Prone stops at the first file with a warning. To see all warnings, use -Dwarnings=-g. -->
     <warnings>-Werror</warnings>
   </properties>
@@ -96,6 +98,11 @@
         <version>${version.aws-sdk}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${version.zstd}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

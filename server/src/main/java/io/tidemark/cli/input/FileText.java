@@ -12,9 +12,8 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.zip.GZIPInputStream;
 
-/** The text of a file. Unpacks gzip, removes a byte order mark, and refuses bytes that are not text. */
+/** The text of a file. Unpacks it, removes a byte order mark, and refuses bytes that are not text. */
 final class FileText extends Reader {
     /** No record is this long. The limit keeps a file without line ends, or with an open quote, out of memory. */
     private static final int MAX_RECORD_CHARS = 16 << 20;
@@ -40,12 +39,8 @@ final class FileText extends Reader {
     static FileText open(InputStream file, Optional<Charset> chosen) throws IOException {
         InputStream bytes = new BufferedInputStream(file, BUFFER_BYTES);
         try {
-            if (beginsWith(bytes, 0x1f, 0x8b)) {
-                bytes = new BufferedInputStream(new GZIPInputStream(bytes, BUFFER_BYTES), BUFFER_BYTES);
-            }
-            if (beginsWith(bytes, 'P', 'K', 3, 4) || beginsWith(bytes, 0xd0, 0xcf, 0x11, 0xe0)) {
-                throw new InputException("this is a spreadsheet or a zip archive. Save it as CSV, or unpack it.");
-            }
+            bytes = Archives.unpack(bytes);
+            Archives.refuseOthers(bytes);
             skipHole(bytes);
             Charset encoding = encodingOfMark(bytes).or(() -> chosen).orElse(StandardCharsets.UTF_8);
             CharsetDecoder decoder = encoding.newDecoder()

@@ -24,7 +24,7 @@ final class FormatDetector {
         if (firstLine.strip().startsWith("{")) {
             return JsonRecordParser.isObject(firstLine) ? InputFormat.JSONL : InputFormat.JSON;
         }
-        String name = fileName.toLowerCase(Locale.ROOT).replaceAll("(\\.\\d+)?(\\.gz)?$", "");
+        String name = fileName.toLowerCase(Locale.ROOT).replaceAll("(\\.\\d+)?(\\.(gz|zstd?))?$", "");
         return isTable(name, beginning, options, times) ? tableFormat(name, beginning) : InputFormat.LOG;
     }
 

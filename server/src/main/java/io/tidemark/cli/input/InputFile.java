@@ -1,6 +1,5 @@
 package io.tidemark.cli.input;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.CharBuffer;
@@ -10,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.zip.ZipException;
 
 /**
  * A file whose records have all been checked. Methods throw {@link InputException}, whose message does not name the
@@ -144,7 +142,7 @@ public final class InputFile {
         try (FileText text = FileText.open(bytes, source.options().encoding)) {
             parser.parse(text, records);
         } catch (IOException e) {
-            throw unreadable(e);
+            throw new InputException(Archives.describe(e));
         }
     }
 
@@ -157,14 +155,7 @@ public final class InputFile {
             }
             return sample.flip().toString();
         } catch (IOException e) {
-            throw unreadable(e);
+            throw new InputException(Archives.describe(e));
         }
-    }
-
-    private static InputException unreadable(IOException problem) {
-        if (problem instanceof EOFException || problem instanceof ZipException) {
-            return new InputException("the gzip file is incomplete or damaged. Get it again.");
-        }
-        return new InputException("the file cannot be read: " + problem.getMessage());
     }
 }
