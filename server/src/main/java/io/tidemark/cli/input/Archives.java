@@ -1,7 +1,5 @@
 package io.tidemark.cli.input;
 
-import com.github.luben.zstd.ZstdIOException;
-import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -28,7 +26,8 @@ final class Archives {
             new Refused(
                     "PK\\x03\\x04|\\xd0\\xcf\\x11\\xe0",
                     "a spreadsheet or a zip archive. Save it as CSV, or unpack it."),
-            new Refused(".{257}ustar[\\x00 ][0 ][0\\x00]", "a tar archive. Unpack it with tar -xf, and load its files."),
+            new Refused(
+                    ".{257}ustar[\\x00 ][0 ][0\\x00]", "a tar archive. Unpack it with tar -xf, and load its files."),
             new Refused("BZh[1-9]1AY&SY", "packed with bzip2. Unpack it with bzip2 -dk."),
             new Refused("\\xfd7zXZ\\x00", "packed with xz. Unpack it with xz -dk."),
             new Refused("\\x5d\\x00\\x00", "packed with lzma. Unpack it with xz -dk."),
@@ -43,7 +42,8 @@ final class Archives {
             new Refused("Obj\\x01", "an Avro file. Export it as JSON lines."),
             new Refused("SQLite format 3\\x00", "an SQLite database. Export a table as CSV."),
             new Refused("%PDF-\\d", "a PDF document. Export its data as CSV."),
-            new Refused("LPKSHHRH", "a journal of systemd. Export it with journalctl --file FILE -o short-iso-precise."),
+            new Refused(
+                    "LPKSHHRH", "a journal of systemd. Export it with journalctl --file FILE -o short-iso-precise."),
             new Refused("ElfFile\\x00", "an event log of Windows. Export it as CSV."),
             new Refused(GZIP.pattern() + "|" + ZSTD.pattern(), "packed twice. Unpack it once."));
 
@@ -66,7 +66,7 @@ final class Archives {
             return new BufferedInputStream(new GZIPInputStream(file, BUFFER_BYTES), BUFFER_BYTES);
         }
         return ZSTD.matcher(signature).lookingAt()
-                ? new BufferedInputStream(new ZstdInputStreamNoFinalizer(file), BUFFER_BYTES)
+                ? new BufferedInputStream(new ZstdFrames(file), BUFFER_BYTES)
                 : file;
     }
 
@@ -91,10 +91,6 @@ final class Archives {
 
     /** Returns the message for a failure to read or unpack a file. */
     static String describe(IOException problem) {
-        if (problem instanceof ZstdIOException) {
-            return "the zstd file is incomplete or damaged, or was packed with --long (" + problem.getMessage()
-                    + "). Get it again, or unpack it with zstd -d.";
-        }
         return problem instanceof EOFException || problem instanceof ZipException
                 ? "the gzip file is incomplete or damaged. Get it again."
                 : "the file cannot be read: " + problem.getMessage();

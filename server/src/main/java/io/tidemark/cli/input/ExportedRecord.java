@@ -2,6 +2,7 @@ package io.tidemark.cli.input;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.tidemark.cli.input.InputException.BadRow;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
@@ -44,16 +45,16 @@ final class ExportedRecord {
                         }
                     }
                     case "too_large" ->
-                        throw new InputException(
+                        throw new BadRow(
                                 line,
                                 "this record was too large to read, so the file lacks its content. Remove the line.");
                     default -> parser.skipChildren();
                 }
             }
         } catch (IllegalArgumentException e) {
-            throw new InputException(line, "a header, or data of the type BINARY, is not valid base64.");
+            throw new BadRow(line, "a header, or data of the type BINARY, is not valid base64.");
         }
-        return new InputRecord(line, new NewRecord(timestampMs, key, value, headers));
+        return new InputRecord(line, new NewRecord(timestampMs, key, value, headers), true);
     }
 
     private static Optional<Bytes> payload(String json, JsonParser parser) throws IOException {

@@ -18,31 +18,39 @@ final class FileText extends Reader {
     /** No record is this long. The limit keeps a file without line ends, or with an open quote, out of memory. */
     private static final int MAX_RECORD_CHARS = 16 << 20;
 
+    /** Each field of a row needs memory, also an empty one. Only a row with so many characters has them counted. */
+    private static final int MAX_FIELDS = 1 << 20;
+
     private static final int BUFFER_BYTES = 1 << 16;
 
     /** Stands for bytes that the encoding does not allow. Unicode reserves it for such use inside a program. */
-    private static final char UNDECODABLE = '\uFFFF';
+    static final char UNDECODABLE = '\uFFFF';
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     private final Reader text;
     private final Charset encoding;
+    private final boolean passesUndecodable;
     private long line = 1;
     private long recordLine = 1;
     private long recordChars;
+    private int separator = -1;
+    private long separators;
 
-    private FileText(Reader text, Charset encoding) {
+    private FileText(Reader text, Charset encoding, boolean passesUndecodable) {
         this.text = text;
         this.encoding = encoding;
+        this.passesUndecodable = passesUndecodable;
     }
 
-    static FileText open(InputStream file, Optional<Charset> chosen) throws IOException {
+    /** With --skip-bad, the text can have {@link #UNDECODABLE}, so that only its row is refused. */
+    static FileText open(InputStream file, InputOptions options) throws IOException {
         InputStream bytes = new BufferedInputStream(file, BUFFER_BYTES);
         try {
             bytes = Archives.unpack(bytes);
             Archives.refuseOthers(bytes);
             skipHole(bytes);
-            Charset encoding = encodingOfMark(bytes).or(() -> chosen).orElse(StandardCharsets.UTF_8);
+            Charset encoding = encodingOfMark(bytes).or(() -> options.encoding).orElse(StandardCharsets.UTF_8);
             CharsetDecoder decoder = encoding.newDecoder()
                     .onMalformedInput(CodingErrorAction.REPLACE)
                     .onUnmappableCharacter(CodingErrorAction.REPLACE)
@@ -52,7 +60,7 @@ final class FileText extends Reader {
             if (text.read() != BYTE_ORDER_MARK) {
                 text.reset();
             }
-            return new FileText(text, encoding);
+            return new FileText(text, encoding, options.skipsBad);
         } catch (IOException | RuntimeException e) {
             bytes.close();
             throw e;
@@ -93,6 +101,12 @@ final class FileText extends Reader {
     void beginRecord(long atLine) {
         recordLine = atLine;
         recordChars = 0;
+        separators = 0;
+    }
+
+    /** Refuses records with too many fields from now on. */
+    void limitFields(char fieldSeparator) {
+        separator = fieldSeparator;
     }
 
     @Override
@@ -101,7 +115,7 @@ final class FileText extends Reader {
         for (int i = offset; i < offset + count; i++) {
             if (target[i] == '\n') {
                 line++;
-            } else if (target[i] == UNDECODABLE || (target[i] == 0 && line == 1)) {
+            } else if ((target[i] == UNDECODABLE && !passesUndecodable) || (target[i] == 0 && line == 1)) {
                 // UTF-16 has zero bytes from the first line on. Later ones are data, as in a log after a crash.
                 throw new InputException(
                         line,
@@ -112,6 +126,14 @@ final class FileText extends Reader {
         recordChars += count;
         if (recordChars > MAX_RECORD_CHARS) {
             throw new InputException(recordLine, "the record is longer than 16 MiB. Is a closing quote missing?");
+        }
+        if (recordChars > MAX_FIELDS) {
+            separators += IntStream.range(offset, offset + count)
+                    .filter(i -> target[i] == separator)
+                    .count();
+            if (separators > MAX_FIELDS) {
+                throw new InputException(recordLine, "the row has more than a million separators. Is this a table?");
+            }
         }
         return count;
     }

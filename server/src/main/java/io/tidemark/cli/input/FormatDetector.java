@@ -6,10 +6,11 @@ import java.util.regex.Pattern;
 /** Tells the format of a file from the options, its first lines and its name, in this order. */
 final class FormatDetector {
     private static final Pattern JSON_ARRAY = Pattern.compile("\\s*\\[\\s*[{\\]]");
+    private static final Pattern MILLIS_AFTER_COMMA = Pattern.compile("^[^\"]*:\\d\\d:\\d\\d,\\d{3}[ \\]]");
 
     private FormatDetector() {}
 
-    static InputFormat detect(String fileName, String beginning, InputOptions options, TimeParser times) {
+    static InputFormat detect(String fileName, String beginning, InputOptions options, TimeSpellings spellings) {
         if (options.format.isPresent()) {
             return options.format.get();
         }
@@ -18,29 +19,50 @@ final class FormatDetector {
         }
         String firstLine =
                 beginning.lines().filter(line -> !line.isBlank()).findFirst().orElse("");
-        if (options.records.isPresent() || JSON_ARRAY.matcher(beginning).lookingAt()) {
+        if (options.records.isPresent()
+                || JsonEnvelope.isCloudTrail(beginning)
+                || JSON_ARRAY.matcher(beginning).lookingAt()) {
             return InputFormat.JSON;
         }
         if (firstLine.strip().startsWith("{")) {
-            return JsonRecordParser.isObject(firstLine) ? InputFormat.JSONL : InputFormat.JSON;
+            // With --skip-bad, the first line can be a bad one.
+            boolean hasLines = JsonRecordParser.isObject(firstLine)
+                    || (options.skipsBad && beginning.lines().limit(3).anyMatch(FormatDetector::isJsonLine));
+            return hasLines ? InputFormat.JSONL : InputFormat.JSON;
         }
         String name = fileName.toLowerCase(Locale.ROOT).replaceAll("(\\.\\d+)?(\\.(gz|zstd?))?$", "");
-        return isTable(name, beginning, options, times) ? tableFormat(name, beginning) : InputFormat.LOG;
+        InputFormat table = tableFormat(name, beginning);
+        if (name.endsWith(".csv") || name.endsWith(".tsv") || !options.columns.isEmpty()) {
+            return table;
+        }
+        return name.endsWith(".log") || isLog(beginning, table, new LogLayout(beginning, options, spellings))
+                ? InputFormat.LOG
+                : table;
     }
 
-    private static boolean isTable(String name, String beginning, InputOptions options, TimeParser times) {
-        if (name.endsWith(".csv") || name.endsWith(".tsv") || !options.columns.isEmpty()) {
-            return true;
-        }
-        String first = beginning
-                .lines()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+    private static boolean isJsonLine(String line) {
+        return line.startsWith("{") && JsonRecordParser.isObject(line);
+    }
+
+    /** A log can have separators too, and its banner can look like a title or a header. */
+    private static boolean isLog(String beginning, InputFormat table, LogLayout log) {
+        String first = log.lines().stream()
+                .filter(line -> !line.startsWith("#"))
                 .findFirst()
                 .orElse("");
-        return !name.endsWith(".log")
-                && new LogParser(options, times).timeIn(first).isEmpty()
-                && !TimeSpellings.resemblesDate(first, 0)
-                && TableShape.of(beginning, InputFormat.CSV).columns() > 1;
+        if (log.timedLines().contains(first)
+                || TimeAdvice.resemblesDate(first, 0)
+                || Logfmt.isEntry(first)
+                || TableShape.of(beginning, InputFormat.CSV).columns() <= 1) {
+            return true;
+        }
+        TableShape shape = TableShape.of(beginning, table);
+        if (log.timedLines().isEmpty()) {
+            return !shape.isRegular() && log.lines().stream().anyMatch(FormatDetector::isJsonLine);
+        }
+        return !shape.isRegular()
+                || log.lines().stream().skip(shape.titleRows()).limit(1).anyMatch(log.timedLines()::contains)
+                || log.timedLines().stream().allMatch(MILLIS_AFTER_COMMA.asPredicate());
     }
 
     /** A spreadsheet that saves "CSV" with tabs uses quotes. Other files with tabs do not. */

@@ -25,6 +25,34 @@ public class InputException extends RuntimeException {
         }
     }
 
+    /** Thrown if one row, object or line cannot become a record. The rest of the file may be good. */
+    static final class BadRow extends InputException {
+        private static final long serialVersionUID = 1L;
+
+        private final String problem;
+        private final boolean isLikelyAlone;
+
+        BadRow(long line, String problem) {
+            this(line, problem, true);
+        }
+
+        /** The last argument is false if the other rows most likely have the same problem. */
+        BadRow(long line, String problem, boolean isLikelyAlone) {
+            super(line, problem);
+            this.problem = problem;
+            this.isLikelyAlone = isLikelyAlone;
+        }
+
+        BadRow withAdvice(String sentence) {
+            return new BadRow(line(), problem + sentence, isLikelyAlone);
+        }
+
+        /** Returns the refusal of the whole file. */
+        InputException refusal() {
+            return new InputException(line(), problem + (isLikelyAlone ? " --skip-bad leaves such rows out." : ""));
+        }
+    }
+
     /** Returns the line of the problem, or 0 if it concerns the whole file. */
     long line() {
         return line;

@@ -1,10 +1,10 @@
 package io.tidemark.cli.input;
 
+import io.tidemark.cli.input.TimeParser.Reading;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.CharBuffer;
 import java.time.Clock;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,7 @@ public final class InputFile {
     private static final int SAMPLE_CHARS = 1 << 18;
 
     private final Source source;
-    private final boolean isDayFirst;
+    private final Reading reading;
     private final InputSummary summary;
 
     private record Source(
@@ -29,9 +29,38 @@ public final class InputFile {
             String beginning,
             Consumer<InputRecord> progress) {}
 
-    private InputFile(Source source, boolean isDayFirst, InputSummary summary) {
+    /** The state of one reading of the file, from its start. */
+    private record Pass(TimeParser times, BadRows badRows, RecordParser parser) {
+        /** The last argument is false if an earlier pass has checked all records that this one gets. */
+        static Pass of(Source source, Reading reading, boolean checksRecords) {
+            InputOptions options = source.options();
+            TimeParser times = new TimeParser(options, source.clock(), reading);
+            BadRows badRows = new BadRows(options);
+            TimeAndKeyFields fields = new TimeAndKeyFields(options, times, checksRecords);
+            String beginning = source.beginning();
+            RecordParser parser = switch (source.format()) {
+                case CSV, TSV ->
+                    new TableParser(
+                            TableShape.of(beginning, source.format()),
+                            options.columns,
+                            times.spellings(),
+                            fields,
+                            badRows);
+                case JSONL, JSON ->
+                    new JsonRecordParser(
+                            source.format(),
+                            JsonEnvelope.recordsField(beginning, source.format(), options, times.spellings()),
+                            fields,
+                            badRows);
+                case LOG -> new LogParser(beginning, options, times, badRows);
+            };
+            return new Pass(times, badRows, parser);
+        }
+    }
+
+    private InputFile(Source source, Reading reading, InputSummary summary) {
         this.source = source;
-        this.isDayFirst = isDayFirst;
+        this.reading = reading;
         this.summary = summary;
     }
 
@@ -43,20 +72,14 @@ public final class InputFile {
      */
     public static InputFile check(FileBytes file, InputOptions options, Clock clock, Consumer<InputRecord> progress) {
         String beginning = beginning(file, options);
-        TimeParser dayFirst = new TimeParser(options, clock, true);
-        InputFormat format = FormatDetector.detect(file.name(), beginning, options, dayFirst);
+        TimeSpellings spellings = new TimeParser(options, clock, Reading.DAY_FIRST).spellings();
+        InputFormat format = FormatDetector.detect(file.name(), beginning, options, spellings);
         Source source = new Source(file, options, clock, format, beginning, progress);
-        InputFile checked;
-        try {
-            checked = new InputFile(source, true, summarize(source, dayFirst, "day before month"));
-        } catch (InputException e) {
-            if (dayFirst.orderMatters().isEmpty()) {
-                throw e;
-            }
-            return checkMonthFirst(source, e);
-        }
-        dayFirst.orderMatters().ifPresent(time -> requireOneOrder(source, time));
-        return checked;
+        InputFile checked = checkInEitherOrder(source);
+        // The first pass has only found out what the times in a repeated hour mean.
+        return checked.reading.repeatedHours().orders().isEmpty()
+                ? checked
+                : run(source, Pass.of(source, checked.reading, false));
     }
 
     public InputSummary summary() {
@@ -65,7 +88,7 @@ public final class InputFile {
 
     /** Reads the checked bytes again, and gives each record to the action. */
     public void read(Consumer<InputRecord> action) {
-        parse(source, source.file().open(), laterParser(false), action);
+        parse(source, source.file().open(), Pass.of(source, reading, false).parser(), action);
     }
 
     /**
@@ -75,71 +98,53 @@ public final class InputFile {
      *     action has not got that one yet. The reading ends only with an exception.
      */
     public void follow(Consumer<InputRecord> action, Consumer<Optional<InputRecord>> awaitMore) {
-        RecordParser parser = laterParser(true);
+        RecordParser parser = Pass.of(source, reading, true).parser();
         parse(source, source.file().follow(() -> awaitMore.accept(parser.openRecord())), parser, action);
     }
 
-    private RecordParser laterParser(boolean seesNewRecords) {
-        return parser(source, new TimeParser(source.options(), source.clock(), isDayFirst), seesNewRecords);
-    }
-
-    /** If both orders fail, the one that came further has the better message. */
-    private static InputFile checkMonthFirst(Source source, InputException ofDayFirst) {
+    /** If both orders of day and month fail, the one that came further has the better message. */
+    private static InputFile checkInEitherOrder(Source source) {
+        Pass pass = Pass.of(source, Reading.DAY_FIRST, true);
+        InputFile checked;
         try {
-            return new InputFile(source, false, summarizeMonthFirst(source));
-        } catch (InputException e) {
-            throw e.line() > ofDayFirst.line() ? e : ofDayFirst;
+            checked = run(source, pass);
+        } catch (InputException ofDayFirst) {
+            if (pass.times().orderMatters().isEmpty() || pass.times().isOrderProven()) {
+                throw ofDayFirst;
+            }
+            pass = Pass.of(source, Reading.MONTH_FIRST, true);
+            try {
+                checked = run(source, pass);
+            } catch (InputException e) {
+                throw e.line() > ofDayFirst.line() || pass.times().isOrderProven() ? e : ofDayFirst;
+            }
         }
-    }
-
-    private static void requireOneOrder(Source source, String time) {
-        try {
-            summarizeMonthFirst(source);
-        } catch (InputException e) {
-            return;
+        Optional<String> unclear = pass.times().orderMatters();
+        if (unclear.isPresent() && !pass.times().isOrderProven()) {
+            throw new InputException("in " + InputException.quote(unclear.get())
+                    + " and all other times, either number can be the month. Give "
+                    + TimeAdvice.format(unclear.get()).orElse("--time-format, such as 'H:mm:ss d/M/yyyy'") + ".");
         }
-        String format = time.replaceFirst("\\d+(\\D)\\d+(\\D)\\d+", "%s$1%s$2yyyy")
-                .replaceFirst("\\d+:\\d\\d", time.matches("(?i).*[AP]M.*") ? "h:mm" : "H:mm")
-                .replaceFirst(":\\d\\d", ":ss")
-                .replaceFirst("(?i)[AP]M", "a");
-        throw new InputException("in " + InputException.quote(time)
-                + " and all other times, either number can be the month." + " Give --time-format '"
-                + format.formatted("d", "M") + "' or '" + format.formatted("M", "d") + "'.");
+        return checked;
     }
 
-    private static InputSummary summarizeMonthFirst(Source source) {
-        return summarize(source, new TimeParser(source.options(), source.clock(), false), "month before day");
-    }
-
-    private static InputSummary summarize(Source source, TimeParser times, String order) {
+    private static InputFile run(Source source, Pass pass) {
         InputSummary.Builder builder = new InputSummary.Builder();
-        RecordParser parser = parser(source, times, true);
-        parse(source, source.file().open(), parser, builder.andThen(source.progress()));
-        List<String> notes = new ArrayList<>(parser.notes());
-        times.firstTime().ifPresent(time -> notes.add("times like " + InputException.quote(time)));
-        times.unit().ifPresent(unit -> notes.add(unit + " since 1970"));
-        times.orderMatters().ifPresent(time -> notes.add(order));
-        times.usedZone().ifPresent(zone -> notes.add("in the zone " + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone)));
-        InputSummary summary = builder.build(source.format(), notes);
+        parse(source, source.file().open(), pass.parser(), builder.andThen(source.progress()));
+        Reading reading = pass.times().finish();
+        List<String> notes = new ArrayList<>(pass.parser().notes());
+        notes.addAll(pass.times().notes());
+        InputSummary summary =
+                builder.build(source.format(), notes, pass.badRows().report());
         if (summary.records() == 0) {
+            pass.badRows().requireNone();
             throw new InputException.NoRecords();
         }
-        return summary;
-    }
-
-    private static RecordParser parser(Source source, TimeParser times, boolean isFirstPass) {
-        InputOptions options = source.options();
-        TimeAndKeyFields fields = new TimeAndKeyFields(options, times, isFirstPass);
-        return switch (source.format()) {
-            case CSV, TSV ->
-                new TableParser(TableShape.of(source.beginning(), source.format()), options.columns, times, fields);
-            case JSONL, JSON -> new JsonRecordParser(source.format(), options.records, fields);
-            case LOG -> new LogParser(options, times);
-        };
+        return new InputFile(source, reading, summary);
     }
 
     private static void parse(Source source, InputStream bytes, RecordParser parser, Consumer<InputRecord> records) {
-        try (FileText text = FileText.open(bytes, source.options().encoding)) {
+        try (FileText text = FileText.open(bytes, source.options())) {
             parser.parse(text, records);
         } catch (IOException e) {
             throw new InputException(Archives.describe(e));
@@ -147,7 +152,7 @@ public final class InputFile {
     }
 
     private static String beginning(FileBytes file, InputOptions options) {
-        try (FileText text = FileText.open(file.open(), options.encoding)) {
+        try (FileText text = FileText.open(file.open(), options)) {
             CharBuffer sample = CharBuffer.allocate(SAMPLE_CHARS);
             int count = 0;
             while (sample.hasRemaining() && count >= 0) {

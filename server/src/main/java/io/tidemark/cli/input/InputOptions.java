@@ -1,6 +1,7 @@
 package io.tidemark.cli.input;
 
 import java.nio.charset.Charset;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +17,17 @@ public final class InputOptions {
         LATER
     }
 
+    /** What a line of a log is, if its time has another place or spelling than those of the file. */
+    enum OtherTimes {
+        JOIN,
+        SPLIT
+    }
+
     @Option(
             names = "--time",
             paramLabel = "FIELD",
-            description = "the field with the time, such as sent or meta.sent; or two, such as date,time")
+            description = "the field with the time, such as sent or meta.sent; or two, such as date,time; or now,"
+                    + " for a file without times")
     Optional<String> time = Optional.empty();
 
     @Option(names = "--key", paramLabel = "FIELD", description = "the field that becomes the key of the record")
@@ -41,16 +49,34 @@ public final class InputOptions {
     @Option(
             names = "--time-regex",
             paramLabel = "REGEX",
-            description = "finds the time in a log line; its first group, if it has one")
+            description = "finds the time in a log line; its first group, or its groups named date and time")
     Optional<Pattern> timeRegex = Optional.empty();
 
     @Option(names = "--year", paramLabel = "YEAR", description = "the year of the first line, if the times have none")
     Optional<Integer> year = Optional.empty();
 
     @Option(
+            names = "--date",
+            paramLabel = "DATE",
+            description = "the date of the first line, such as 2024-03-09, if the times have none")
+    Optional<LocalDate> date = Optional.empty();
+
+    @Option(
+            names = "--other-times",
+            paramLabel = "join|split",
+            description = "whether a log line with its time in another place or spelling begins a record")
+    Optional<OtherTimes> otherTimes = Optional.empty();
+
+    @Option(
+            names = "--ignore-beside-time",
+            description = "ignore text beside a time that looks like its zone, or like more of it")
+    boolean ignoresBesideTime;
+
+    @Option(
             names = "--dst",
             paramLabel = "earlier|later",
-            description = "which moment a time means, if the clocks skipped or repeated it")
+            description =
+                    "which moment a time means, if the clocks skipped or repeated it and the order of the lines does not tell")
     Optional<Dst> dst = Optional.empty();
 
     @Option(
@@ -77,4 +103,12 @@ public final class InputOptions {
             paramLabel = "FIELD",
             description = "the field of a JSON object that has the array of records")
     Optional<String> records = Optional.empty();
+
+    @Option(names = "--skip-bad", description = "leave out rows that cannot be read, and name them")
+    boolean skipsBad;
+
+    /** Returns whether records get the time of the load. A field that is named "now" counts more. */
+    boolean asksForNow() {
+        return time.filter("now"::equalsIgnoreCase).isPresent();
+    }
 }

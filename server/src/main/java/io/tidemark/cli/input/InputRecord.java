@@ -2,5 +2,9 @@ package io.tidemark.cli.input;
 
 import io.tidemark.record.NewRecord;
 
-/** A record of a file, and the line on which it begins. */
-public record InputRecord(long line, NewRecord record) {}
+/**
+ * A record of a file, and the line on which it begins.
+ *
+ * @param hasOwnTime false if the timestamp is the time of the load, and so differs in each pass
+ */
+public record InputRecord(long line, NewRecord record, boolean hasOwnTime) {}

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
  * What a file contains.
  *
  * @param notes how the file was read, such as its time field, the zone, and the lines that were skipped
+ * @param badRows the lines of a report that names and counts the rows which --skip-bad has left out
  * @param bytes the size of all keys, values and headers
  * @param largestRecordLine the line of the record with the most bytes
  * @param largestRecordBytes the size of its key, value and headers
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
 public record InputSummary(
         InputFormat format,
         List<String> notes,
+        List<String> badRows,
         long records,
         long minTimestampMs,
         long maxTimestampMs,
@@ -24,6 +26,7 @@ public record InputSummary(
         RecordHashes hashes) {
     public InputSummary {
         notes = List.copyOf(notes);
+        badRows = List.copyOf(badRows);
     }
 
     /** Returns a hash of all records. It is the same for two files, or options, that give the same records. */
@@ -52,9 +55,14 @@ public record InputSummary(
         }
 
         public InputSummary build(InputFormat format, List<String> notes) {
+            return build(format, notes, List.of());
+        }
+
+        InputSummary build(InputFormat format, List<String> notes, List<String> badRows) {
             return new InputSummary(
                     format,
                     notes,
+                    badRows,
                     timestamps.getCount(),
                     timestamps.getMin(),
                     timestamps.getMax(),

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.tidemark.cli.input.InputException.BadRow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -22,15 +23,22 @@ import java.util.function.Consumer;
 final class JsonRecordParser implements RecordParser {
     private static final JsonFactory JSON = new JsonFactory();
 
+    /** The names of the fields of one object are kept in memory, each with the names of the objects around it. */
+    private static final int MAX_FIELDS = 100_000;
+
+    private static final int MAX_PREFIX_CHARS = 500;
+
     private final InputFormat format;
     private final Optional<String> arrayField;
     private final TimeAndKeyFields fields;
+    private final BadRows badRows;
     private boolean hasExports;
 
-    JsonRecordParser(InputFormat format, Optional<String> arrayField, TimeAndKeyFields fields) {
+    JsonRecordParser(InputFormat format, Optional<String> arrayField, TimeAndKeyFields fields, BadRows badRows) {
         this.format = format;
         this.arrayField = arrayField;
         this.fields = fields;
+        this.badRows = badRows;
     }
 
     /** Returns whether the line is one whole JSON object. */
@@ -60,7 +68,7 @@ final class JsonRecordParser implements RecordParser {
             number++;
             text.beginRecord(number + 1);
             if (!line.isBlank()) {
-                records.accept(record(number, line.strip()));
+                goodRecord(number, line.strip()).ifPresent(records);
             }
         }
     }
@@ -74,16 +82,17 @@ final class JsonRecordParser implements RecordParser {
                 }
                 if (parser.isExpectedStartArrayToken()) {
                     while (parser.nextToken() != JsonToken.END_ARRAY) {
-                        records.accept(copyRecord(text, parser));
+                        copyRecord(text, parser).ifPresent(records);
                     }
                 } else {
-                    records.accept(copyRecord(text, parser));
+                    copyRecord(text, parser).ifPresent(records);
                 }
                 while (!parser.getParsingContext().inRoot()) {
                     parser.nextToken();
                 }
             }
         } catch (JsonProcessingException e) {
+            // The end of a broken object cannot be found, so --skip-bad does not help.
             throw invalid(parser.currentLocation().getLineNr(), e);
         }
     }
@@ -107,7 +116,7 @@ final class JsonRecordParser implements RecordParser {
         }
     }
 
-    private InputRecord copyRecord(FileText text, JsonParser parser) throws IOException {
+    private Optional<InputRecord> copyRecord(FileText text, JsonParser parser) throws IOException {
         long line = parser.currentTokenLocation().getLineNr();
         text.beginRecord(line);
         StringWriter copy = new StringWriter();
@@ -120,7 +129,17 @@ final class JsonRecordParser implements RecordParser {
                 }
             } while (!generator.getOutputContext().inRoot() && parser.nextToken() != null);
         }
-        return record(line, copy.toString());
+        return goodRecord(line, copy.toString());
+    }
+
+    private Optional<InputRecord> goodRecord(long line, String json) throws IOException {
+        try {
+            badRows.requireText(line, json);
+            return Optional.of(record(line, json));
+        } catch (BadRow e) {
+            badRows.add(e);
+            return Optional.empty();
+        }
     }
 
     private InputRecord record(long line, String json) throws IOException {
@@ -128,12 +147,12 @@ final class JsonRecordParser implements RecordParser {
         List<String> arrays = new ArrayList<>();
         try (JsonParser parser = JSON.createParser(json)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new InputException(
+                throw new BadRow(
                         line, InputException.quote(json) + " is not a JSON object, so it has no field with a time.");
             }
             collect(parser, "", values, arrays);
             if (parser.nextToken() != null) {
-                throw new InputException(line, "the line has more than one JSON value. Give --format json.");
+                throw new BadRow(line, "the line has more than one JSON value. Give --format json.");
             }
         } catch (JsonProcessingException e) {
             throw invalid(line, e);
@@ -142,11 +161,8 @@ final class JsonRecordParser implements RecordParser {
             return fields.acceptsExports() && ExportedRecord.isOne(values)
                     ? exported(line, json)
                     : fields.record(line, json, values);
-        } catch (InputException e) {
-            throw arrays.isEmpty() || !fields.notes().isEmpty()
-                    ? e
-                    : new InputException(e.getMessage() + " If the records are in "
-                            + InputException.quote(arrays.get(0)) + ", name it with --records.");
+        } catch (BadRow e) {
+            throw arrays.isEmpty() || fields.hasChosen() ? e : e.withAdvice(JsonEnvelope.askForRecords(arrays.get(0)));
         }
     }
 
@@ -163,6 +179,13 @@ final class JsonRecordParser implements RecordParser {
     private static void collect(JsonParser parser, String prefix, Map<String, String> values, List<String> arrays)
             throws IOException {
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            // The time and the key of a huge object are most likely among its outermost fields.
+            int limit = prefix.isEmpty() ? 2 * MAX_FIELDS : MAX_FIELDS;
+            if (prefix.length() > MAX_PREFIX_CHARS || values.size() + arrays.size() >= limit) {
+                parser.nextToken();
+                parser.skipChildren();
+                continue;
+            }
             String name = prefix.isEmpty() ? parser.currentName() : prefix + parser.currentName();
             switch (parser.nextToken()) {
                 case START_OBJECT -> collect(parser, name + ".", values, arrays);
@@ -176,10 +199,10 @@ final class JsonRecordParser implements RecordParser {
         }
     }
 
-    private static InputException invalid(long line, JsonProcessingException problem) {
+    private static BadRow invalid(long line, JsonProcessingException problem) {
         String reason =
                 problem.getOriginalMessage().replaceAll("(?s)[:(] ?(was expecting|expected|start marker).*", "");
-        return new InputException(
+        return new BadRow(
                 line,
                 "this is not valid JSON: " + InputException.quote(reason.strip())
                         + ". Correct it, or give another --format.");

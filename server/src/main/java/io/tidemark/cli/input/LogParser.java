@@ -1,147 +1,228 @@
 package io.tidemark.cli.input;
 
+import io.tidemark.cli.input.InputException.BadRow;
+import io.tidemark.cli.input.LinePlaces.Found;
+import io.tidemark.cli.input.LinePlaces.Place;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** Reads a log file. A line with a time begins a record, and lines without one belong to the record before. */
+/**
+ * Reads a log file. A line with a time begins a record, and lines without one belong to the record before. Lines above
+ * the first time, such as a banner, belong to the first record.
+ */
 final class LogParser implements RecordParser {
     private static final int MAX_JOINED_LINES = 1_000;
-    private static final Pattern WEB_LOG_HEADER = Pattern.compile("#[A-Za-z-]+:.*");
-    private static final Pattern ACCESS_LOG_TIME = Pattern.compile(" \\[(?=\\d\\d/[A-Za-z]{3}/\\d{4}:)");
+    private static final int LINES_FOR_ADVICE = 50;
 
     private final InputOptions options;
     private final TimeParser times;
+    private final BadRows badRows;
+    private final LogLayout layout;
+    private final RecordStarts starts;
+    private final TextBesideTime beside;
     private final StringBuilder value = new StringBuilder();
-    private long firstLine;
+    private Optional<Bytes> key = Optional.empty();
+
+    /** The line with the time of the last record, or 0 above the first one. */
+    private long timeLine;
+
     private long lastLine;
     private long timestampMs;
-    private long joined;
-    private long headers;
+    private boolean isInBadRow;
+    private boolean hasSeenKey;
+    private long bannerLines;
+    private long joinedLines;
+    private long headerLines;
+    private long linesOfBadRows;
 
-    LogParser(InputOptions options, TimeParser times) {
+    LogParser(String beginning, InputOptions options, TimeParser times, BadRows badRows) {
         this.options = options;
         this.times = times;
+        this.badRows = badRows;
+        this.layout = new LogLayout(beginning, options, times.spellings());
+        if (layout.statesUtc()) {
+            times.assumeZone(ZoneOffset.UTC);
+        }
+        this.starts = new RecordStarts(options, times, layout);
+        this.beside = new TextBesideTime(options, times);
     }
 
     @Override
     public void parse(FileText text, Consumer<InputRecord> records) throws IOException {
-        if (options.key.isPresent() || options.time.isPresent()) {
-            throw new InputException(
-                    "a log file has no fields for --time or --key. Give --time-regex, or another --format.");
-        }
+        requireFields();
         BufferedReader lines = new BufferedReader(text);
         long number = 0;
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             number++;
-            if (line.isBlank()) {
-                continue;
+            if (!line.isBlank()) {
+                take(number, line, records);
             }
-            Optional<String> time =
-                    line.startsWith("#") && WEB_LOG_HEADER.matcher(line).matches() ? Optional.empty() : timeIn(line);
-            if (time.isPresent()) {
-                finishRecord(records);
+            if (number == timeLine || value.isEmpty()) {
                 text.beginRecord(number);
-                timestampMs = times.parse(number, time.get());
-                firstLine = number;
-                lastLine = number;
-                value.append(line);
-            } else if (line.startsWith("#")
-                    && (firstLine == 0 || WEB_LOG_HEADER.matcher(line).matches())) {
-                headers++;
-            } else {
-                join(number, line);
             }
+        }
+        if (timeLine == 0 && bannerLines > 0) {
+            badRows.requireNone();
+            throw noTime();
+        }
+        starts.finish();
+        beside.finish();
+        if (timeLine > 0 && options.key.isPresent() && !hasSeenKey) {
+            throw TimeAndKeyFields.missingKey(options.key.get());
         }
         finishRecord(records);
     }
 
-    /** Looks only at the start of the line, and in the brackets of an access log. Lines often have further times. */
-    Optional<String> timeIn(String line) {
-        if (options.timeRegex.isPresent()) {
-            Matcher found = options.timeRegex.get().matcher(line);
-            return found.find() ? Optional.ofNullable(found.group(Math.min(1, found.groupCount()))) : Optional.empty();
+    /** Of the kinds of logs, only logfmt has fields. */
+    private void requireFields() {
+        boolean namesField = options.key.isPresent() || (options.time.isPresent() && !options.asksForNow());
+        if (namesField && layout.lines().stream().noneMatch(line -> new Logfmt(line).next())) {
+            throw new InputException(
+                    "a log file has no fields for --time or --key. Give --time-regex, or another --format.");
         }
-        return times.timeAt(line, afterBracket(line, 0))
-                .or(() -> times.timeAt(line, secondWord(line)))
-                .or(() -> accessLogTime(line))
-                .or(() -> TimeSpellings.numberAt(line, afterBracket(line, 0))
-                        .filter(number -> firstLine == 0 || times.unit().isPresent()));
+        if (options.time.isEmpty()
+                && layout.typicalTime()
+                        .filter(time -> time.place() == Place.LOGFMT)
+                        .isPresent()) {
+            List<String> keys = layout.places().timeKeys(layout.timedLines().get(0));
+            if (keys.size() > 1) {
+                throw new InputException(TimeAndKeyFields.twoTimes(keys.get(0), keys.get(1)));
+            }
+        }
     }
 
-    private Optional<String> accessLogTime(String line) {
-        Matcher bracket = ACCESS_LOG_TIME.matcher(line);
-        return bracket.find() ? times.timeAt(line, bracket.end()) : Optional.empty();
+    private void take(long number, String line, Consumer<InputRecord> records) {
+        if (!options.asksForNow() && layout.isHeader(line, timeLine == 0)) {
+            headerLines++;
+            return;
+        }
+        try {
+            badRows.requireText(number, line);
+            if (options.asksForNow()) {
+                begin(number, line, times.nowMs(), records);
+                return;
+            }
+            Optional<Found> found = layout.places().find(line);
+            if (found.isEmpty()) {
+                starts.requireNoTime(number, line);
+                join(number, line);
+            } else if (starts.beginsRecord(number, line, found.get())) {
+                long timeMs = times.parse(number, beside.check(number, line, found.get()));
+                starts.begin(number, line, found.get(), timeMs);
+                begin(number, line, timeMs, records);
+            } else {
+                join(number, line);
+            }
+        } catch (BadRow e) {
+            badRows.add(e);
+            isInBadRow = true;
+        }
     }
 
-    /** An indented line has no second word: it continues a record, whatever it says. */
-    private static int secondWord(String line) {
-        int position = 0;
-        while (position < line.length() && !Character.isWhitespace(line.charAt(position))) {
-            position++;
-        }
-        while (position > 0 && position < line.length() && Character.isWhitespace(line.charAt(position))) {
-            position++;
-        }
-        return afterBracket(line, position);
-    }
-
-    private static int afterBracket(String line, int position) {
-        return line.startsWith("[", position) ? position + 1 : position;
+    private void begin(long number, String line, long timeMs, Consumer<InputRecord> records) {
+        finishRecord(records);
+        append(number, line);
+        timeLine = number;
+        timestampMs = timeMs;
+        isInBadRow = false;
+        key = options.key
+                .flatMap(name -> Logfmt.value(line, name))
+                .filter(text -> !text.isEmpty())
+                .map(Bytes::utf8);
+        hasSeenKey |= key.isPresent();
     }
 
     private void join(long number, String line) {
-        if (TimeSpellings.resemblesDate(line, afterBracket(line, 0))) {
-            throw new InputException(
-                    number,
-                    InputException.quote(line) + " seems to begin with a date, but not in "
-                            + (options.timeFormat.isPresent()
-                                    ? "the spelling of --time-format."
-                                    : "a clear spelling. Give --time-format, such as 'yy/MM/dd HH:mm:ss'."));
+        if (isInBadRow) {
+            linesOfBadRows++;
+            return;
         }
-        if (firstLine == 0 || number - firstLine > MAX_JOINED_LINES) {
-            throw new InputException(
-                    number,
-                    (firstLine == 0
-                                    ? InputException.quote(line) + " does not begin with a time."
-                                    : "no time was found in 1,000 lines.")
-                            + " Say where it is with --time-regex, how it is written with --time-format, or give another --format.");
+        if (number - timeLine > MAX_JOINED_LINES && options.otherTimes.isEmpty()) {
+            throw timeLine == 0
+                    ? noTime()
+                    : new InputException(
+                            number,
+                            "no time was found in 1,000 lines. Say where it is with --time-regex, or how it is written"
+                                    + " with --time-format. If a record has so many lines, give --other-times join.");
         }
-        value.append("\n".repeat(Math.toIntExact(number - lastLine))).append(line);
+        append(number, line);
+        if (timeLine == 0) {
+            bannerLines++;
+        } else {
+            joinedLines++;
+        }
+    }
+
+    private void append(long number, String line) {
+        if (!value.isEmpty()) {
+            value.append("\n".repeat(Math.toIntExact(number - lastLine)));
+        }
+        value.append(line);
         lastLine = number;
-        joined++;
+    }
+
+    private InputException noTime() {
+        List<String> lines = layout.lines().stream()
+                .filter(line -> !layout.isHeader(line, true))
+                .limit(LINES_FOR_ADVICE)
+                .toList();
+        String first = InputException.quote(value.substring(0, Math.min(value.length(), 100))
+                .lines()
+                .findFirst()
+                .orElse(""));
+        String cause = options.timeRegex.isPresent()
+                ? " does not fit --time-regex, and no line after it does."
+                : " does not begin with a time, and no line after it does.";
+        String advice = TimeAdvice.forLines(lines, times.spellings())
+                .map(option -> " Give " + option + ".")
+                .orElse(" Say where it is with --time-regex, and how it is written with --time-format. If the lines"
+                        + " have no time, give --time now.");
+        return new InputException(
+                lastLine - value.chars().filter(character -> character == '\n').count(), first + cause + advice);
     }
 
     private void finishRecord(Consumer<InputRecord> records) {
-        openRecord().ifPresent(records);
-        value.setLength(0);
+        Optional<InputRecord> record = openRecord();
+        if (record.isPresent()) {
+            records.accept(record.get());
+            value.setLength(0);
+        }
     }
 
     @Override
     public Optional<InputRecord> openRecord() {
-        if (value.isEmpty()) {
+        if (timeLine == 0 || value.isEmpty()) {
             return Optional.empty();
         }
-        NewRecord record =
-                new NewRecord(timestampMs, Optional.empty(), Optional.of(Bytes.utf8(value.toString())), List.of());
-        return Optional.of(new InputRecord(firstLine, record));
+        NewRecord record = new NewRecord(timestampMs, key, Optional.of(Bytes.utf8(value.toString())), List.of());
+        return Optional.of(new InputRecord(timeLine, record, !options.asksForNow()));
     }
 
     @Override
     public List<String> notes() {
         List<String> notes = new ArrayList<>();
-        if (joined > 0) {
-            notes.add("lines without a time, joined to the record before: " + joined);
+        if (options.asksForNow()) {
+            notes.add(TimeAndKeyFields.NOTE_FOR_NOW);
         }
-        if (headers > 0) {
-            notes.add("skipped header lines with #: " + headers);
+        if (bannerLines > 0) {
+            notes.add("lines above the first time, joined to the first record: " + bannerLines);
+        }
+        if (joinedLines > 0) {
+            notes.add("lines without a time, joined to the record before: " + joinedLines);
+        }
+        notes.addAll(starts.notes());
+        if (headerLines > 0) {
+            notes.add("skipped header lines" + (layout.isFlowLog() ? ": " : " with #: ") + headerLines);
+        }
+        if (linesOfBadRows > 0) {
+            notes.add("lines without a time, skipped with the bad row before: " + linesOfBadRows);
         }
         return notes;
     }

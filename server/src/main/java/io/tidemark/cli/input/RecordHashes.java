@@ -33,7 +33,7 @@ public final class RecordHashes {
 
     public void add(InputRecord record) {
         if (last != null) {
-            update(beforeLast, last.record());
+            update(beforeLast, last);
             if (Long.bitCount(count) == 1) {
                 milestones.add(beforeLast());
             }
@@ -59,7 +59,7 @@ public final class RecordHashes {
     public String all() {
         MessageDigest all = copy(beforeLast);
         if (last != null) {
-            update(all, last.record());
+            update(all, last);
         }
         return hex(all);
     }
@@ -74,8 +74,9 @@ public final class RecordHashes {
         return List.copyOf(milestones);
     }
 
-    private void update(MessageDigest hash, NewRecord record) {
-        update(hash, record.timestampMs());
+    private void update(MessageDigest hash, InputRecord input) {
+        NewRecord record = input.record();
+        update(hash, input.hasOwnTime() ? record.timestampMs() : -1);
         update(hash, record.key());
         update(hash, record.value());
         update(hash, record.headers().size());

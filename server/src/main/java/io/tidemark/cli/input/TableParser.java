@@ -1,7 +1,9 @@
 package io.tidemark.cli.input;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.tidemark.cli.input.InputException.BadRow;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.commons.csv.CSVException;
@@ -18,55 +21,93 @@ import org.apache.commons.csv.CSVRecord;
 
 /** Reads a CSV or TSV file. Each row becomes a JSON object of strings, so that 00417 keeps its zeros. */
 final class TableParser implements RecordParser {
+    private static final String WRONG_QUOTE = "a quote is not closed, or text follows it. Inside quotes, write a quote"
+            + " twice. If quotes are ordinary text between tabs, give --format tsv.";
+
     private final TableShape shape;
-    private final TimeParser times;
+    private final TimeSpellings spellings;
     private final TimeAndKeyFields fields;
+    private final BadRows badRows;
     private List<String> names;
+    private boolean hasRecords;
     private int titleRows;
     private long emptyRows;
 
-    TableParser(TableShape shape, List<String> columns, TimeParser times, TimeAndKeyFields fields) {
+    TableParser(
+            TableShape shape, List<String> columns, TimeSpellings spellings, TimeAndKeyFields fields, BadRows badRows) {
         this.shape = shape;
-        this.times = times;
+        this.spellings = spellings;
         this.fields = fields;
+        this.badRows = badRows;
         this.names = checkedNames(columns, "--columns has");
     }
 
     @Override
     public void parse(FileText text, Consumer<InputRecord> records) throws IOException {
-        CSVParser parser = CSVParser.parse(text, shape.syntax());
+        text.limitFields(shape.syntax().getDelimiterString().charAt(0));
+        Reader rows = badRows.skips() && shape.syntax().isQuoteCharacterSet()
+                ? new WellQuotedRows(text, shape.syntax(), this::skipWrongQuote)
+                : text;
+        CSVParser parser = CSVParser.parse(rows, shape.syntax());
         long line = 1;
         try {
             for (CSVRecord row : parser) {
-                take(line, row, records);
+                take(line, row).ifPresent(records);
                 line = parser.getCurrentLineNumber() + 1;
                 text.beginRecord(line);
             }
         } catch (UncheckedIOException e) {
             if (e.getCause() instanceof CSVException) {
-                throw new InputException(
-                        line,
-                        "a quote is not closed, or text follows it. Inside quotes, write a quote twice."
-                                + " If quotes are ordinary text between tabs, give --format tsv.");
+                throw new BadRow(line, WRONG_QUOTE).refusal();
             }
             throw Objects.requireNonNull(e.getCause());
         }
         fields.finish();
     }
 
-    private void take(long line, CSVRecord row, Consumer<InputRecord> records) {
+    private void skipWrongQuote(long line) {
+        badRows.add(new BadRow(line, WRONG_QUOTE));
+        // The parser gets an empty row in its place.
+        emptyRows--;
+    }
+
+    private Optional<InputRecord> take(long line, CSVRecord row) {
         if (row.stream().allMatch(String::isBlank)) {
             emptyRows++;
-        } else if (!names.isEmpty()) {
-            records.accept(record(line, row));
-        } else if (titleRows < shape.titleRows()) {
+        } else if (names.isEmpty()) {
+            takeTitleOrHeader(line, row);
+        } else if (!hasRecords && isHeaderBesideColumns(row)) {
             titleRows++;
-        } else if (row.stream().anyMatch(field -> times.looksLikeTime("time", field.strip()))) {
+        } else {
+            hasRecords = true;
+            try {
+                return Optional.of(record(line, row));
+            } catch (BadRow e) {
+                badRows.add(e);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void takeTitleOrHeader(long line, CSVRecord row) {
+        if (titleRows < shape.titleRows()) {
+            titleRows++;
+        } else if (row.stream().anyMatch(field -> spellings.looksLikeTime("time", field.strip()))) {
             throw new InputException(
-                    line, "the first row has a time, so it is not a header. Name the columns with --columns.");
+                    line,
+                    "the first row has a time, so it is not a header. Name the columns with --columns, or give --format"
+                            + " log to keep each line as it is.");
+        } else if (row.stream().anyMatch(name -> name.indexOf(FileText.UNDECODABLE) >= 0)) {
+            throw new InputException(line, "the header is not in the encoding of the file. Name that with --encoding.");
         } else {
             names = checkedNames(row.toList(), "line " + line + ": the header has");
         }
+    }
+
+    /** A file can have a comment, or a header that lacks the names of its last columns. */
+    private boolean isHeaderBesideColumns(CSVRecord row) {
+        return row.size() < names.size()
+                && (row.get(0).startsWith("#") || row.toList().equals(names.subList(0, row.size())));
     }
 
     private static List<String> checkedNames(List<String> header, String where) {
@@ -83,10 +124,13 @@ final class TableParser implements RecordParser {
 
     private InputRecord record(long line, CSVRecord row) {
         if (row.size() != names.size()) {
-            throw new InputException(
+            throw new BadRow(
                     line,
                     "the row has " + row.size() + " fields, but there are " + names.size()
-                            + " columns. A field that contains the separator must be in quotes.");
+                            + " columns. A field that contains the separator must be in quotes."
+                            + (row.size() == shape.columns() && row.size() > names.size()
+                                    ? " If the header lacks names, give --columns with its names and then the others."
+                                    : ""));
         }
         Map<String, String> values = new LinkedHashMap<>();
         for (int i = 0; i < names.size(); i++) {
@@ -97,7 +141,9 @@ final class TableParser implements RecordParser {
                         row.get(i).replace("\r\n", "\n"));
             }
         }
-        return fields.record(line, json(values), values);
+        String json = json(values);
+        badRows.requireText(line, json);
+        return fields.record(line, json, values);
     }
 
     private static String json(Map<String, String> values) {

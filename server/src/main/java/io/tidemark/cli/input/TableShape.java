@@ -18,8 +18,9 @@ import org.apache.commons.csv.CSVRecord;
  * @param columns the number of fields that most rows have
  * @param rows how many of the first rows have that number
  * @param titleRows the rows above the header, without the empty ones
+ * @param isRegular whether the header, and most rows after it, have the usual number of fields
  */
-record TableShape(CSVFormat syntax, int columns, long rows, int titleRows) {
+record TableShape(CSVFormat syntax, int columns, long rows, int titleRows, boolean isRegular) {
     private static final int SAMPLE_ROWS = 200;
 
     static TableShape of(String beginning, InputFormat format) {
@@ -62,8 +63,12 @@ record TableShape(CSVFormat syntax, int columns, long rows, int titleRows) {
                 .max()
                 .orElse(0);
         long needed = Math.max(Math.min(2, fullest), fullest - 1);
-        long titleRows = rows.stream().takeWhile(row -> filled(row) < needed).count();
-        return new TableShape(syntax, usual.getKey(), usual.getValue(), Math.toIntExact(titleRows));
+        int titleRows =
+                (int) rows.stream().takeWhile(row -> filled(row) < needed).count();
+        boolean isRegular = titleRows < rows.size()
+                && rows.get(titleRows).size() == usual.getKey()
+                && usual.getValue() * 3 >= (rows.size() - titleRows) * 2L;
+        return new TableShape(syntax, usual.getKey(), usual.getValue(), titleRows, isRegular);
     }
 
     private static List<CSVRecord> firstRows(String beginning, CSVFormat syntax) {

@@ -1,48 +1,71 @@
 package io.tidemark.cli.input;
 
+import io.tidemark.cli.input.InputException.BadRow;
+import io.tidemark.cli.input.WrittenTime.Calendar;
+import io.tidemark.cli.input.WrittenTime.Zone;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.BiPredicate;
 
 /** Makes records from rows or objects: finds the fields with the time and the key. Used for one pass. */
 final class TimeAndKeyFields {
+    static final String NOTE_FOR_NOW = "each record gets the time of the load";
+
+    private static final List<String> CLOUD_TRAIL_FIELDS = List.of("eventVersion", "eventTime", "eventSource");
+    private static final Set<String> ZONE_FIELDS = Set.of(
+            "tz", "zone", "timezone", "time_zone", "time zone", "offset", "utc_offset", "utc offset", "tz_offset");
+    private static final Pattern ZONE_IN_NAME = Pattern.compile(
+            "(?i)(?<![a-z])(?:UTC|GMT)(?<offset> ?[-+]\\d[\\d:]*)?(?![a-z])|(?-i:(?<=[a-z])(?:Utc|UTC)$|(?<=[ (_])[A-Z]{3,5}\\b)");
+
+    /** A time that also names its zone in words, such as …+01:00[Europe/Berlin], is mostly a copy for people to read. */
+    private static final Pattern ZONE_IN_WORDS = Pattern.compile("[(\\[]|[A-Za-z]/[A-Z]");
+
     private final InputOptions options;
     private final TimeParser times;
-    private final boolean checksOtherFields;
+    private final TimeSpellings spellings;
+    private boolean checksOtherFields;
     private List<String> timeFields = List.of();
+    private Optional<Zone> zoneInName = Optional.empty();
+    private boolean usesNow;
     private boolean hasSeenKey;
 
     /** Only the first pass over a file needs to check that no other field looks like a time. */
     TimeAndKeyFields(InputOptions options, TimeParser times, boolean isFirstPass) {
         this.options = options;
         this.times = times;
+        this.spellings = times.spellings();
         this.checksOtherFields = isFirstPass && options.time.isEmpty();
     }
 
     InputRecord record(long line, String value, Map<String, String> fields) {
-        if (timeFields.isEmpty()) {
-            timeFields = chooseTimeFields(line, fields);
+        if (!hasChosen()) {
+            choose(line, fields);
         }
-        String time = timeText(fields);
-        if (checksOtherFields) {
-            requireOnlyTime(line, timeFields.get(0), time, fields);
-        }
-        long timestampMs = times.parse(line, time);
+        long timestampMs = usesNow ? times.nowMs() : timestamp(line, fields);
         Optional<String> key =
                 options.key.flatMap(wanted -> find(fields, wanted)).map(fields::get);
         hasSeenKey |= key.isPresent();
-        return new InputRecord(
-                line,
-                new NewRecord(
-                        timestampMs,
-                        key.filter(text -> !text.isEmpty()).map(Bytes::utf8),
-                        Optional.of(Bytes.utf8(value)),
-                        List.of()));
+        NewRecord record = new NewRecord(
+                timestampMs,
+                key.filter(text -> !text.isEmpty()).map(Bytes::utf8),
+                Optional.of(Bytes.utf8(value)),
+                List.of());
+        return new InputRecord(line, record, !usesNow);
+    }
+
+    /** Returns whether a record has shown where the times are. */
+    boolean hasChosen() {
+        return usesNow || !timeFields.isEmpty();
     }
 
     /** Returns whether the user leaves time and key to the file. */
@@ -52,46 +75,104 @@ final class TimeAndKeyFields {
 
     /** Call this after the last record. A key may be missing in some records, but not in all. */
     void finish() {
-        if (!timeFields.isEmpty() && options.key.isPresent() && !hasSeenKey) {
-            throw new InputException(
-                    "no record has the field " + InputException.quote(options.key.get()) + " that --key names.");
+        if (hasChosen() && options.key.isPresent() && !hasSeenKey) {
+            throw missingKey(options.key.get());
         }
     }
 
+    static InputException missingKey(String name) {
+        return new InputException("no record has the field " + InputException.quote(name) + " that --key names.");
+    }
+
+    static String twoTimes(String one, String other) {
+        return "both " + InputException.quote(one) + " and " + InputException.quote(other)
+                + " look like a time. Choose one with --time.";
+    }
+
     List<String> notes() {
+        if (usesNow) {
+            return List.of(NOTE_FOR_NOW);
+        }
         String names = timeFields.stream().map(InputException::quote).collect(Collectors.joining(" and "));
         return timeFields.isEmpty()
                 ? List.of()
                 : List.of("time in the field" + (timeFields.size() == 1 ? " " : "s ") + names);
     }
 
-    private List<String> chooseTimeFields(long line, Map<String, String> fields) {
-        if (options.time.isEmpty()) {
-            return List.of(fields.keySet().stream()
-                    .filter(name -> isTime(name, fields))
-                    .findFirst()
-                    .orElseThrow(() -> missingField(line, whyNoTime(), fields)));
+    private void choose(long line, Map<String, String> fields) {
+        if (options.time.isPresent()) {
+            String wanted = options.time.get();
+            boolean isOneField = find(fields, wanted).isPresent();
+            usesNow = options.asksForNow() && !isOneField;
+            timeFields = usesNow
+                    ? List.of()
+                    : named(line, isOneField ? List.of(wanted) : List.of(wanted.split(",", -1)), fields);
+        } else if (fields.keySet().containsAll(CLOUD_TRAIL_FIELDS)) {
+            timeFields = List.of("eventTime");
+            checksOtherFields = false;
+        } else {
+            timeFields = List.of(firstField(fields, this::isPlainTime)
+                    .or(() -> firstField(fields, spellings::looksLikeTime))
+                    .orElseThrow(() -> missingField(line, whyNoTime(fields), fields)));
         }
-        String wanted = options.time.get();
-        return (find(fields, wanted).isPresent() ? Stream.of(wanted) : Stream.of(wanted.split(",", -1)))
+        timeFields.forEach(this::readZoneInName);
+    }
+
+    private static List<String> named(long line, List<String> names, Map<String, String> fields) {
+        return names.stream()
                 .map(name -> find(fields, name)
                         .orElseThrow(() -> missingField(
                                 line, "there is no field " + InputException.quote(name) + " for --time.", fields)))
                 .toList();
     }
 
-    private String whyNoTime() {
-        return options.timeFormat
-                .map(pattern -> "no field fits --time-format " + InputException.quote(pattern)
-                        + ". In a pattern, dd, MM and HH need two digits; d, M and H also take one.")
-                .orElse("no field has a time in a clear spelling. Name it with --time, and give --time-format if"
-                        + " necessary.");
+    /** A name such as "Time (UTC)" or "sent_utc" says what the times in the field mean. */
+    private void readZoneInName(String name) {
+        Matcher zone = ZONE_IN_NAME.matcher(name);
+        while (options.zone.isEmpty() && zone.find()) {
+            String found = zone.group().toUpperCase(Locale.ROOT);
+            if (found.equals("UTC") || found.equals("GMT")) {
+                times.assumeZone(ZoneOffset.UTC);
+            } else {
+                zoneInName = zoneInName.or(() -> spellings.zones().whole(found));
+            }
+        }
     }
 
-    private static InputException missingField(long line, String reason, Map<String, String> fields) {
+    private String whyNoTime(Map<String, String> fields) {
+        Optional<String> advice = fields.entrySet().stream()
+                .filter(field -> TimeAdvice.resemblesDate(field.getValue().strip(), 0)
+                        || field.getKey().matches("(?i).*(date|time|day).*"))
+                .flatMap(field -> TimeAdvice.format(field.getValue().strip()).stream()
+                        .map(format -> " For " + InputException.quote(field.getKey()) + ", give " + format + "."))
+                .findFirst();
+        return options.timeFormat
+                        .map(pattern -> "no field fits --time-format " + InputException.quote(pattern)
+                                + ". In a pattern, dd, MM and HH need two digits; d, M and H also take one.")
+                        .orElse("no field has a time in a clear spelling. Name it with --time, and give --time-format"
+                                + " if necessary. If there is none, give --time now.")
+                + advice.orElse("");
+    }
+
+    private static BadRow missingField(long line, String reason, Map<String, String> fields) {
         String names =
                 fields.keySet().stream().limit(20).map(InputException::quote).collect(Collectors.joining(", "));
-        return new InputException(line, reason + (names.isEmpty() ? "" : " The fields are " + names + "."));
+        return new BadRow(line, reason + (names.isEmpty() ? "" : " The fields are " + names + "."), false);
+    }
+
+    private long timestamp(long line, Map<String, String> fields) {
+        WrittenTime time = spellings.read(timeText(fields));
+        if (checksOtherFields) {
+            fields.forEach((name, value) -> requireNoPartOfTime(line, time, name, value.strip()));
+        }
+        if (zoneInName.isPresent() && isChangedBy(time, zoneInName.get())) {
+            throw new TimeDoubt(
+                    line,
+                    time.text(),
+                    "has no zone, but the name of its field has "
+                            + zoneInName.get().name() + ". Give the --zone.");
+        }
+        return times.parse(line, time);
     }
 
     /** Returns the text of the time, which is empty if one of its fields is. */
@@ -107,31 +188,66 @@ final class TimeAndKeyFields {
         return time.toString();
     }
 
-    private void requireOnlyTime(long line, String chosen, String time, Map<String, String> fields) {
-        boolean isDateAlone = !time.isEmpty() && !time.contains(":") && !TimeSpellings.isNumber(time);
-        fields.forEach((name, value) -> {
-            if (name.equalsIgnoreCase(chosen)) {
-                return;
-            }
-            if (isTime(name, fields)) {
-                throw new InputException(
-                        line,
-                        "both " + InputException.quote(chosen) + " and " + InputException.quote(name)
-                                + " look like a time. Choose one with --time.");
-            }
-            if (isDateAlone && TimeSpellings.isTimeOfDay(value.strip())) {
-                throw new InputException(
-                        line,
-                        InputException.quote(chosen) + " has a date, and " + InputException.quote(name)
-                                + " may be its time of day. Join them with --time "
-                                + InputException.quote(chosen + "," + name) + ", or give --time "
-                                + InputException.quote(chosen) + " for the date alone.");
-            }
+    /** Throws if another field may be the time, or a part of it. */
+    private void requireNoPartOfTime(long line, WrittenTime time, String name, String value) {
+        String chosen = timeFields.get(0);
+        if (name.equalsIgnoreCase(chosen)) {
+            return;
+        }
+        if (isPlainTime(name, value)) {
+            throw new InputException(line, twoTimes(chosen, name));
+        }
+        if (!(time instanceof Calendar calendar) || calendar.zone().isPresent()) {
+            return;
+        }
+        partOfTime(calendar, name, value).ifPresent(part -> {
+            String joined = time.text() + " " + value;
+            String format = spellings.read(joined) instanceof Calendar
+                    ? ""
+                    : " and " + TimeAdvice.format(joined).orElse("--time-format");
+            throw new InputException(
+                    line,
+                    InputException.quote(chosen) + " has a " + (time.hasTimeOfDay() ? "time" : "date") + ", and "
+                            + InputException.quote(name) + " may be its " + part + ". Join them with --time "
+                            + InputException.quote(chosen + "," + name) + format + ", or give --time "
+                            + InputException.quote(chosen) + " for it alone.");
         });
     }
 
-    private boolean isTime(String name, Map<String, String> fields) {
-        return times.looksLikeTime(name, fields.getOrDefault(name, "").strip());
+    private Optional<String> partOfTime(Calendar time, String name, String value) {
+        if (!time.hasTimeOfDay()) {
+            boolean isClock = TimeSpellings.isTimeOfDay(value)
+                    || (name.equalsIgnoreCase("time")
+                            && value.matches("\\d{4}|\\d{6}|\\d\\d?([.-]\\d\\d){2}|\\d\\d? ?[AP]M"))
+                    || (name.equalsIgnoreCase("hour") && value.matches("\\d\\d?"));
+            return isClock ? Optional.of("time of day") : Optional.empty();
+        }
+        if (value.equalsIgnoreCase("PM") && time.timeOfDay().orElseThrow().getHour() < 12) {
+            return Optional.of("half of the day");
+        }
+        boolean isZone = options.zone.isEmpty()
+                && ZONE_FIELDS.contains(name.toLowerCase(Locale.ROOT))
+                && spellings
+                        .zones()
+                        .whole(value)
+                        .filter(zone -> isChangedBy(time, zone))
+                        .isPresent();
+        return isZone ? Optional.of("zone") : Optional.empty();
+    }
+
+    private boolean isChangedBy(WrittenTime time, Zone zone) {
+        return time instanceof Calendar calendar && calendar.zone().isEmpty() && times.isChangedBy(calendar, zone);
+    }
+
+    private boolean isPlainTime(String name, String value) {
+        return spellings.looksLikeTime(name, value) && !ZONE_IN_WORDS.matcher(value).find();
+    }
+
+    private static Optional<String> firstField(Map<String, String> fields, BiPredicate<String, String> fits) {
+        return fields.entrySet().stream()
+                .filter(field -> fits.test(field.getKey(), field.getValue().strip()))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     private static Optional<String> find(Map<String, String> fields, String wanted) {

@@ -1,9 +1,12 @@
 package io.tidemark.cli.input;
 
-import io.tidemark.cli.input.TimeSpellings.Form;
-import io.tidemark.cli.input.TimeSpellings.Found;
+import io.tidemark.cli.input.InputException.BadRow;
+import io.tidemark.cli.input.WrittenTime.Calendar;
+import io.tidemark.cli.input.WrittenTime.Count;
+import io.tidemark.cli.input.WrittenTime.Form;
+import io.tidemark.cli.input.WrittenTime.Invalid;
+import io.tidemark.cli.input.WrittenTime.Zone;
 import java.math.BigDecimal;
-import java.text.ParsePosition;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -11,93 +14,67 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.format.DateTimeParseException;
-import java.time.format.ResolverStyle;
-import java.time.temporal.ChronoField;
-import java.time.temporal.TemporalAccessor;
-import java.time.temporal.TemporalQueries;
 import java.time.zone.ZoneOffsetTransition;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TimeZone;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
-/** Converts the times of one file, from its first record to its last. Used for one pass. */
+/** Converts the times of one file to moments, from its first record to its last. Used for one pass. */
 final class TimeParser {
     private static final long EARLIEST_NUMBER_MS =
             Instant.parse("2001-01-01T00:00:00Z").toEpochMilli();
     private static final List<String> UNITS = List.of("seconds", "milliseconds", "microseconds", "nanoseconds");
-
-    /** Patterns of strftime or JavaScript. In Java, Y is the year of a numbered week, and D the day of the year. */
-    private static final Pattern FOREIGN_PATTERN = Pattern.compile("%[A-Za-z]|^(?!.*w).*Y|^(?=.*M).*D");
-
-    private static final Pattern SPREADSHEET_DAYS = Pattern.compile("\\d{5}([.,]\\d+)?");
-    private static final String MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec";
     private static final Duration MAX_STEP_BACK_WITHOUT_YEAR = Duration.ofDays(7);
 
-    private final InputOptions options;
-    private final ZoneId zone;
-    private final long latestNumberMs;
-    private final boolean isDayFirst;
-    private final TimeSpellings spellings;
-    private final Optional<DateTimeFormatter> pattern;
+    /** A change of the clocks goes back one hour. A longer step back is the next day. */
+    private static final Duration MAX_STEP_BACK_WITHOUT_DATE = Duration.ofMinutes(65);
 
+    /** What only the whole file shows. The first pass assumes it, and later passes know it. */
+    record Reading(boolean isDayFirst, RepeatedHours.Findings repeatedHours) {
+        static final Reading DAY_FIRST = new Reading(true, RepeatedHours.Findings.NONE);
+        static final Reading MONTH_FIRST = new Reading(false, RepeatedHours.Findings.NONE);
+    }
+
+    private final InputOptions options;
+    private final Clock clock;
+    private final Reading reading;
+    private final TimeSpellings spellings;
+    private final RepeatedHours repeatedHours;
+
+    private ZoneId zone;
+    private long latestNumberMs;
     private Optional<String> unit = Optional.empty();
     private Optional<LocalDate> lastWithoutYear = Optional.empty();
+    private Optional<LocalDateTime> lastWithoutDate = Optional.empty();
     private Optional<String> orderMatters = Optional.empty();
     private Optional<String> firstTime = Optional.empty();
+    private boolean isOrderProven;
     private boolean usedZone;
-    private String lastText = "";
-    private long lastMs;
 
     /** The clock gives the time of day and the zone of this machine. */
-    TimeParser(InputOptions options, Clock clock, boolean isDayFirst) {
+    TimeParser(InputOptions options, Clock clock, Reading reading) {
         this.options = options;
+        this.clock = clock;
+        this.reading = reading;
         this.zone = options.zone.orElse(clock.getZone());
-        this.latestNumberMs = clock.instant().plus(Duration.ofDays(1)).toEpochMilli();
-        this.isDayFirst = isDayFirst;
-        this.spellings = new TimeSpellings(zone);
-        this.pattern = options.timeFormat.map(TimeParser::formatter);
+        this.spellings = new TimeSpellings(options, new ZoneSpellings(zone));
+        this.repeatedHours = new RepeatedHours(options.dst, reading.repeatedHours());
     }
 
-    private static DateTimeFormatter formatter(String pattern) {
-        if (FOREIGN_PATTERN.matcher(pattern.replaceAll("'[^']*'", "")).find()) {
-            throw new InputException("--time-format takes a pattern of Java, such as 'dd/MM/yyyy HH:mm:ss'. The year is"
-                    + " yyyy, not YYYY or %Y, and the day is dd, not DD or %d.");
-        }
-        try {
-            return new DateTimeFormatterBuilder()
-                    .parseCaseInsensitive()
-                    .appendPattern(pattern)
-                    .parseDefaulting(ChronoField.ERA, 1)
-                    .toFormatter(Locale.ENGLISH)
-                    .withResolverStyle(ResolverStyle.STRICT);
-        } catch (IllegalArgumentException e) {
-            throw new InputException(
-                    "--time-format is not a pattern (" + e.getMessage() + "). An example is 'dd/MM/yyyy HH:mm:ss'.");
-        }
+    TimeSpellings spellings() {
+        return spellings;
     }
 
-    Optional<String> firstTime() {
-        return firstTime;
+    long nowMs() {
+        return clock.millis();
     }
 
-    /** Returns the zone, if a time without one was read. */
-    Optional<ZoneId> usedZone() {
-        return usedZone ? Optional.of(zone) : Optional.empty();
-    }
-
-    /** Returns the unit of the times that were numbers. */
-    Optional<String> unit() {
-        return unit;
+    /** Notes that the file says which zone its times have. Only --zone counts more. */
+    void assumeZone(ZoneId stated) {
+        zone = options.zone.orElse(stated);
     }
 
     /** Returns the first time that would be another one if day and month changed places. */
@@ -105,211 +82,245 @@ final class TimeParser {
         return orderMatters;
     }
 
-    /** Returns whether the text is a time. A phone number looks like seconds, so a number also needs a fitting name. */
-    boolean looksLikeTime(String fieldName, String text) {
-        if (pattern.isPresent()) {
-            return timeAt(text, 0).filter(text::equals).isPresent();
-        }
-        return spellings.whole(text).isPresent() || (namesTime(fieldName) && TimeSpellings.isNumber(text));
+    /** Returns whether a date exists only with this order of day and month. */
+    boolean isOrderProven() {
+        return isOrderProven;
     }
 
-    private static boolean namesTime(String fieldName) {
-        String name = fieldName.toLowerCase(Locale.ROOT);
-        return name.contains("time") || name.equals("ts") || name.endsWith(".ts");
+    /** Call this after the last time. Returns how later passes must read the file. */
+    Reading finish() {
+        return new Reading(reading.isDayFirst(), repeatedHours.finish());
     }
 
-    /** Returns the text of the time that begins at this position. */
-    Optional<String> timeAt(String line, int position) {
-        if (pattern.isEmpty()) {
-            return spellings.at(line, position).map(found -> found.groups().group());
+    List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        firstTime.ifPresent(time -> notes.add("times like " + InputException.quote(time)));
+        unit.ifPresent(name -> notes.add(name + " since 1970"));
+        orderMatters.ifPresent(time -> notes.add(reading.isDayFirst() ? "day before month" : "month before day"));
+        if (usedZone) {
+            notes.add("in the zone " + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone));
         }
-        ParsePosition end = new ParsePosition(position);
-        return pattern.get().parseUnresolved(line, end) == null
-                ? Optional.empty()
-                : Optional.of(line.substring(position, end.getIndex()));
+        if (!reading.repeatedHours().orders().isEmpty()) {
+            notes.add("the hour that the clocks repeated follows the order of the lines");
+        }
+        return notes;
     }
 
     /** Returns the time in epoch milliseconds. */
-    long parse(long line, String text) {
-        if (text.isEmpty()) {
-            throw new InputException(line, "the record has no time. Give it one, or remove it.");
+    long parse(long line, WrittenTime time) {
+        if (time.text().isEmpty()) {
+            throw new BadRow(line, "the record has no time. Give it one, or remove it.");
         }
-        if (!text.equals(lastText)) {
-            try {
-                lastMs = pattern.isPresent() ? fromPattern(pattern.get(), text) : fromSpelling(text);
-            } catch (DateTimeException | ArithmeticException e) {
-                throw new InputException(line, "the time " + InputException.quote(text) + " " + advice(e));
+        if (time instanceof Invalid invalid) {
+            throw bad(line, time, invalid.reason());
+        }
+        long timeMs;
+        try {
+            timeMs = time instanceof Calendar calendar ? fromCalendar(line, calendar) : fromNumber(line, time);
+        } catch (DateTimeException | ArithmeticException e) {
+            throw bad(line, time, TimeSpellings.doesNotExist(e));
+        }
+        if (timeMs < 0) {
+            throw bad(line, time, "is before 1970, which a record cannot be.");
+        }
+        if (firstTime.isEmpty()) {
+            firstTime = Optional.of(time.text());
+        }
+        return timeMs;
+    }
+
+    /**
+     * Returns the most likely meaning of a time, to compare it with others. Changes nothing.
+     *
+     * @param nearMs gives the year or the date, if the time has none
+     */
+    Optional<Long> estimate(WrittenTime time, long nearMs) {
+        if (time instanceof Count) {
+            BigDecimal number = new BigDecimal(time.text());
+            return unitOf(number).map(index -> toMillis(number, index));
+        }
+        if (!(time instanceof Calendar written)) {
+            return Optional.empty();
+        }
+        try {
+            LocalDate near = LocalDate.ofInstant(Instant.ofEpochMilli(nearMs), zone);
+            int year = written.year() == Calendar.NO_YEAR ? near.getYear() : written.year();
+            LocalDateTime local = (written.form() == Form.NO_DATE ? near : dateInOrder(written, year))
+                    .atTime(written.timeOfDay().orElse(LocalTime.MIDNIGHT));
+            ZoneId where = written.zone()
+                    .flatMap(named -> spellings.zones().resolve(named.name(), local))
+                    .orElse(zone);
+            return Optional.of(local.atZone(where).toInstant().toEpochMilli());
+        } catch (DateTimeException | ArithmeticException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether a time without a zone would be another moment in this one. */
+    boolean isChangedBy(Calendar time, Zone other) {
+        LocalDateTime anyTime = LocalDateTime.now(clock);
+        try {
+            return spellings.zones().resolve(other.name(), anyTime).isEmpty()
+                    || !estimate(time, nowMs()).equals(estimate(time.with(time.text(), Optional.of(other)), nowMs()));
+        } catch (DateTimeException e) {
+            return true;
+        }
+    }
+
+    private long fromNumber(long line, WrittenTime time) {
+        BigDecimal number = new BigDecimal(time.text());
+        int index = unitOf(number)
+                .orElseThrow(() -> bad(
+                        line,
+                        time,
+                        "is not between 2001 and now, in seconds or a finer unit. If it is a date, give "
+                                + TimeAdvice.format(time.text()).orElse("--time-format, such as yyyyMMddHHmmss")
+                                + "."));
+        String name = UNITS.get(index);
+        if (!unit.orElse(name).equals(name)) {
+            throw bad(line, time, "is in " + name + ", but earlier times are in " + unit.get() + ". Use one unit.");
+        }
+        unit = Optional.of(name);
+        return toMillis(number, index);
+    }
+
+    private Optional<Integer> unitOf(BigDecimal number) {
+        double millis = number.doubleValue() * 1_000;
+        for (int i = 0; i < UNITS.size() && millis >= EARLIEST_NUMBER_MS; i++, millis /= 1_000) {
+            if (millis > latestNumberMs && millis < EARLIEST_NUMBER_MS * 1_000.0) {
+                // A file that is followed can be open for days.
+                latestNumberMs = nowMs() + Duration.ofDays(1).toMillis();
             }
-            lastText = text;
-            firstTime = firstTime.or(() -> Optional.of(text));
-        }
-        if (lastMs < 0) {
-            throw new InputException(
-                    line, "the time " + InputException.quote(text) + " is before 1970, which a record cannot be.");
-        }
-        return lastMs;
-    }
-
-    private String advice(RuntimeException problem) {
-        if (problem instanceof UnclearTimeException) {
-            return String.valueOf(problem.getMessage());
-        }
-        return problem instanceof DateTimeParseException && problem.getCause() == null
-                ? "does not fit --time-format " + InputException.quote(options.timeFormat.orElseThrow()) + "."
-                : "does not exist ("
-                        + Objects.requireNonNullElse(problem.getCause(), problem)
-                                .getMessage() + "). Correct it, or give --time-format.";
-    }
-
-    private long fromPattern(DateTimeFormatter formatter, String text) {
-        TemporalAccessor parsed = formatter.parse(text);
-        LocalDate date = parsed.query(TemporalQueries.localDate());
-        LocalTime time = parsed.query(TemporalQueries.localTime());
-        if (date == null && !parsed.isSupported(ChronoField.DAY_OF_MONTH)) {
-            throw new UnclearTimeException("has no date. --time-format needs a day (dd) and a month (MM).");
-        }
-        if (time == null
-                && (parsed.isSupported(ChronoField.HOUR_OF_AMPM) || parsed.isSupported(ChronoField.MINUTE_OF_HOUR))) {
-            throw new UnclearTimeException(
-                    "has no clear hour. In --time-format, HH is the hour of the day, and MM the month.");
-        }
-        LocalDateTime local = LocalDateTime.of(
-                date == null
-                        ? withYear(parsed.get(ChronoField.MONTH_OF_YEAR), parsed.get(ChronoField.DAY_OF_MONTH))
-                        : date,
-                time == null ? LocalTime.MIDNIGHT : time);
-        return inZone(local, Optional.ofNullable(parsed.query(TemporalQueries.zone())));
-    }
-
-    private long fromSpelling(String text) {
-        if (SPREADSHEET_DAYS.matcher(text).matches()) {
-            throw new UnclearTimeException(
-                    "looks like a spreadsheet's count of days. Format the column as a date, and save the file again.");
-        }
-        if (TimeSpellings.isNumber(text)) {
-            return fromNumber(new BigDecimal(text));
-        }
-        Found found = spellings
-                .whole(text)
-                .orElseThrow(
-                        () -> new UnclearTimeException(
-                                TimeSpellings.isTimeOfDay(text)
-                                        ? "has no date. If another field has it, name both, as in --time date,time."
-                                        : "is not in a clear spelling. Give --time-format, such as 'yy/MM/dd HH:mm:ss', name another field with --time, or remove a row of totals or units."));
-        Matcher groups = found.groups();
-        LocalDateTime local = LocalDateTime.of(date(found), clock(groups));
-        String abbreviation = groups.group("abbreviation");
-        Optional<ZoneId> named = abbreviation == null
-                ? Optional.ofNullable(groups.group("offset"))
-                        .map(offset -> ZoneId.of(offset.strip().toUpperCase(Locale.ROOT)))
-                : Optional.of(offsetOf(abbreviation, local));
-        return inZone(local, named);
-    }
-
-    private long fromNumber(BigDecimal number) {
-        for (int i = 0; i < UNITS.size(); i++) {
-            BigDecimal millis = number.movePointLeft(3 * (i - 1));
-            if (millis.doubleValue() >= EARLIEST_NUMBER_MS && millis.doubleValue() <= latestNumberMs) {
-                if (unit.isPresent() && !unit.get().equals(UNITS.get(i))) {
-                    throw new UnclearTimeException(
-                            "is in " + UNITS.get(i) + ", but earlier times are in " + unit.get() + ". Use one unit.");
-                }
-                unit = Optional.of(UNITS.get(i));
-                return millis.longValue();
+            if (millis <= latestNumberMs) {
+                return Optional.of(i);
             }
         }
-        throw new UnclearTimeException("is not between 2001 and now, in seconds or a finer unit. If it is a date, give"
-                + " --time-format, such as yyyyMMddHHmmss.");
+        return Optional.empty();
     }
 
-    private LocalDate date(Found found) {
-        Matcher groups = found.groups();
-        int day = Integer.parseInt(groups.group("day"));
-        int month = found.form() == Form.MONTH_NAME
-                ? MONTHS.indexOf(groups.group("month").substring(0, 3).toLowerCase(Locale.ROOT)) / 4 + 1
-                : Integer.parseInt(groups.group("month"));
-        if (groups.group("year") == null) {
-            return withYear(month, day);
-        }
-        int year = Integer.parseInt(groups.group("year"));
-        boolean canSwap = found.form() == Form.UNKNOWN_ORDER && day != month;
-        if (canSwap && orderMatters.isEmpty()) {
-            orderMatters = Optional.of(groups.group());
-        }
-        return canSwap && !isDayFirst ? LocalDate.of(year, day, month) : LocalDate.of(year, month, day);
+    private static long toMillis(BigDecimal number, int unitIndex) {
+        return number.movePointLeft(3 * (unitIndex - 1)).longValue();
     }
 
-    private LocalDate withYear(int month, int day) {
+    private long fromCalendar(long line, Calendar time) {
+        LocalDateTime local = date(line, time).atTime(time.timeOfDay().orElse(LocalTime.MIDNIGHT));
+        ZoneId where = zoneOf(line, time, local);
+        ZoneOffsetTransition change = where.getRules().getTransition(local);
+        if (change == null) {
+            long timeMs = local.toInstant(where.getRules().getOffset(local)).toEpochMilli();
+            repeatedHours.add(line, timeMs);
+            return timeMs;
+        }
+        long before = local.toInstant(change.getOffsetBefore()).toEpochMilli();
+        if (change.isOverlap()) {
+            return repeatedHours.choose(line, time.text(), change, where.getId(), before);
+        }
+        InputOptions.Dst choice = options.dst.orElseThrow(() -> new TimeDoubt(
+                line,
+                time.text(),
+                TimeDoubt.Cause.CLOCK_CHANGE,
+                "was skipped when the clocks changed in " + where
+                        + ". Give --dst earlier or --dst later, or another --zone."));
+        return choice == InputOptions.Dst.LATER
+                ? before
+                : local.toInstant(change.getOffsetAfter()).toEpochMilli();
+    }
+
+    private ZoneId zoneOf(long line, Calendar time, LocalDateTime local) {
+        if (time.zone().isEmpty()
+                || (options.ignoresBesideTime && !time.zone().get().isCertain())) {
+            usedZone = true;
+            return zone;
+        }
+        String name = time.zone().get().name();
+        return spellings
+                .zones()
+                .resolve(name, local)
+                .orElseThrow(() -> new TimeDoubt(
+                        line,
+                        time.text(),
+                        TimeDoubt.Cause.ABBREVIATION,
+                        "has the abbreviation " + name + ", which can mean several zones. Give a --zone that uses it"
+                                + ZoneSpellings.userOf(name)
+                                        .map(id -> ", such as --zone " + id)
+                                        .orElse("")
+                                + ". With --ignore-beside-time, only --zone counts."));
+    }
+
+    private LocalDate date(long line, Calendar time) {
+        if (time.form() == Form.NO_DATE) {
+            return dateFromOption(line, time);
+        }
+        if (time.year() == Calendar.NO_YEAR) {
+            return withYear(line, time);
+        }
+        if (time.form() == Form.UNKNOWN_ORDER && time.day() != time.month()) {
+            requireOrder(line, time);
+        }
+        return dateInOrder(time, time.year());
+    }
+
+    private LocalDate dateInOrder(Calendar time, int year) {
+        return time.form() == Form.UNKNOWN_ORDER && !reading.isDayFirst()
+                ? LocalDate.of(year, time.day(), time.month())
+                : LocalDate.of(year, time.month(), time.day());
+    }
+
+    /** A date that exists only in the other order is no bad row. It shows that this pass has the wrong order. */
+    private void requireOrder(long line, Calendar time) {
+        boolean fitsDayFirst = exists(time.year(), time.month(), time.day());
+        boolean fitsMonthFirst = exists(time.year(), time.day(), time.month());
+        if (orderMatters.isEmpty() && (fitsDayFirst || fitsMonthFirst)) {
+            orderMatters = Optional.of(time.text());
+        }
+        if (fitsDayFirst != fitsMonthFirst && fitsDayFirst != reading.isDayFirst()) {
+            throw new TimeDoubt(
+                    line,
+                    time.text(),
+                    "has day and month in another order than the times before it. Correct it, or give --time-format"
+                            + " and --skip-bad.");
+        }
+        isOrderProven |= fitsDayFirst != fitsMonthFirst;
+    }
+
+    private static boolean exists(int year, int month, int day) {
+        return month >= 1 && month <= 12 && YearMonth.of(year, month).isValidDay(day);
+    }
+
+    private LocalDate withYear(long line, Calendar time) {
         int year = lastWithoutYear
                 .map(LocalDate::getYear)
                 .or(() -> options.year)
-                .orElseThrow(
-                        () -> new UnclearTimeException("has no year. Give the year of the first line with --year."));
-        int lastMonth = lastWithoutYear.map(LocalDate::getMonthValue).orElse(month);
-        int step = Math.abs(month - lastMonth) == 11 ? Integer.signum(lastMonth - month) : 0;
-        LocalDate date = LocalDate.of(year + step, month, day);
+                .orElseThrow(() ->
+                        new TimeDoubt(line, time.text(), "has no year. Give the year of the first line with --year."));
+        int lastMonth = lastWithoutYear.map(LocalDate::getMonthValue).orElse(time.month());
+        int step = Math.abs(time.month() - lastMonth) == 11 ? Integer.signum(lastMonth - time.month()) : 0;
+        LocalDate date = LocalDate.of(year + step, time.month(), time.day());
         if (step == 0 && date.plusDays(MAX_STEP_BACK_WITHOUT_YEAR.toDays()).isBefore(lastWithoutYear.orElse(date))) {
-            throw new UnclearTimeException(
-                    "is more than a week before the line above it, so its year is not clear. Split"
-                            + " the file here, and load each part with its --year.");
+            throw new TimeDoubt(
+                    line,
+                    time.text(),
+                    "is more than a week before the line above it, so its year is not clear. Split the file here, and"
+                            + " load each part with its --year.");
         }
         lastWithoutYear = Optional.of(date);
         return date;
     }
 
-    private static LocalTime clock(Matcher groups) {
-        int hour = number(groups.group("hour"));
-        String half = groups.group("half");
-        if (half != null) {
-            ChronoField.CLOCK_HOUR_OF_AMPM.checkValidValue(hour);
-            hour = hour % 12 + (half.equalsIgnoreCase("pm") ? 12 : 0);
-        }
-        String fraction = Objects.requireNonNullElse(groups.group("fraction"), "") + "000";
-        return LocalTime.of(
-                hour,
-                number(groups.group("minute")),
-                number(groups.group("second")),
-                number(fraction.substring(0, 3)) * 1_000_000);
+    /** Takes the first day on which the time is not long before the line above it. */
+    private LocalDate dateFromOption(long line, Calendar time) {
+        LocalDate first = options.date.orElseThrow(
+                () -> new TimeDoubt(line, time.text(), "has no date. Give the date of the first line with --date."));
+        LocalTime timeOfDay = time.timeOfDay().orElseThrow();
+        LocalDateTime lowest = lastWithoutDate
+                .map(last -> last.minus(MAX_STEP_BACK_WITHOUT_DATE))
+                .orElse(first.atStartOfDay());
+        LocalDateTime local = lowest.with(timeOfDay);
+        lastWithoutDate = Optional.of(local.isBefore(lowest) ? local.plusDays(1) : local);
+        return lastWithoutDate.get().toLocalDate();
     }
 
-    private static int number(@Nullable String digits) {
-        return digits == null ? 0 : Integer.parseInt(digits);
-    }
-
-    private ZoneOffset offsetOf(String abbreviation, LocalDateTime local) {
-        ZoneOffset winter = zone.getRules().getStandardOffset(local.atZone(zone).toInstant());
-        if (abbreviation.equals(TimeSpellings.abbreviation(zone, false))) {
-            return winter;
-        }
-        if (abbreviation.equals(TimeSpellings.abbreviation(zone, true))) {
-            return ZoneOffset.ofTotalSeconds(
-                    winter.getTotalSeconds() + TimeZone.getTimeZone(zone).getDSTSavings() / 1_000);
-        }
-        throw new UnclearTimeException("has the abbreviation " + abbreviation + ", which can mean several zones. Give a"
-                + " --zone that uses it, such as Europe/Berlin for CEST.");
-    }
-
-    private long inZone(LocalDateTime local, Optional<ZoneId> named) {
-        usedZone |= named.isEmpty();
-        ZoneId where = named.orElse(zone);
-        ZoneOffsetTransition change = where.getRules().getTransition(local);
-        if (change == null) {
-            return local.atZone(where).toInstant().toEpochMilli();
-        }
-        InputOptions.Dst choice = options.dst.orElseThrow(() -> new UnclearTimeException(
-                "was " + (change.isGap() ? "skipped" : "repeated") + " when the clocks changed in " + where
-                        + ". Give --dst earlier or --dst later, or another --zone."));
-        long before = local.toInstant(change.getOffsetBefore()).toEpochMilli();
-        long after = local.toInstant(change.getOffsetAfter()).toEpochMilli();
-        return choice == InputOptions.Dst.EARLIER ? Math.min(before, after) : Math.max(before, after);
-    }
-
-    /** Its message continues the sentence "The time … ". */
-    private static final class UnclearTimeException extends DateTimeException {
-        private static final long serialVersionUID = 1L;
-
-        UnclearTimeException(String advice) {
-            super(advice);
-        }
+    private static BadRow bad(long line, WrittenTime time, String reason) {
+        return new BadRow(line, "the time " + InputException.quote(time.text()) + " " + reason);
     }
 }

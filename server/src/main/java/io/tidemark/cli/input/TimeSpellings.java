@@ -1,128 +1,329 @@
 package io.tidemark.cli.input;
 
-import java.time.ZoneId;
+import io.tidemark.cli.input.WrittenTime.Calendar;
+import io.tidemark.cli.input.WrittenTime.Count;
+import io.tidemark.cli.input.WrittenTime.Form;
+import io.tidemark.cli.input.WrittenTime.Invalid;
+import io.tidemark.cli.input.WrittenTime.Zone;
+import java.time.DateTimeException;
+import java.time.LocalTime;
+import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.TimeZone;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognises the ways in which files write times. */
+/** Recognises the ways in which files write times: a date, then a time of day, then a zone. Not thread-safe. */
 final class TimeSpellings {
-    /** Other abbreviations, such as GET and CAT, are more often ordinary words. They count only for their own zone. */
-    private static final String COMMON_ZONES =
-            "[CEW]ES?T|BST|MSK|IST|JST|KST|[ECMP][SD]T|AK[SD]T|HST|A[ECW][SD]T|NZ[SD]T|SGT|HKT|SAST|BRT";
+    static final String WEEKDAY = "(?i:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]*,? +";
+    static final String MONTH_NAME = "(?i:Jan(?:uary)?|Feb(?:ruary)?|Mar(?:ch)?|Apr(?:il)?|May|June?|July?|Aug(?:ust)?|"
+            + "Sep(?:t|tember)?|Oct(?:ober)?|Nov(?:ember)?|Dec(?:ember)?)";
 
-    private static final String WEEKDAY = "(?:(?i:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]*,? +)?";
-    private static final String MONTH =
-            "(?<month>(?i:Jan(?:uary)?|Feb(?:ruary)?|Mar(?:ch)?|Apr(?:il)?|May|June?|July?|Aug(?:ust)?|"
-                    + "Sep(?:t|tember)?|Oct(?:ober)?|Nov(?:ember)?|Dec(?:ember)?))\\.?";
-    private static final String DAY = "(?<day>\\d{1,2})";
-    private static final String YEAR = "(?<year>\\d{4})";
-    private static final String CLOCK =
-            "(?<hour>\\d{1,2}):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?"
-                    + "(?:\\h?(?<half>[AaPp][Mm])\\b)?";
+    private static final String MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec";
+    private static final Set<String> NAMES = Set.of((MONTHS + " mon tue wed thu fri sat sun").split(" ", -1));
+    private static final String MONTH = "(" + MONTH_NAME + ")\\.?";
+    private static final String DAY = "(\\d{1,2})(?:st|nd|rd|th)?";
 
-    /** A time that goes on like this was only understood in part. */
-    private static final String COMPLETE = "(?![:.]?\\d|[ T]\\d{1,2}[:.]\\d|T\\d)";
+    private static final List<DateSpelling> DATES = List.of(
+            new DateSpelling(Form.YEAR_FIRST, "(\\d{4})[-/.](\\d{1,2})[-/.](\\d{1,2})", 1, 2, 3),
+            new DateSpelling(Form.UNKNOWN_ORDER, "(\\d{1,2})[-/.](\\d{1,2})[-/.](\\d{4})", 3, 2, 1),
+            new DateSpelling(
+                    Form.DAY_AND_MONTH_NAME,
+                    "(?:" + WEEKDAY + ")?" + DAY + "[-/ .]+" + MONTH + "[-/ ,]+(\\d{4})",
+                    3,
+                    2,
+                    1),
+            new DateSpelling(
+                    Form.MONTH_NAME_AND_DAY,
+                    "(?:" + WEEKDAY + ")?" + MONTH + " +" + DAY + "(?:,? +(\\d{4}))?",
+                    3,
+                    1,
+                    2),
+            new DateSpelling(Form.GLOG, "[IWEF](\\d{4})?(\\d\\d)(\\d\\d)(?= \\d\\d:\\d\\d:)", 1, 2, 3));
 
-    private static final Pattern TIME_OF_DAY = Pattern.compile(CLOCK + "(?: ?(?:[A-Z]{1,4}|[+-]\\d\\d(?::?\\d\\d)?))?");
+    /** A comma can also end the time, in a row of numbers. Only a fraction of a usual length is followed by another. */
+    private static final String CLOCK = "(\\d{1,2}):(\\d\\d)(?::(\\d\\d)"
+            + "(\\.\\d+|,(?:\\d{9}|\\d{6}|\\d{3})(?!\\.?\\d)|,\\d{1,9}(?![\\d,]|\\.\\d))?)?"
+            + "(?:\\h?([AaPp])(?:[Mm](?:\\b|(?=Z))|\\. ?[Mm]\\.))?";
+
+    /** After a bare hyphen, 05:00 is more often an offset than a time of day. */
+    private static final Pattern CLOCK_AFTER_DATE = Pattern.compile(
+            "(?!-\\d\\d:\\d\\d(?!:))(?:[Tt]|,? +at +| time=|[\\h,;|@/:_-]++|]\\h?\\[|\"[,;\\t]\")" + CLOCK);
+
+    private static final Pattern CLOCK_ALONE = Pattern.compile(CLOCK);
+    private static final Pattern BEFORE_DATE = Pattern.compile(",?\\h+(?:on |- )?");
+    private static final Pattern YEAR_AT_END = Pattern.compile(" (?:19|20)\\d\\d\\b(?![:.]\\d)");
+
+    /** A date that goes on like this was only understood in part. */
+    private static final Pattern MORE_THAN_A_DATE = Pattern.compile("[:.]?\\d| \\d{1,2}\\.\\d|[\\h,;|@/:_-]{1,5}\\d{1,2}:\\d|T\\d");
+
     private static final Pattern NUMBER = Pattern.compile("\\d{9,19}(?:\\.\\d{1,9})?(?![\\w.])");
+    private static final Pattern DOT_NET_DATE = Pattern.compile("/Date\\((\\d{9,13})(?:[-+]\\d{4})?\\)/");
+    private static final Pattern SPREADSHEET_DAYS = Pattern.compile("\\d{5}([.,]\\d+)?");
+    private static final Pattern TIME_OF_DAY = Pattern.compile(CLOCK + "(?: ?(?:[A-Z]{1,4}|[+-]\\d\\d(?::?\\d\\d)?))?");
 
-    /** Text that may be a date, in a spelling that is not clear. */
-    private static final Pattern DATE_LIKE = Pattern.compile(
-            "\\d{1,4}([-/.])\\d{1,2}\\1\\d{2,4}(?![.\\d])|\\d{6,8}[ T]\\d\\d:?\\d\\d|\\d\\d[-/.]\\d\\d \\d{1,2}:\\d\\d");
-
-    /** The forms of dates. Each has the same named groups. */
-    enum Form {
-        YEAR_FIRST,
-        MONTH_NAME,
-
-        /** Two numbers and a year. The groups "day" and "month" are the first and second number. */
-        UNKNOWN_ORDER
-    }
-
-    /** A time in a text. Each spelling has the same named groups. */
-    record Found(Form form, Matcher groups) {}
-
-    private record Spelling(Form form, Matcher matcher) {}
-
-    private final List<Spelling> spellings;
-
-    TimeSpellings(ZoneId zone) {
-        String names = COMMON_ZONES + "|" + Pattern.quote(abbreviation(zone, false)) + "|"
-                + Pattern.quote(abbreviation(zone, true));
-        String time = CLOCK
-                + "(?:(?<offset>[Zz]\\b|(?: ?(?:UTC|GMT))?[+-]\\d\\d(?::?\\d\\d)?| [+-]\\d\\d(?::?\\d\\d|$)| ?(?:UTC|GMT)\\b)"
-                + "(?: [A-Z]{3,4}$)?| (?<abbreviation>" + names + ")\\b)?";
-        this.spellings = List.of(
-                spelling(
-                        Form.YEAR_FIRST,
-                        YEAR + "[-/.](?<month>\\d{1,2})[-/.]" + DAY + "(?:(?:[Tt_]|,? +)" + time + ")?"),
-                spelling(
-                        Form.MONTH_NAME,
-                        WEEKDAY + DAY + "[-/ .]+" + MONTH + "[-/ ,]+" + YEAR + "(?:[: ,]+" + time + ")?"),
-                spelling(Form.MONTH_NAME, WEEKDAY + MONTH + " +" + DAY + ",? +" + YEAR + "(?:,? +" + time + ")?"),
-                spelling(
-                        Form.MONTH_NAME,
-                        WEEKDAY + MONTH + " +" + DAY + " +" + time + "(?: (?<year>(?:19|20)\\d\\d)\\b)?"),
-                spelling(Form.UNKNOWN_ORDER, DAY + "[-/.](?<month>\\d{1,2})[-/.]" + YEAR + "(?:,? +" + time + ")?"));
-    }
-
-    /** The atomic group keeps the pattern from matching only the date, if the time after it is not complete. */
-    private static Spelling spelling(Form form, String pattern) {
-        return new Spelling(
-                form, Pattern.compile("(?>" + pattern + ")" + COMPLETE).matcher(""));
-    }
-
-    static String abbreviation(ZoneId zone, boolean isSummer) {
-        return TimeZone.getTimeZone(zone).getDisplayName(isSummer, TimeZone.SHORT, Locale.ENGLISH);
-    }
-
-    /** Returns the time that begins at this position. The result is valid until the next call. */
-    Optional<Found> at(String text, int position) {
-        for (Spelling spelling : spellings) {
-            if (spelling.matcher().reset(text).region(position, text.length()).lookingAt()) {
-                return Optional.of(new Found(spelling.form(), spelling.matcher()));
-            }
+    /** The numbers say which group of the pattern has the year, the month and the day. */
+    private record DateSpelling(Form form, Pattern pattern, int year, int month, int day) {
+        DateSpelling(Form form, String pattern, int year, int month, int day) {
+            this(form, Pattern.compile(pattern), year, month, day);
         }
-        return Optional.empty();
     }
 
-    /** Returns the time that is the whole text. */
-    Optional<Found> whole(String text) {
-        // Most fields fail this quick test.
-        if (text.length() < 8 || text.length() > 60 || !hasDigit(text)) {
-            return Optional.empty();
-        }
-        return at(text, 0).filter(found -> found.groups().end() == text.length());
+    private final InputOptions options;
+    private final ZoneSpellings zones;
+    private final Optional<TimePattern> pattern;
+    private final List<Matcher> dates =
+            DATES.stream().map(date -> date.pattern().matcher("")).toList();
+    private final Matcher clockAfterDate = CLOCK_AFTER_DATE.matcher("");
+    private final Matcher clockAlone = CLOCK_ALONE.matcher("");
+    private final Matcher number = NUMBER.matcher("");
+
+    TimeSpellings(InputOptions options, ZoneSpellings zones) {
+        this.options = options;
+        this.zones = zones;
+        this.pattern = options.timeFormat.map(TimePattern::new);
     }
 
-    private static boolean hasDigit(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (Character.isDigit(text.charAt(i))) {
-                return true;
-            }
+    ZoneSpellings zones() {
+        return zones;
+    }
+
+    /** Returns the time that begins at this position. A number does not count. */
+    Optional<WrittenTime> at(String text, int position) {
+        if (pattern.isPresent()) {
+            return pattern.get().at(text, position).map(time -> withZoneAfter(time, text, position));
         }
-        return false;
+        return mayBeginTime(text, position)
+                ? dateFirst(text, position).or(() -> clockFirst(text, position))
+                : Optional.empty();
+    }
+
+    /** Most words and numbers fail this test, which is much quicker than the patterns. */
+    private static boolean mayBeginTime(String text, int position) {
+        int end = position;
+        while (isDigit(text, end)) {
+            end++;
+        }
+        if (end > position) {
+            return end - position <= 4 && end + 2 < text.length() && "-/.: snrt".indexOf(text.charAt(end)) >= 0;
+        }
+        return beginsWithName(text, position)
+                || (isDigit(text, position + 1) && "IWEF".indexOf(text.charAt(position)) >= 0);
+    }
+
+    /** Returns whether the name of a month or weekday may begin at this position. */
+    static boolean beginsWithName(String text, int position) {
+        return position + 3 < text.length()
+                && "jfmasondtwJFMASONDTW".indexOf(text.charAt(position)) >= 0
+                && NAMES.contains(text.substring(position, position + 3).toLowerCase(Locale.ROOT));
     }
 
     /** Returns the number at this position, if it has enough digits for a time since 1970. */
-    static Optional<String> numberAt(String text, int position) {
-        Matcher number = NUMBER.matcher(text).region(position, text.length());
-        return number.lookingAt() ? Optional.of(number.group()) : Optional.empty();
+    Optional<WrittenTime> numberAt(String text, int position) {
+        return isDigit(text, position + 8) && isAt(number, text, position) ? Optional.of(new Count(number.group())) : Optional.empty();
     }
 
-    static boolean isNumber(String text) {
-        return NUMBER.matcher(text).matches();
+    /** Returns whether a field has a time. A phone number looks like seconds, so a number also needs a fitting name. */
+    boolean looksLikeTime(String fieldName, String text) {
+        return whole(text)
+                        .filter(time -> time.form() != Form.NO_DATE || options.date.isPresent())
+                        .isPresent()
+                || (pattern.isEmpty() && isNumber(text) && namesTime(fieldName));
+    }
+
+    private static boolean namesTime(String fieldName) {
+        String name = fieldName.toLowerCase(Locale.ROOT);
+        return name.contains("time") || name.equals("ts") || name.endsWith(".ts");
+    }
+
+    /** Returns the time that the text must be, or why it is none. */
+    WrittenTime read(String text) {
+        if (pattern.isEmpty() && isNumber(text)) {
+            return new Count(text);
+        }
+        return whole(text).orElseGet(() -> {
+            Matcher dotNet = DOT_NET_DATE.matcher(text);
+            return dotNet.matches() ? new Count(dotNet.group(1)) : new Invalid(text, Form.PATTERN, whyUnclear(text));
+        });
+    }
+
+    private String whyUnclear(String text) {
+        if (options.timeFormat.isPresent()) {
+            return "does not fit --time-format " + InputException.quote(options.timeFormat.get()) + "."
+                    + TimeAdvice.format(text)
+                            .map(format -> " Give " + format + ".")
+                            .orElse("");
+        }
+        if (SPREADSHEET_DAYS.matcher(text).matches()) {
+            return "looks like a spreadsheet's count of days. Format the column as a date, and save the file again.";
+        }
+        if (isTimeOfDay(text)) {
+            return "has no date. If another field has it, name both, as in --time date,time. Otherwise give --date.";
+        }
+        Optional<WrittenTime> beginning = at(text, 0).filter(WrittenTime::hasTimeOfDay);
+        if (beginning.isPresent()) {
+            String rest = text.substring(beginning.get().text().length());
+            return "ends with " + InputException.quote(rest.strip()) + ", which is no known zone. Give the --zone, and "
+                    + TimeAdvice.format(text, rest).orElse("a --time-format with this text in quotes") + ".";
+        }
+        return "is not in a clear spelling. Give "
+                + TimeAdvice.format(text).orElse("--time-format, such as 'yy/MM/dd HH:mm:ss'")
+                + ", or name another field with --time.";
+    }
+
+    private Optional<WrittenTime> whole(String text) {
+        return pattern.isEmpty() && (text.length() < (options.date.isPresent() ? 4 : 8) || text.length() > 90)
+                ? Optional.empty()
+                : at(text, 0).filter(time -> time.text().length() == text.length());
+    }
+
+    boolean isNumber(String text) {
+        return isDigit(text, 8) && number.reset(text).matches();
     }
 
     static boolean isTimeOfDay(String text) {
         return TIME_OF_DAY.matcher(text).matches();
     }
 
-    static boolean resemblesDate(String text, int position) {
-        return DATE_LIKE.matcher(text).region(position, text.length()).lookingAt();
+    private Optional<WrittenTime> dateFirst(String text, int start) {
+        for (int i = 0; i < DATES.size(); i++) {
+            Matcher date = dates.get(i);
+            if (isAt(date, text, start)) {
+                return isAt(clockAfterDate, text, date.end())
+                        ? withClock(DATES.get(i), date, text, start)
+                        : dateAlone(DATES.get(i), date, text, start);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<WrittenTime> dateAlone(DateSpelling spelling, Matcher date, String text, int start) {
+        if (date.start(spelling.year()) < 0 || isAt(MORE_THAN_A_DATE.matcher(text), text, date.end())) {
+            return Optional.empty();
+        }
+        // A signed number or a short word after a date is seldom its zone.
+        Optional<Zone> zone =
+                zones.after(text, date.end()).filter(found -> found.name().matches("UTC|GMT|.*/.*"));
+        return Optional.of(
+                calendar(spelling, date, text.substring(start, date.end() + length(zone)), Optional.empty(), zone));
+    }
+
+    private Optional<WrittenTime> withClock(DateSpelling spelling, Matcher date, String text, int start) {
+        int end = clockAfterDate.end();
+        if (continuesWithDigit(text, end)) {
+            return Optional.empty();
+        }
+        Optional<Zone> zone = zones.after(text, end);
+        end += length(zone);
+        String found = text.substring(start, end);
+        try {
+            Calendar time = calendar(spelling, date, found, Optional.of(timeOfDay(clockAfterDate, text)), zone);
+            return Optional.of(time.form() == Form.MONTH_NAME_AND_DAY ? withYearAfter(time, text, start) : time);
+        } catch (DateTimeException e) {
+            return Optional.of(new Invalid(found, spelling.form(), doesNotExist(e)));
+        }
+    }
+
+    /** C writes the year after the time of day and the zone, and git writes the zone after the year. */
+    private WrittenTime withYearAfter(Calendar time, String text, int start) {
+        int end = start + time.text().length();
+        if (time.year() != Calendar.NO_YEAR || !isAt(YEAR_AT_END.matcher(text), text, end)) {
+            return time;
+        }
+        int year = Integer.parseInt(text, end + 1, end + 5, 10);
+        String found = text.substring(start, end + 5);
+        return withZoneAfter(
+                new Calendar(found, time.form(), year, time.month(), time.day(), time.timeOfDay(), time.zone()),
+                text,
+                start);
+    }
+
+    private WrittenTime withZoneAfter(WrittenTime time, String text, int start) {
+        if (!(time instanceof Calendar calendar) || calendar.zone().isPresent() || !time.hasTimeOfDay()) {
+            return time;
+        }
+        int end = start + time.text().length();
+        Optional<Zone> zone = zones.after(text, end);
+        return zone.isEmpty() ? time : calendar.with(text.substring(start, end + length(zone)), zone);
+    }
+
+    /** Reads 08:15:02 2024-03-09, and with --date also a time of day alone. */
+    private Optional<WrittenTime> clockFirst(String text, int start) {
+        if (!isAt(clockAlone, text, start) || continuesWithDigit(text, clockAlone.end())) {
+            return Optional.empty();
+        }
+        Optional<LocalTime> clock;
+        try {
+            clock = Optional.of(timeOfDay(clockAlone, text));
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+        Optional<Zone> zone = zones.after(text, clockAlone.end());
+        int end = clockAlone.end() + length(zone);
+        Matcher gap = BEFORE_DATE.matcher(text);
+        Optional<WrittenTime> next = isAt(gap, text, end) ? dateFirst(text, gap.end()) : Optional.empty();
+        if (next.isPresent() && next.get() instanceof Calendar date && !date.hasTimeOfDay()) {
+            String found = text.substring(start, gap.end() + date.text().length());
+            Calendar time =
+                    new Calendar(found, date.form(), date.year(), date.month(), date.day(), clock, zone.or(date::zone));
+            return Optional.of(withZoneAfter(time, text, start));
+        }
+        return options.date.map(
+                date -> new Calendar(text.substring(start, end), Form.NO_DATE, Calendar.NO_YEAR, 0, 0, clock, zone));
+    }
+
+    private static Calendar calendar(
+            DateSpelling spelling, Matcher date, String found, Optional<LocalTime> clock, Optional<Zone> zone) {
+        String year = date.group(spelling.year());
+        String month = date.group(spelling.month());
+        return new Calendar(
+                found,
+                spelling.form(),
+                year == null ? Calendar.NO_YEAR : Integer.parseInt(year),
+                isDigit(month, 0)
+                        ? Integer.parseInt(month)
+                        : MONTHS.indexOf(month.substring(0, 3).toLowerCase(Locale.ROOT)) / 4 + 1,
+                Integer.parseInt(date.group(spelling.day())),
+                clock,
+                zone);
+    }
+
+    /** The groups are those of {@link #CLOCK}. */
+    private static LocalTime timeOfDay(Matcher clock, String text) {
+        int hour = Integer.parseInt(text, clock.start(1), clock.end(1), 10);
+        if (clock.start(5) >= 0) {
+            ChronoField.CLOCK_HOUR_OF_AMPM.checkValidValue(hour);
+            hour = hour % 12 + (clock.group(5).equalsIgnoreCase("p") ? 12 : 0);
+        }
+        int second = clock.start(3) < 0 ? 0 : Integer.parseInt(text, clock.start(3), clock.end(3), 10);
+        int millis = 0;
+        for (int i = clock.start(4) + 1, digits = 0; digits < 3; i++, digits++) {
+            millis = millis * 10 + (i < clock.end(4) ? text.charAt(i) - '0' : 0);
+        }
+        return LocalTime.of(hour, Integer.parseInt(text, clock.start(2), clock.end(2), 10), second, millis * 1_000_000);
+    }
+
+    /** Returns the end of the sentence "The time … ". */
+    static String doesNotExist(Throwable problem) {
+        return "does not exist (" + problem.getMessage() + "). Correct it, or give --time-format.";
+    }
+
+    private static int length(Optional<Zone> zone) {
+        return zone.isPresent() ? zone.get().length() : 0;
+    }
+
+    private static boolean isAt(Matcher matcher, String text, int position) {
+        return matcher.reset(text).region(position, text.length()).lookingAt();
+    }
+
+    private static boolean continuesWithDigit(String text, int position) {
+        return isDigit(text, position)
+                || (isDigit(text, position + 1) && (text.charAt(position) == ':' || text.charAt(position) == '.'));
+    }
+
+    static boolean isDigit(String text, int position) {
+        return position < text.length() && text.charAt(position) >= '0' && text.charAt(position) <= '9';
     }
 }

@@ -2,13 +2,14 @@ package io.tidemark.cli.input;
 
 import java.time.Clock;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,20 +17,23 @@ import java.util.regex.Pattern;
 public final class TypedTimes {
     public static final String EXAMPLES = "2026-05-20, '2026-05-20 16:00', 16:30, yesterday, -1h or now";
 
-    private static final Pattern AGO =
-            Pattern.compile("-((?:\\d{1,9} ?(?:ms|[smhdw]) ?)+)|((?:\\d{1,9} ?(?:ms|[smhdw]) ?)+)ago");
-    private static final Pattern AMOUNT = Pattern.compile("(\\d+) ?(ms|[smhdw])");
+    private static final Map<ChronoUnit, String> UNITS = new EnumMap<>(Map.of(
+            ChronoUnit.MILLIS, "ms|milliseconds?",
+            ChronoUnit.SECONDS, "s|secs?|seconds?",
+            ChronoUnit.MINUTES, "m|mins?|minutes?",
+            ChronoUnit.HOURS, "h|hrs?|hours?",
+            ChronoUnit.DAYS, "d|days?",
+            ChronoUnit.WEEKS, "w|weeks?",
+            ChronoUnit.MONTHS, "months?",
+            ChronoUnit.YEARS, "y|years?"));
+    private static final Pattern AMOUNT = Pattern.compile(
+            "(\\d{1,9}|\\b(?:an?|one)(?= )) *(" + String.join("|", UNITS.values()) + ")(?=ago$|[^a-z]|$)");
+    private static final String AMOUNTS = "(?:" + AMOUNT.pattern() + ",? *(?:and +)?){1,8}";
+    private static final Pattern AGO = Pattern.compile("now|-" + AMOUNTS + "|" + AMOUNTS + "ago");
     private static final Pattern ZONE_AT_END =
             Pattern.compile("(.+) (UTC|GMT|Z|[A-Za-z]+/[\\w/+-]+|[+-]\\d\\d(?::?\\d\\d)?)", Pattern.CASE_INSENSITIVE);
     private static final Pattern DAY_NAME = Pattern.compile("(yesterday|today|tomorrow)(.*)", Pattern.CASE_INSENSITIVE);
     private static final Map<String, Integer> DAYS = Map.of("yesterday", -1, "today", 0, "tomorrow", 1);
-    private static final Map<String, Duration> UNITS = Map.of(
-            "ms", Duration.ofMillis(1),
-            "s", Duration.ofSeconds(1),
-            "m", Duration.ofMinutes(1),
-            "h", Duration.ofHours(1),
-            "d", Duration.ofDays(1),
-            "w", Duration.ofDays(7));
 
     private final Clock clock;
 
@@ -47,18 +51,8 @@ public final class TypedTimes {
     public Instant parse(String typed, Instant sameDayAs) {
         String text = typed.strip();
         String lower = text.toLowerCase(Locale.ROOT);
-        Matcher ago = AGO.matcher(lower);
-        if (lower.equals("now") || ago.matches()) {
-            Duration before = AMOUNT.matcher(lower)
-                    .results()
-                    .map(amount -> Objects.requireNonNull(UNITS.get(amount.group(2)))
-                            .multipliedBy(Long.parseLong(amount.group(1))))
-                    .reduce(Duration.ZERO, Duration::plus);
-            return Instant.ofEpochMilli(Math.max(
-                    0,
-                    clock.millis()
-                            - Math.min(before.toSeconds(), clock.millis() / 1_000 + 1) * 1_000
-                            - before.toMillisPart()));
+        if (AGO.matcher(lower).matches()) {
+            return before(lower);
         }
         try {
             Matcher zoned = ZONE_AT_END.matcher(text);
@@ -67,17 +61,34 @@ public final class TypedTimes {
                     : onCalendar(text, clock.getZone(), sameDayAs);
         } catch (InputException | DateTimeException e) {
             throw new InputException(InputException.quote(typed) + " is not a clear time since 1970. Write it like "
-                    + EXAMPLES + "." + hint(String.valueOf(e.getMessage())));
+                    + EXAMPLES + "." + (e instanceof TimeDoubt doubt ? hint(doubt.kind()) : ""));
         }
     }
 
-    private static String hint(String reason) {
-        if (reason.contains("--dst")) {
-            return " The clocks changed at that time: add an offset, such as +01:00.";
+    /** A day has 24 hours. Months and years follow the calendar. The result is not before 1970. */
+    private Instant before(String amounts) {
+        ZonedDateTime time = clock.instant().atZone(clock.getZone());
+        for (Matcher amount = AMOUNT.matcher(amounts); amount.find() && time.toEpochSecond() >= 0; ) {
+            long count = TimeSpellings.isDigit(amount.group(1), 0) ? Long.parseLong(amount.group(1)) : 1;
+            ChronoUnit unit = UNITS.entrySet().stream()
+                    .filter(names -> amount.group(2).matches(names.getValue()))
+                    .findFirst()
+                    .orElseThrow()
+                    .getKey();
+            time = unit.compareTo(ChronoUnit.MONTHS) < 0
+                    ? time.minus(unit.getDuration().multipliedBy(count))
+                    : time.minus(count, unit);
         }
-        return reason.contains("--zone")
-                ? " An abbreviation can mean several zones: write an offset or a name, such as +02:00 or Europe/Berlin."
-                : "";
+        return time.toEpochSecond() < 0 ? Instant.EPOCH : time.toInstant().truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    private static String hint(TimeDoubt.Cause cause) {
+        return switch (cause) {
+            case CLOCK_CHANGE -> " The clocks changed at that time: add an offset, such as +01:00.";
+            case ABBREVIATION ->
+                " An abbreviation can mean several zones: write an offset or a name, such as +02:00 or Europe/Berlin.";
+            case OTHER -> "";
+        };
     }
 
     /** Returns the zone with this name or offset, in any letter case. Throws {@link DateTimeException} if none has it. */
@@ -98,8 +109,9 @@ public final class TypedTimes {
         } else if (text.matches("\\d{1,2}:.*")) {
             dated = LocalDate.ofInstant(sameDayAs, zone) + " " + text;
         }
-        TimeParser parser = new TimeParser(new InputOptions(), clock.withZone(zone), true);
-        long timeMs = parser.parse(1, dated);
+        TimeParser parser = new TimeParser(new InputOptions(), clock.withZone(zone), TimeParser.Reading.DAY_FIRST);
+        long timeMs = parser.parse(1, parser.spellings().read(dated));
+        parser.finish();
         if (parser.orderMatters().isPresent()) {
             throw new InputException("either number can be the month");
         }

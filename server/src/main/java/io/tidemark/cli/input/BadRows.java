@@ -1,0 +1,70 @@
+package io.tidemark.cli.input;
+
+import io.tidemark.cli.input.InputException.BadRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Refuses the file at its first bad row. With --skip-bad, it names and counts the rows instead. Used for one pass. */
+final class BadRows {
+    private static final int MAX_EXPLAINED = 10;
+    private static final int MAX_NAMED = 1_000;
+
+    private final boolean skips;
+    private final List<BadRow> explained = new ArrayList<>();
+    private final List<Long> furtherLines = new ArrayList<>();
+    private long count;
+
+    BadRows(InputOptions options) {
+        this.skips = options.skipsBad;
+    }
+
+    boolean skips() {
+        return skips;
+    }
+
+    /** Throws unless bad rows are skipped. */
+    void add(BadRow row) {
+        if (!skips) {
+            throw row.refusal();
+        }
+        count++;
+        if (count <= MAX_EXPLAINED) {
+            explained.add(row);
+        } else if (count <= MAX_NAMED) {
+            furtherLines.add(row.line());
+        }
+    }
+
+    /** Throws if the text has bytes that its encoding does not allow. Without --skip-bad, they never get this far. */
+    void requireText(long line, String text) {
+        if (skips && text.indexOf(FileText.UNDECODABLE) >= 0) {
+            throw new BadRow(
+                    line,
+                    "the row is not in the encoding of the file. Is it another one, such as --encoding windows-1252?");
+        }
+    }
+
+    /** Call this if no row was good. Then the file is refused, whatever the options say. */
+    void requireNone() {
+        if (count > 0) {
+            throw explained.get(0);
+        }
+    }
+
+    /** Returns the lines of a report, or none if no row was skipped. */
+    List<String> report() {
+        List<String> report = new ArrayList<>();
+        if (count > 0) {
+            report.add("skipped bad rows: " + count);
+            explained.forEach(row -> report.add("  " + row.getMessage()));
+        }
+        if (!furtherLines.isEmpty()) {
+            report.add(furtherLines.stream()
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(
+                            ", ", "  also lines ", count > MAX_NAMED ? ", and " + (count - MAX_NAMED) + " more" : "")));
+        }
+        return report;
+    }
+}

@@ -1,0 +1,243 @@
+package io.tidemark.cli.input;
+
+import io.tidemark.cli.input.WrittenTime.Calendar;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the time of a log line. It looks only in the usual places, because messages mention times too. */
+final class LinePlaces {
+    static final String LEVEL =
+            "(?i:trace|debug|dbg|info|inf|information|notice|note|warn|warning|wrn|error|err|fatal|ftl"
+                    + "|crit|critical|alert|emerg|panic|severe|config|fine|finer|finest|verbose|vrb|log)\\b";
+
+    private static final String COLOUR = "\\e\\[[\\d;]*m";
+
+    /** What programs write before the time: a level, a thread in brackets, the priority of syslog, a colour. */
+    private static final Pattern TAG = Pattern.compile("(?:" + COLOUR + "|<\\d{1,3}>(?:1 )?|\\[[^\\[\\]]{0,80}]|"
+            + LEVEL + "|[A-Z]{1,8}(?=,?\\h|\\[)|# Time:)[\\h:,|-]*+");
+
+    /** The name of the service, as docker compose writes it before each line. */
+    private static final Pattern SERVICE =
+            Pattern.compile("(?:" + COLOUR + ")?[A-Za-z][\\w.-]*+ ++\\| ?(?:" + COLOUR + ")? ?");
+
+    /** A word after which a time is a part of the message, as in "Expires: …" and "since …". */
+    private static final Pattern LABEL =
+            Pattern.compile("\\S*[:=]|\\p{Punct}+|(?i:at|on|in|by|to|of|and|is|was|from|since|until|till"
+                    + "|after|before|between|expires|due|next|last|[a-z]{2,}ed)");
+
+    private static final Pattern LABELLED = Pattern.compile("(?!" + LEVEL + ")[A-Za-z][\\w.$-]*+(?: \\w++){0,3}: ");
+    private static final Pattern DAY = Pattern.compile("(?:.*[\"'\\[(<>,])?\\d{1,2}");
+    private static final Pattern OPENING = Pattern.compile("#*[\"'(<{|]");
+    private static final Pattern ACCESS_LOG_TIME = Pattern.compile(" \\[(?=\\d\\d/[A-Za-z]{3}/\\d{4}:)");
+    private static final Set<String> TIME_KEYS =
+            Set.of("time", "ts", "t", "timestamp", "@timestamp", "datetime", "date", "Time", "Timestamp", "TIME");
+    private static final int MAX_TAGS = 6;
+
+    enum Place {
+        START,
+
+        /** After a level or brackets. */
+        AFTER_TAGS,
+        AFTER_WORD,
+        AFTER_LABEL,
+        AFTER_SERVICE,
+        ACCESS_LOG,
+        LOGFMT,
+
+        /** Where an option or the header of the file says. */
+        STATED
+    }
+
+    /** The time of a line, and where it begins and ends. */
+    record Found(Place place, int start, int end, WrittenTime time) {}
+
+    private final InputOptions options;
+    private final TimeSpellings spellings;
+    private final Optional<Integer> column;
+    private final boolean hasNamedParts;
+    private final Matcher tag = TAG.matcher("");
+    private final Matcher service = SERVICE.matcher("");
+    private final Matcher label = LABEL.matcher("");
+    private final Matcher opening = OPENING.matcher("");
+    private final Matcher accessLogTime = ACCESS_LOG_TIME.matcher("");
+
+    /** The column, counted from 0, is present if the header of the file names it. */
+    LinePlaces(InputOptions options, TimeSpellings spellings, Optional<Integer> column) {
+        this.options = options;
+        this.spellings = spellings;
+        this.column = column;
+        this.hasNamedParts = options.timeRegex
+                .map(Pattern::pattern)
+                .filter(regex -> regex.contains("(?<date>") && regex.contains("(?<time>"))
+                .isPresent();
+    }
+
+    Optional<Found> find(String line) {
+        if (options.timeRegex.isPresent()) {
+            return byRegex(options.timeRegex.get().matcher(line), line);
+        }
+        if (options.time.isPresent()) {
+            return inLogfmt(line);
+        }
+        if (column.isPresent()) {
+            return timeOrNumber(Place.STATED, line, wordStart(line, column.get()));
+        }
+        if (Character.isWhitespace(line.charAt(0))) {
+            // An indented line continues a record, whatever it says.
+            return inAccessLog(line);
+        }
+        return at(Place.START, line, afterBracket(line, 0))
+                .or(() -> afterWord(line))
+                .or(() -> afterService(line))
+                .or(() -> inAccessLog(line))
+                .or(() -> number(Place.START, line, afterBracket(line, 0)))
+                .or(() -> afterTags(line))
+                .or(() -> inLogfmt(line))
+                .or(() ->
+                        opening.reset(line).lookingAt() ? at(Place.AFTER_WORD, line, opening.end()) : Optional.empty());
+    }
+
+    private Optional<Found> byRegex(Matcher match, String line) {
+        int group = Math.min(1, match.groupCount());
+        if (!match.find() || match.start(group) < 0) {
+            return Optional.empty();
+        }
+        if (hasNamedParts && match.start("date") >= 0 && match.start("time") >= 0) {
+            WrittenTime time = spellings.read(match.group("date") + " " + match.group("time"));
+            return Optional.of(withZone(line, match.start("date"), match.end("time"), time));
+        }
+        return Optional.of(withZone(line, match.start(group), match.end(group), spellings.read(match.group(group))));
+    }
+
+    private Found withZone(String line, int start, int end, WrittenTime time) {
+        if (time instanceof Calendar calendar && calendar.zone().isEmpty() && time.hasTimeOfDay()) {
+            Optional<WrittenTime.Zone> zone = spellings.zones().after(line, end);
+            if (zone.isPresent()) {
+                int zoneEnd = end + zone.get().length();
+                return new Found(
+                        Place.STATED, start, zoneEnd, calendar.with(time.text() + line.substring(end, zoneEnd), zone));
+            }
+        }
+        return new Found(Place.STATED, start, end, time);
+    }
+
+    private Optional<Found> afterWord(String line) {
+        int wordEnd = wordEnd(line, 0);
+        int next = wordStart(line, 1);
+        Optional<WrittenTime> time = spellings.at(line, afterBracket(line, next));
+        // In "09 Mar 24 08:15", the day is not 24.
+        if (time.isEmpty()
+                || (time.get() instanceof Calendar calendar
+                        && calendar.year() == Calendar.NO_YEAR
+                        && DAY.matcher(line).region(0, wordEnd).matches())) {
+            return Optional.empty();
+        }
+        Place place = Place.AFTER_WORD;
+        if (tag.reset(line).lookingAt() && tag.end() >= next) {
+            place = Place.AFTER_TAGS;
+        } else if (label.reset(line).region(0, wordEnd).matches()) {
+            place = Place.AFTER_LABEL;
+        }
+        return Optional.of(found(place, afterBracket(line, next), time.get()));
+    }
+
+    private Optional<Found> afterService(String line) {
+        if (!service.reset(line).lookingAt()) {
+            return Optional.empty();
+        }
+        return at(Place.AFTER_SERVICE, line, afterBracket(line, service.end()));
+    }
+
+    private Optional<Found> inAccessLog(String line) {
+        return line.contains(" [") && accessLogTime.reset(line).find()
+                ? at(Place.ACCESS_LOG, line, accessLogTime.end())
+                : Optional.empty();
+    }
+
+    private Optional<Found> afterTags(String line) {
+        Optional<Found> found = Optional.empty();
+        tag.reset(line);
+        for (int i = 0; i < MAX_TAGS && found.isEmpty() && tag.lookingAt(); i++) {
+            int end = tag.end();
+            found = at(Place.AFTER_TAGS, line, afterBracket(line, end));
+            tag.region(end, line.length());
+        }
+        return found;
+    }
+
+    private Optional<Found> inLogfmt(String line) {
+        for (Logfmt pairs = new Logfmt(line); pairs.next(); ) {
+            if (options.time.isPresent()
+                    ? pairs.key().equalsIgnoreCase(options.time.get())
+                    : TIME_KEYS.contains(pairs.key())) {
+                Optional<Found> found = timeOrNumber(Place.LOGFMT, line, pairs.valueStart());
+                if (found.isPresent()) {
+                    return found;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the keys of a logfmt line that are usual for its time, and have one. */
+    List<String> timeKeys(String line) {
+        List<String> keys = new ArrayList<>();
+        for (Logfmt pairs = new Logfmt(line); pairs.next(); ) {
+            if (TIME_KEYS.contains(pairs.key())
+                    && timeOrNumber(Place.LOGFMT, line, pairs.valueStart()).isPresent()) {
+                keys.add(pairs.key());
+            }
+        }
+        return keys;
+    }
+
+    private Optional<Found> timeOrNumber(Place place, String line, int start) {
+        return at(place, line, start).or(() -> number(place, line, start));
+    }
+
+    private Optional<Found> at(Place place, String line, int start) {
+        return spellings.at(line, start).map(time -> found(place, start, time));
+    }
+
+    private Optional<Found> number(Place place, String line, int start) {
+        return options.timeFormat.isPresent()
+                ? Optional.empty()
+                : spellings.numberAt(line, start).map(time -> found(place, start, time));
+    }
+
+    private static Found found(Place place, int start, WrittenTime time) {
+        return new Found(place, start, start + time.text().length(), time);
+    }
+
+    /** Returns whether the line begins like "Caused by: " or "Expires: ", so that its times are a part of its message. */
+    static boolean isLabelled(String line) {
+        return LABELLED.matcher(line).lookingAt();
+    }
+
+    static int afterBracket(String line, int position) {
+        return line.startsWith("[", position) ? position + 1 : position;
+    }
+
+    private static int wordStart(String line, int number) {
+        int position = 0;
+        for (int i = 0; i < number; i++) {
+            position = wordEnd(line, position);
+            while (position < line.length() && Character.isWhitespace(line.charAt(position))) {
+                position++;
+            }
+        }
+        return position;
+    }
+
+    private static int wordEnd(String line, int start) {
+        int position = start;
+        while (position < line.length() && !Character.isWhitespace(line.charAt(position))) {
+            position++;
+        }
+        return position;
+    }
+}

@@ -1,0 +1,184 @@
+package io.tidemark.cli.input;
+
+import io.tidemark.cli.input.LinePlaces.Found;
+import io.tidemark.cli.input.LinePlaces.Place;
+import io.tidemark.cli.input.WrittenTime.Calendar;
+import io.tidemark.cli.input.WrittenTime.Form;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What the first lines of a log show: its header, and the place and spelling of its times.
+ *
+ * <p>Where it can, it goes by the first line with a time. So a log keeps its layout when it grows.
+ */
+final class LogLayout {
+    static final int SAMPLE_LINES = 1_000;
+
+    private static final Pattern W3C_HEADER = Pattern.compile("#[A-Za-z-]+:.*");
+    private static final Pattern HTTP_HEADER = Pattern.compile("(?i)(?:Last-Modified|Expires|If-Modified-Since): ");
+    private static final Pattern ZEEK_HEADER = Pattern.compile("#[a-z_]+\\t.*");
+    private static final Pattern FLOW_LOG_HEADER =
+            Pattern.compile("(?=.*\\bstart\\b)(?=.*\\b(?:interface-id|srcaddr|log-status)\\b)[a-z][a-z\\d -]{1,2000}");
+    private static final Pattern FLOW_LOG_ROW =
+            Pattern.compile("2 (?:\\d+|unknown) eni-\\w+ (?:\\S+ ){7}\\d{10} \\d{10} \\S+ \\S+");
+    private static final int FLOW_LOG_START_COLUMN = 10;
+
+    /** The place and spelling of a time. */
+    record Style(Place place, Form form, boolean hasTimeOfDay, boolean hasZone) {
+        static Style of(Found found) {
+            WrittenTime time = found.time();
+            boolean hasZone =
+                    time instanceof Calendar calendar && calendar.zone().isPresent();
+            return new Style(found.place(), time.form(), time.hasTimeOfDay(), hasZone);
+        }
+
+        /** Returns whether a time in this place is seldom a part of a message. */
+        boolean isUsualPlace() {
+            return place != Place.AFTER_WORD && place != Place.AFTER_LABEL && place != Place.AFTER_SERVICE;
+        }
+
+        boolean isAfterOneWord() {
+            return place == Place.AFTER_TAGS || place == Place.AFTER_WORD || place == Place.AFTER_LABEL;
+        }
+
+        boolean hasFormOf(Style other) {
+            return form == other.form && hasTimeOfDay == other.hasTimeOfDay;
+        }
+    }
+
+    private final List<String> lines;
+    private final Optional<String> flowLogHeader;
+    private final LinePlaces places;
+    private final boolean hashMarksHeader;
+    private final List<String> timedLines;
+
+    LogLayout(String beginning, InputOptions options, TimeSpellings spellings) {
+        this.lines = beginning
+                .lines()
+                .filter(line -> !line.isBlank())
+                .limit(SAMPLE_LINES)
+                .toList();
+        this.flowLogHeader = lines.stream()
+                .limit(1)
+                .filter(FLOW_LOG_HEADER.asMatchPredicate())
+                .findFirst();
+        this.places = new LinePlaces(options, spellings, statedColumn());
+        List<String> timed = lines.stream()
+                .filter(line ->
+                        !W3C_HEADER.matcher(line).matches() && !HTTP_HEADER.matcher(line).lookingAt() && places.find(line).isPresent())
+                .toList();
+        List<String> rows = timed.stream().filter(line -> !line.startsWith("#")).toList();
+        this.hashMarksHeader = !hasRecordsWithHash(timed, rows, options);
+        this.timedLines = hashMarksHeader ? rows : timed;
+    }
+
+    /** Lines with # and a time can be the records themselves, as in MySQL's log of slow queries. */
+    private boolean hasRecordsWithHash(List<String> timed, List<String> timedWithoutHash, InputOptions options) {
+        if (timed.stream().anyMatch(line -> line.startsWith("# Time:"))) {
+            return true;
+        }
+        List<String> top = headerLines();
+        boolean areOnlyAtTop = top.size() < lines.size()
+                && timed.stream().filter(line -> line.startsWith("#")).allMatch(top::contains);
+        return (!areOnlyAtTop || options.timeRegex.isPresent())
+                && timedWithoutHash.size() * 2 < timed.size()
+                && timedWithoutHash.stream().noneMatch(line -> style(line).isUsualPlace());
+    }
+
+    private Optional<Integer> statedColumn() {
+        if (flowLogHeader.isPresent()) {
+            return Optional.of(List.of(flowLogHeader.get().split(" +", -1)).indexOf("start"))
+                    .filter(column -> column >= 0);
+        }
+        if (lines.stream().limit(1).anyMatch(FLOW_LOG_ROW.asMatchPredicate())) {
+            return Optional.of(FLOW_LOG_START_COLUMN);
+        }
+        // The first two columns are usual places.
+        return w3cDateColumn().filter(column -> column > 1);
+    }
+
+    private Optional<Integer> w3cDateColumn() {
+        return headerLines().stream()
+                .filter(line -> line.startsWith("#Fields:"))
+                .map(line -> List.of(line.substring("#Fields:".length()).strip().split("\\s+", -1)))
+                .filter(names -> names.contains("date") && names.contains("time"))
+                .map(names -> names.indexOf("date"))
+                .findFirst();
+    }
+
+    private List<String> headerLines() {
+        return lines.stream().takeWhile(line -> line.startsWith("#")).toList();
+    }
+
+    LinePlaces places() {
+        return places;
+    }
+
+    /** Returns the first lines that are not blank. */
+    List<String> lines() {
+        return lines;
+    }
+
+    /** Returns those of the first lines that have a time. */
+    List<String> timedLines() {
+        return timedLines;
+    }
+
+    boolean isFlowLog() {
+        return flowLogHeader.isPresent();
+    }
+
+    /** Returns whether the header says that times are in UTC. The W3C format of IIS and CloudFront prescribes it. */
+    boolean statesUtc() {
+        return w3cDateColumn().isPresent() && headerLines().stream().noneMatch("#Time Format: Local"::equals);
+    }
+
+    /** Returns whether the line describes the file, and so belongs to no record. */
+    boolean isHeader(String line, boolean isBeforeRecords) {
+        if (!line.startsWith("#")) {
+            return flowLogHeader.isPresent() && line.equals(flowLogHeader.get());
+        }
+        if (W3C_HEADER.matcher(line).matches()) {
+            return true;
+        }
+        if (isBeforeRecords) {
+            return hashMarksHeader || places.find(line).isEmpty();
+        }
+        // Other lines with # can be a part of a record, such as a stack trace of PHP.
+        return hashMarksHeader
+                && lines.get(0).startsWith("#")
+                && (ZEEK_HEADER.matcher(line).matches() || places.find(line).isPresent());
+    }
+
+    /** Returns the first time that has the place and spelling of the file. A time in a banner does not. */
+    Optional<Found> typicalTime() {
+        List<Style> styles = timedLines.stream().map(this::style).toList();
+        if (styles.isEmpty()) {
+            return Optional.empty();
+        }
+        Style typical = styles.get(0).isUsualPlace() && styles.get(0).hasTimeOfDay()
+                ? styles.get(0)
+                : styles.stream()
+                        .distinct()
+                        .max(Comparator.comparingDouble(style -> weight(style, styles)))
+                        .orElseThrow();
+        return places.find(timedLines.get(styles.indexOf(typical)));
+    }
+
+    /** A record can mention several times, so a time in an unusual place counts less. */
+    private static double weight(Style style, List<Style> styles) {
+        double count = styles.stream().filter(style::equals).count();
+        boolean isFirst = style.equals(styles.get(0));
+        return count
+                * (style.isUsualPlace() ? 2 : 1)
+                * (style.hasTimeOfDay() ? 2 : 1)
+                * (style.place() == Place.AFTER_LABEL && !isFirst ? 0.1 : 1);
+    }
+
+    private Style style(String line) {
+        return Style.of(places.find(line).orElseThrow());
+    }
+}

@@ -1,0 +1,316 @@
+package io.tidemark.cli.input;
+
+import io.tidemark.cli.input.InputException.BadRow;
+import io.tidemark.cli.input.InputOptions.OtherTimes;
+import io.tidemark.cli.input.LinePlaces.Found;
+import io.tidemark.cli.input.LinePlaces.Place;
+import io.tidemark.cli.input.LogLayout.Style;
+import io.tidemark.cli.input.WrittenTime.Form;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Decides which lines of a log begin a record. Used for one pass.
+ *
+ * <p>A file has one place and one spelling for its times, and another time is a part of a message. But two programs can
+ * write to one file. So such a line begins a record if it looks like an entry of a log and fits the times of the file,
+ * or if it continues the times around it. What is in between is a doubt.
+ */
+final class RecordStarts {
+    private static final long DISORDER_MS = Duration.ofMinutes(5).toMillis();
+    private static final long UNRELATED_MS = Duration.ofDays(30).toMillis();
+    private static final int MIN_SUSPECT_LINES = 5;
+
+    private static final Pattern CLOCK = Pattern.compile("\\d{1,2}:\\d{1,2}:\\d{1,2}(?!\\w|:\\w\\w:)");
+    private static final Pattern MANY_DIGITS = Pattern.compile("\\d(?:\\D{0,5}+\\d){7}");
+    private static final Pattern HEX_ID = Pattern.compile("\\b(?=[\\d-]{0,40}[a-f])[\\da-f-]{16,}+\\b");
+    private static final Pattern PROGRAM = Pattern.compile("\\p{L}*+[\\d._:/-]\\S");
+    private static final Pattern MESSAGE = Pattern.compile("(?:(?<mark>[]:]|[ -]+\\[|[\\h|-]+" + LinePlaces.LEVEL + ")|\\h).*?\\p{L}");
+    private static final int MAX_CHARS_BEFORE_CLOCK = 100;
+
+    private enum Verdict {
+        BEGINS_RECORD,
+
+        /** Begins a record, unless the next record shows that this time was ahead of the others. */
+        BEGINS_RECORD_IF_SORTED,
+        CONTINUES_RECORD,
+        DOUBT
+    }
+
+    private record Line(long number, String text) {}
+
+    private final InputOptions options;
+    private final TimeParser times;
+    private final LogLayout layout;
+    private final Matcher clock = CLOCK.matcher("");
+    private Optional<Found> typical;
+    private Optional<Style> style;
+    private String recordLine = "";
+    private long recordMs;
+    private long records;
+    private long minMs = Long.MAX_VALUE;
+    private long maxMs = Long.MIN_VALUE;
+    private Verdict verdict = Verdict.BEGINS_RECORD;
+
+    /** The styles of other programs that write to this file. */
+    private final Set<Style> otherPrograms = new HashSet<>();
+
+    /** The line of the last record, if the next record must not be much older. */
+    private Optional<Line> unconfirmed = Optional.empty();
+
+    /** The lines at the start of the file that were joined, although they have a time somewhere. */
+    private final List<Line> suspects = new ArrayList<>();
+
+    private long splitOthers;
+    private long joinedOthers;
+    private long firstJoinedOther;
+
+    RecordStarts(InputOptions options, TimeParser times, LogLayout layout) {
+        this.options = options;
+        this.times = times;
+        this.layout = layout;
+        this.typical = layout.typicalTime();
+        this.style = typical.map(Style::of);
+    }
+
+    /** Returns whether a line with this time begins a record. */
+    boolean beginsRecord(long number, String line, Found found) {
+        Style other = Style.of(found);
+        if (style.isEmpty()) {
+            // The first lines had no time that can be that of a record.
+            if (found.place() == Place.AFTER_LABEL) {
+                return false;
+            }
+            typical = Optional.of(found);
+            style = Optional.of(other);
+        }
+        if (isSame(style.get(), other)) {
+            verdict = Verdict.BEGINS_RECORD;
+            return true;
+        }
+        verdict = options.otherTimes
+                .map(choice -> choice == OtherTimes.SPLIT ? Verdict.BEGINS_RECORD : Verdict.CONTINUES_RECORD)
+                .orElseGet(() -> judge(style.get(), line, found));
+        if (verdict == Verdict.DOUBT) {
+            throw doubt(new Line(number, line));
+        }
+        if (verdict == Verdict.CONTINUES_RECORD) {
+            firstJoinedOther = joinedOthers++ == 0 ? number : firstJoinedOther;
+            if (found.place() != Place.AFTER_LABEL) {
+                noteSuspect(number, line);
+            }
+        }
+        return verdict != Verdict.CONTINUES_RECORD;
+    }
+
+    /** A level is a word too. And any word can stand in the place of a label, such as the name of a program. */
+    private static boolean isSame(Style file, Style line) {
+        boolean isSamePlace = line.place() == file.place()
+                || (file.place() == Place.AFTER_WORD && line.place() == Place.AFTER_TAGS)
+                || (file.place() == Place.AFTER_LABEL && line.isAfterOneWord());
+        return line.place() == Place.STATED
+                || (isSamePlace && line.hasFormOf(file) && line.hasZone() == file.hasZone());
+    }
+
+    /** Judges a line whose time has another style than those of the file. */
+    private Verdict judge(Style file, String line, Found found) {
+        Style other = Style.of(found);
+        boolean isEntry = looksLikeEntry(line, found);
+        if (isEntry && otherPrograms.contains(other)) {
+            return Verdict.BEGINS_RECORD;
+        }
+        boolean isAlike = other.hasFormOf(file)
+                && (other.place() == file.place() || (other.isAfterOneWord() && file.isAfterOneWord()));
+        boolean isAtStart = other.place() == Place.START && other.form() != Form.NUMBER;
+        Optional<Long> previousMs =
+                records > 0 ? Optional.of(recordMs) : times.estimate(typical.orElseThrow().time(), times.nowMs());
+        Optional<Long> timeMs = previousMs.flatMap(previous -> times.estimate(found.time(), previous));
+        if (timeMs.isEmpty()) {
+            // The time does not exist. If the line begins a record, the message says so.
+            return isEntry || isAlike || isAtStart ? Verdict.BEGINS_RECORD : Verdict.CONTINUES_RECORD;
+        }
+        // Above the first record, the step is measured to the time that follows.
+        long stepMs = (timeMs.get() - previousMs.orElseThrow()) * (records > 0 ? 1 : -1);
+        boolean isRelated = Math.abs(stepMs) <= UNRELATED_MS || (timeMs.get() >= minMs && timeMs.get() <= maxMs);
+        if (isEntry && isRelated) {
+            otherPrograms.add(other);
+            return Verdict.BEGINS_RECORD;
+        }
+        if (other.place() == Place.AFTER_LABEL || (file.hasTimeOfDay() && !other.hasTimeOfDay())) {
+            return (isAlike || isAtStart) && isRelated && records > 0 ? Verdict.DOUBT : Verdict.CONTINUES_RECORD;
+        }
+        if ((isAtStart || isAlike) && isRelated && stepMs >= -DISORDER_MS) {
+            return Verdict.BEGINS_RECORD_IF_SORTED;
+        }
+        boolean mayBeEntry = isAtStart || (other.place() == Place.AFTER_WORD && hasMessage(line, found));
+        return isEntry || isAlike || (mayBeEntry && isRelated) ? Verdict.DOUBT : Verdict.CONTINUES_RECORD;
+    }
+
+    /** Returns whether the time has what programs write around it: a level, brackets, their name, and a message. */
+    private static boolean looksLikeEntry(String line, Found found) {
+        Matcher message = MESSAGE.matcher(line).region(found.end(), line.length());
+        boolean hasMessage = message.lookingAt();
+        boolean hasMark = hasMessage && message.group("mark") != null;
+        return found.time().hasTimeOfDay()
+                && switch (found.place()) {
+                    case ACCESS_LOG, STATED -> true;
+                    case LOGFMT -> Logfmt.isEntry(line);
+                    case AFTER_TAGS -> hasMessage;
+                    case START -> hasMark || found.time().form() == Form.GLOG;
+                    case AFTER_WORD -> hasMark || (hasMessage && PROGRAM.matcher(line).lookingAt());
+                    case AFTER_LABEL, AFTER_SERVICE -> false;
+                };
+    }
+
+    private static boolean hasMessage(String line, Found found) {
+        return MESSAGE.matcher(line).region(found.end(), line.length()).lookingAt();
+    }
+
+    /** Notes the time of a line that begins a record. */
+    void begin(long number, String line, Found found, long timeMs) {
+        if (unconfirmed.isPresent() && timeMs < recordMs - DISORDER_MS) {
+            throw doubt(unconfirmed.get());
+        }
+        boolean isOther = !isSame(style.orElseThrow(), Style.of(found));
+        // A banner can have one time. But a date, a number or a labelled time below it may as well be in a message.
+        if (records == 0 && suspects.size() > (isConvincing(style.get()) ? 1 : 0)) {
+            throw timesElsewhere();
+        }
+        unconfirmed = verdict == Verdict.BEGINS_RECORD_IF_SORTED ? Optional.of(new Line(number, line)) : Optional.empty();
+        splitOthers += isOther ? 1 : 0;
+        recordLine = line;
+        if (records == 0 && suspects.stream().anyMatch(banner -> hasClockLikeRecords(banner.text()))) {
+            throw timesElsewhere();
+        }
+        recordMs = timeMs;
+        minMs = Math.min(minMs, timeMs);
+        maxMs = Math.max(maxMs, timeMs);
+        records++;
+        if (number > LogLayout.SAMPLE_LINES) {
+            finish();
+        }
+    }
+
+    private static boolean isConvincing(Style style) {
+        return style.hasTimeOfDay() && style.form() != Form.NUMBER && style.place() != Place.AFTER_LABEL;
+    }
+
+    /** Throws if a line in which no time was found seems to have one. */
+    void requireNoTime(long number, String line) {
+        if (Character.isWhitespace(line.charAt(0)) || options.otherTimes.equals(Optional.of(OtherTimes.JOIN))) {
+            return;
+        }
+        if (style.filter(file -> file.place() == Place.LOGFMT).isPresent() && Logfmt.isEntry(line)) {
+            throw new BadRow(number, InputException.quote(line) + " has no time in a clear spelling." + remedy(line));
+        }
+        if (TimeAdvice.resemblesDate(line, LinePlaces.afterBracket(line, 0))) {
+            throw new BadRow(
+                    number,
+                    InputException.quote(line) + " seems to begin with a date, but not in " + expected()
+                            + remedy(line));
+        }
+        if (hasClockLikeRecords(line)) {
+            throw new BadRow(
+                    number, InputException.quote(line) + " seems to have a time, but not in " + expected() + remedy(line));
+        }
+        noteSuspect(number, line);
+    }
+
+    private String expected() {
+        if (options.timeRegex.isPresent()) {
+            return "the form of --time-regex.";
+        }
+        return options.timeFormat.isPresent() ? "the spelling of --time-format." : "a clear spelling with a date.";
+    }
+
+    private String remedy(String line) {
+        String advice = TimeAdvice.forLines(List.of(line), times.spellings())
+                .or(() -> TimeAdvice.format(line.substring(LinePlaces.afterBracket(line, 0))))
+                .orElse("--time-format, such as 'yy/MM/dd HH:mm:ss'");
+        return " Give " + advice + ". If such a line is a part of a record, give --other-times join.";
+    }
+
+    /** Returns whether a time of day begins the line, or follows the same kind of text as in the last record. */
+    private boolean hasClockLikeRecords(String line) {
+        Optional<String> before = shapeBeforeClock(line);
+        return before.filter(shape -> shape.isEmpty() || shape.equals("[")).isPresent()
+                || (before.isPresent() && before.equals(shapeBeforeClock(recordLine)));
+    }
+
+    private Optional<String> shapeBeforeClock(String line) {
+        int colon = line.indexOf(':');
+        if (colon < 0
+                || !clock.reset(line)
+                        .region(
+                                Math.max(0, colon - 2),
+                                Math.min(line.length(), Math.max(colon, MAX_CHARS_BEFORE_CLOCK)))
+                        .find()) {
+            return Optional.empty();
+        }
+        return Optional.of(line.substring(0, clock.start())
+                .replaceAll("\\p{L}+\\.?", "a")
+                .replaceAll("\\d+", "9")
+                .replaceAll("\\s+", " "));
+    }
+
+    private void noteSuspect(long number, String line) {
+        if (number <= LogLayout.SAMPLE_LINES
+                && options.otherTimes.isEmpty()
+                && options.timeRegex.isEmpty()
+                && !LinePlaces.isLabelled(line)
+                && (TimeAdvice.hasTime(line, times.spellings()) || (records == 0 && hasManyDigits(line)))) {
+            suspects.add(new Line(number, line.substring(0, Math.min(line.length(), 1_000))));
+        }
+    }
+
+    /** A time in a spelling that nothing here knows still has many digits close together. */
+    private boolean hasManyDigits(String line) {
+        return style.filter(RecordStarts::isConvincing).isEmpty() && MANY_DIGITS.matcher(HEX_ID.matcher(line).replaceAll("")).find();
+    }
+
+    /** Throws if most times at the start of the file are not in the place that was found. */
+    void finish() {
+        if (suspects.size() >= MIN_SUSPECT_LINES && suspects.size() > 2 * records) {
+            throw timesElsewhere();
+        }
+        suspects.clear();
+    }
+
+    private InputException timesElsewhere() {
+        Line first = suspects.get(0);
+        String advice = TimeAdvice.forLines(suspects.stream().map(Line::text).toList(), times.spellings())
+                .orElse("--time-regex");
+        return new InputException(
+                first.number(),
+                InputException.quote(first.text()) + " seems to have a time that would not be read. To read"
+                        + " such times, give " + advice
+                        + ". If such a line is a part of a record, give --other-times join.");
+    }
+
+    private InputException doubt(Line line) {
+        return new InputException(
+                line.number(),
+                InputException.quote(line.text()) + " has its time in another place or spelling than "
+                        + InputException.quote(typical.orElseThrow().time().text())
+                        + ", and it does not fit the times around it. If such a line is a part of a record, give"
+                        + " --other-times join. If it begins one, give --other-times split.");
+    }
+
+    List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (joinedOthers > 0) {
+            notes.add("joined lines with a time in another place or spelling: " + joinedOthers + ", the first is line "
+                    + firstJoinedOther);
+        }
+        if (splitOthers > 0) {
+            notes.add("records with their time in another place or spelling: " + splitOthers);
+        }
+        return notes;
+    }
+}

@@ -1,0 +1,180 @@
+package io.tidemark.cli.input;
+
+import io.tidemark.cli.input.LinePlaces.Found;
+import io.tidemark.cli.input.LinePlaces.Place;
+import io.tidemark.cli.input.WrittenTime.Calendar;
+import io.tidemark.cli.input.WrittenTime.Count;
+import io.tidemark.cli.input.WrittenTime.Zone;
+import java.time.LocalTime;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Refuses a time of a log line if the text beside it could change its meaning. Used for one pass. */
+final class TextBesideTime {
+    private static final String IGNORE = " If it does not belong to the time, give --ignore-beside-time.";
+
+    /** Zeros after the seconds, and digits after the milliseconds, change nothing. */
+    private static final Pattern NO_CHANGE = Pattern.compile("(?<=[.,]\\d{3})\\d+|(?:[:.,]0+(?![\\d]))*");
+
+    private static final Pattern MORE_DIGITS = Pattern.compile("[:.]?\\d+|,\\d{1,9}(?![\\d,]|\\.\\d)");
+    private static final Pattern HALF = Pattern.compile("\\h{0,2}(?:([AaPp])(?:[Mm]\\b|\\. ?[Mm]\\.))");
+    private static final Pattern CLOCK_NEXT =
+            Pattern.compile("(?:T|[^\\p{L}\\d]{1,5})(?:\\d{1,2}:\\d{1,2}|\\d\\d([.-])\\d\\d\\1\\d\\d(?!\\d|\\.\\d\\d?\\b))\\S*");
+    private static final Pattern CLOCK_ANYWHERE = Pattern.compile(
+            "(?<![\\d:.])(?:\\d{1,2}[:h時时]\\d\\S*|\\d{1,2} ?[AP]M\\b)"
+                    + "|\\G\\D{1,6}(?:[01]\\d|2[0-3])(?:[0-5]\\d(?:[0-5]\\d)?|([.-])[0-5]\\d\\1[0-5]\\d)(?!\\d|\\.\\d\\d?\\b)");
+    private static final Pattern ZONE_KEY = Pattern.compile(" (?:tz|timezone)=\"?([^\\s\"]+)");
+
+    private final InputOptions options;
+    private final TimeParser times;
+    private final ZoneSpellings zones;
+    private final boolean isChosenByUser;
+    private final Matcher noChange = NO_CHANGE.matcher("").useTransparentBounds(true);
+    private final Matcher moreDigits = MORE_DIGITS.matcher("");
+    private final Matcher half = HALF.matcher("");
+
+    private long records;
+    private long datesWithClockElsewhere;
+    private Optional<TimeDoubt> clockElsewhere = Optional.empty();
+    private boolean hasNumberAfterComma;
+    private Optional<TimeDoubt> fractionBeforeComma = Optional.empty();
+
+    TextBesideTime(InputOptions options, TimeParser times) {
+        this.options = options;
+        this.times = times;
+        this.zones = times.spellings().zones();
+        this.isChosenByUser = options.timeFormat.isPresent() || options.timeRegex.isPresent();
+    }
+
+    /** Checks the line that begins a record, and returns its time. */
+    WrittenTime check(long number, String line, Found found) {
+        records++;
+        if (options.ignoresBesideTime) {
+            return found.time();
+        }
+        if (found.time() instanceof Count && isAt(moreDigits, line, found.end()) && ":,".indexOf(line.charAt(found.end())) < 0) {
+            throw readInPart(number, line, found, moreDigits.group());
+        }
+        if (!(found.time() instanceof Calendar time)) {
+            return found.time();
+        }
+        if (time.timeOfDay().isEmpty()) {
+            checkDateAlone(number, line, found);
+            return time;
+        }
+        if (time.zone().isPresent()) {
+            return time;
+        }
+        int end = isChosenByUser
+                ? requireWholeClock(number, line, found, time.timeOfDay().get())
+                : found.end();
+        if (line.startsWith(",", end)) {
+            checkComma(number, line, found);
+        }
+        return withZone(number, line, found, end, time);
+    }
+
+    /** A pattern or an expression of the user can end too early. Returns where the time of day really ends. */
+    private int requireWholeClock(long number, String line, Found found, LocalTime clock) {
+        int end = isAt(noChange, line, found.end()) ? noChange.end() : found.end();
+        if (isAt(moreDigits, line, end)) {
+            throw readInPart(number, line, found, moreDigits.group());
+        }
+        if (!isAt(half, line, end)) {
+            return end;
+        }
+        if (half.group(1).equalsIgnoreCase("p") != (clock.getHour() >= 12)) {
+            throw readInPart(number, line, found, half.group().strip());
+        }
+        return half.end();
+    }
+
+    private void checkDateAlone(long number, String line, Found found) {
+        Matcher next = CLOCK_NEXT.matcher(line);
+        if (isAt(next, line, found.end()) || (isChosenByUser && TimeSpellings.isDigit(line, found.end()))) {
+            throw readInPart(number, line, found, line.substring(found.end()).strip());
+        }
+        Matcher clock = CLOCK_ANYWHERE.matcher(line);
+        if (clock.region(found.end(), line.length()).find()
+                || clock.region(0, Math.min(found.start(), found.end())).find()) {
+            datesWithClockElsewhere++;
+            String advice = clock.group().contains(":")
+                    ? TimeAdvice.regexForParts(found.time().text())
+                    : TimeAdvice.format(line.substring(found.start())).orElse("--time-format");
+            clockElsewhere = clockElsewhere.or(() -> Optional.of(new TimeDoubt(
+                    number,
+                    found.time().text(),
+                    "is only a date, and " + InputException.quote(clock.group().strip())
+                            + " may be its time of day. To read both, give " + advice + "." + IGNORE)));
+        }
+    }
+
+    /** In 08:15:02,120,a the 120 are milliseconds, unless other lines show that a field stands there. */
+    private void checkComma(long number, String line, Found found) {
+        String time = found.time().text();
+        if (time.lastIndexOf(',') <= time.lastIndexOf(':')) {
+            hasNumberAfterComma |= TimeSpellings.isDigit(line, found.end() + 1);
+        } else if (fractionBeforeComma.isEmpty()) {
+            fractionBeforeComma = Optional.of(new TimeDoubt(
+                    number,
+                    time,
+                    "may end at its comma, as other times do. Name the fields of the file with --columns."));
+        }
+        if (hasNumberAfterComma && fractionBeforeComma.isPresent()) {
+            throw fractionBeforeComma.get();
+        }
+    }
+
+    private WrittenTime withZone(long number, String line, Found found, int end, Calendar time) {
+        Optional<Zone> stated = end == found.end() ? Optional.empty() : zones.after(line, end);
+        if (found.place() == Place.LOGFMT && stated.isEmpty()) {
+            Matcher key = ZONE_KEY.matcher(line);
+            stated = key.find() ? zones.whole(key.group(1)) : Optional.empty();
+        }
+        if (stated.isPresent()) {
+            return time.with(time.text(), stated);
+        }
+        Optional<String> doubt = zones.near(line, end)
+                .or(() -> zoneBefore(line, found))
+                .filter(zone -> times.isChangedBy(time, zone))
+                .map(Zone::name)
+                .or(() -> zones.unknownAfter(line, end));
+        if (doubt.isPresent()) {
+            throw new TimeDoubt(
+                    number,
+                    time.text(),
+                    "stands beside " + InputException.quote(doubt.get()) + ", which may be its zone. Name the zone of"
+                            + " the times with --zone, and give --ignore-beside-time.");
+        }
+        return time;
+    }
+
+    private Optional<Zone> zoneBefore(String line, Found found) {
+        return found.start() < 4 || found.start() > 40 || found.place() == Place.ACCESS_LOG
+                ? Optional.empty()
+                : zones.near(" " + line.substring(0, found.start()), 0);
+    }
+
+    /** Call this after the last line. A few dates with a time of day in their message are no doubt. */
+    void finish() {
+        if (datesWithClockElsewhere * 2 > records) {
+            throw clockElsewhere.orElseThrow();
+        }
+    }
+
+    private TimeDoubt readInPart(long number, String line, Found found, String rest) {
+        String advice = options.timeRegex.isPresent()
+                ? "a --time-regex whose group has it"
+                : TimeAdvice.format(line.substring(found.start())).orElse("a --time-format that has it");
+        return new TimeDoubt(
+                number,
+                found.time().text(),
+                "is followed by " + InputException.quote(rest) + ", which would change it. To read all of it, give "
+                        + advice + "." + IGNORE);
+    }
+
+    private static boolean isAt(Matcher matcher, String text, int position) {
+        return matcher.reset(text).region(position, text.length()).lookingAt();
+    }
+}

@@ -1,0 +1,136 @@
+package io.tidemark.cli.input;
+
+import io.tidemark.cli.input.WrittenTime.Calendar;
+import io.tidemark.cli.input.WrittenTime.Form;
+import io.tidemark.cli.input.WrittenTime.Invalid;
+import io.tidemark.cli.input.WrittenTime.Zone;
+import java.text.ParsePosition;
+import java.time.DateTimeException;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.format.SignStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQueries;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The spelling that --time-format describes. Not thread-safe. */
+final class TimePattern {
+    /** Patterns of strftime or JavaScript. In Java, Y is the year of a numbered week, and D the day of the year. */
+    private static final Pattern FOREIGN = Pattern.compile("%[A-Za-z]|^(?!.*w).*Y|^(?=.*M).*D");
+
+    /** After a colon, milliseconds are a number like the seconds before them: 7 is 007, and not 700. */
+    private static final Pattern COUNTED_MILLIS = Pattern.compile("(.*s:)SSS(?!S)([^\\]]*)");
+
+    /** A pattern that takes these letters for ordinary text would lose the zone. */
+    private static final Pattern QUOTED_UTC = Pattern.compile(".*' ?(?:Z|UTC|GMT)'[^HhKkms]*");
+
+    private static final Pattern SHARED_ABBREVIATION = Pattern.compile("\\b[ICB]ST\\b");
+
+    private final DateTimeFormatter formatter;
+    private final Optional<Zone> quotedZone;
+    private final boolean hasZoneName;
+    private Optional<WrittenTime> last = Optional.empty();
+
+    TimePattern(String pattern) {
+        String letters = pattern.replaceAll("'[^']*'", "");
+        if (FOREIGN.matcher(letters).find()) {
+            throw new InputException("--time-format takes a pattern of Java, such as 'dd/MM/yyyy HH:mm:ss'. The year is"
+                    + " yyyy, not YYYY or %Y, and the day is dd, not DD or %d.");
+        }
+        this.formatter = formatter(pattern);
+        this.quotedZone =
+                QUOTED_UTC.matcher(pattern).matches() ? Optional.of(new Zone("Z", 0, false)) : Optional.empty();
+        this.hasZoneName = letters.contains("z");
+    }
+
+    private static DateTimeFormatter formatter(String pattern) {
+        DateTimeFormatterBuilder builder = new DateTimeFormatterBuilder().parseCaseInsensitive();
+        Matcher millis = COUNTED_MILLIS.matcher(pattern);
+        try {
+            if (millis.matches()) {
+                builder.appendPattern(millis.group(1))
+                        .appendValue(ChronoField.MILLI_OF_SECOND, 1, 3, SignStyle.NOT_NEGATIVE)
+                        .appendPattern(millis.group(2));
+            } else {
+                builder.appendPattern(pattern);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new InputException(
+                    "--time-format is not a pattern (" + e.getMessage() + "). An example is 'dd/MM/yyyy HH:mm:ss'.");
+        }
+        return builder.parseDefaulting(ChronoField.ERA, 1)
+                .toFormatter(Locale.ENGLISH)
+                .withResolverStyle(ResolverStyle.STRICT);
+    }
+
+    /** Returns the time that begins at this position. */
+    Optional<WrittenTime> at(String text, int position) {
+        ParsePosition end = new ParsePosition(position);
+        try {
+            if (formatter.parseUnresolved(text, end) == null) {
+                return Optional.empty();
+            }
+        } catch (DateTimeException e) {
+            // Only an offset out of range is thrown here.
+            return Optional.empty();
+        }
+        String found = text.substring(position, end.getIndex());
+        if (last.isEmpty() || !last.get().text().equals(found)) {
+            last = Optional.of(read(found));
+        }
+        return last;
+    }
+
+    private WrittenTime read(String text) {
+        try {
+            return resolve(text, formatter.parse(text));
+        } catch (DateTimeException e) {
+            return new Invalid(
+                    text, Form.PATTERN, TimeSpellings.doesNotExist(Objects.requireNonNullElse(e.getCause(), e)));
+        }
+    }
+
+    private WrittenTime resolve(String text, TemporalAccessor parsed) {
+        LocalDate date = parsed.query(TemporalQueries.localDate());
+        Optional<LocalTime> time = Optional.ofNullable(parsed.query(TemporalQueries.localTime()));
+        if (time.isEmpty()
+                && (parsed.isSupported(ChronoField.HOUR_OF_AMPM) || parsed.isSupported(ChronoField.MINUTE_OF_HOUR))) {
+            return new Invalid(
+                    text,
+                    Form.PATTERN,
+                    "has no clear hour. In --time-format, HH is the hour of the day, and MM the month.");
+        }
+        Optional<Zone> zone = zone(text, parsed);
+        if (date != null) {
+            return new Calendar(
+                    text, Form.PATTERN, date.getYear(), date.getMonthValue(), date.getDayOfMonth(), time, zone);
+        }
+        if (parsed.isSupported(ChronoField.DAY_OF_MONTH)) {
+            int month = parsed.get(ChronoField.MONTH_OF_YEAR);
+            return new Calendar(
+                    text, Form.PATTERN, Calendar.NO_YEAR, month, parsed.get(ChronoField.DAY_OF_MONTH), time, zone);
+        }
+        return time.isPresent()
+                ? new Calendar(text, Form.NO_DATE, Calendar.NO_YEAR, 0, 0, time, zone)
+                : new Invalid(text, Form.PATTERN, "has no date. --time-format needs a day (dd) and a month (MM).");
+    }
+
+    /** Java takes IST, CST and BST for one of their zones, without a doubt. So these stay abbreviations. */
+    private Optional<Zone> zone(String text, TemporalAccessor parsed) {
+        Matcher name = SHARED_ABBREVIATION.matcher(text);
+        if (hasZoneName && name.find()) {
+            return Optional.of(new Zone(name.group(), 0, true));
+        }
+        return Optional.ofNullable(parsed.query(TemporalQueries.zone()))
+                .map(zone -> new Zone(zone.getId(), 0, true))
+                .or(() -> quotedZone);
+    }
+}

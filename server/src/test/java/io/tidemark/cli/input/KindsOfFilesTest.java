@@ -1,0 +1,215 @@
+package io.tidemark.cli.input;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.github.luben.zstd.Zstd;
+import io.tidemark.cli.input.Samples.Loaded;
+import io.tidemark.record.Bytes;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Packed files, files with bad rows or without times, and JSON objects that contain the records. */
+class KindsOfFilesTest {
+    private static final String ITEMS = "[{\"time\":\"2024-03-09\"},{\"time\":\"2024-03-10\"}]";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void zstdWithSeveralFramesGivesAllRecords() {
+        byte[] skipped = HexFormat.of().parseHex("502a4d180100000007");
+        byte[] first = Zstd.compress("t,v\n2024-03-09,1\n".getBytes(UTF_8));
+        byte[] second = Zstd.compress("2024-03-10,2\n".getBytes(UTF_8));
+        byte[] frames = ByteBuffer.allocate(skipped.length + first.length + second.length)
+                .put(skipped)
+                .put(first)
+                .put(second)
+                .array();
+
+        assertThat(load("a.csv.zst", frames).records()).hasSize(2);
+        assertThatThrownBy(() -> load("a.csv.zst", Arrays.copyOf(frames, frames.length - 3)))
+                .hasMessageContaining("zstd file is incomplete");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a.log, x, longer than 16 MiB", "a.csv, ',', million separators"})
+    void smallFileThatUnpacksToAHugeRecordIsRefused(String name, String filling, String message) {
+        byte[] packed = Zstd.compress(("t,v\n2024-03-09,1\n" + filling.repeat(17 << 20)).getBytes(UTF_8));
+
+        assertThatThrownBy(() -> load(name, packed)).hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 425a6839314159265359, bzip2",
+        "0, fd377a585a00, xz",
+        "0, 04224d18, lz4",
+        "0, 377abcaf271c, 7z",
+        "0, 504b0304, zip",
+        "0, 5041523115, Parquet",
+        "257, 7573746172003030, tar",
+        "257, 7573746172202000, tar"
+    })
+    void otherArchiveIsNamedAlsoInsideZstd(int position, String signature, String kind) {
+        byte[] archive = ByteBuffer.allocate(512)
+                .put((byte) 'a')
+                .put(position, HexFormat.of().parseHex(signature))
+                .array();
+
+        for (byte[] content : List.of(archive, Zstd.compress(archive))) {
+            assertThatThrownBy(() -> load("a", content)).hasMessageContaining(kind).hasMessageNotContaining("encoding");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            a.csv   | t,v~2024-03-09,1~soon,2~2024-03-10,3                                   | 3
+            a.csv   | t,v~2024-03-09,1~2024-03-09,2,2~2024-03-10,3                           | 3
+            a.csv   | t,v~2024-03-09,1~2024-03-09,"2~2024-03-10,"3~3"                        | 3
+            a.csv   | t,v~2024-03-09,"1~1"~2024-03-09,"2"2~2024-03-10,3                      | 4
+            a.csv   | t,v~2024-03-09,1~2024-03-09,"2~2024-03-10,3                            | 3
+            a.csv   | t,v~2024-03-09,1~2024-03-10,3~Total,4                                  | 4
+            a.jsonl | {"t":"2024-03-09"}~{"t":~{"t":"2024-03-10"}                            | 2
+            a.jsonl | {"t":"2024-03-09"}~{"v":1}~{"t":"2024-03-10"}                          | 2
+            a.json  | [{"t":"2024-03-09"},~null,~{"t":"2024-03-10"}]                         | 2
+            a.log   | 2024-03-09 a~2024-02-30 b~  of b~2024-03-10 c                          | 2
+            """)
+    void badRowRefusesTheFileUnlessItIsSkippedAndNamed(String name, String rows, int line) {
+        String content = rows.replace('~', '\n');
+
+        Loaded loaded = load(name, content, "--skip-bad");
+
+        assertThatThrownBy(() -> load(name, content)).hasMessageContainingAll("line " + line, "--skip-bad");
+        assertThat(loaded.times())
+                .containsExactly(Instant.parse("2024-03-09T00:00:00Z"), Instant.parse("2024-03-10T00:00:00Z"));
+        assertThat(loaded.values()).noneMatch(value -> value.contains("of b"));
+        assertThat(loaded.summary().badRows())
+                .satisfiesExactly(
+                        count -> assertThat(count).isEqualTo("skipped bad rows: 1"),
+                        row -> assertThat(row).startsWith("  line " + line + ": "));
+        assertThat(loaded.summary().notes()).noneMatch(note -> note.contains("empty rows"));
+    }
+
+    @Test
+    void firstRowAndRowWithUndecodableBytesAreSkippedToo() {
+        byte[] content = "{\"t\n{\"t\":\"2024-03-09\"}\n{\"t\":\"2024-03-09\",\"v\":\"ö\"}\n".getBytes(ISO_8859_1);
+
+        Loaded loaded = load("a", content, "--skip-bad");
+
+        assertThat(loaded.values()).containsExactly("{\"t\":\"2024-03-09\"}");
+        assertThat(loaded.summary().badRows().get(2)).contains("line 3", "--encoding");
+    }
+
+    @Test
+    void reportOfManyBadRowsCountsAllAndHasALimit() {
+        List<String> report = load("a.csv", "t,v\n2024-03-09,1\n" + "soon,2\n".repeat(1_500), "--skip-bad")
+                .summary()
+                .badRows();
+
+        assertThat(report).hasSize(12).startsWith("skipped bad rows: 1500");
+        assertThat(report.get(11)).startsWith("  also lines 13, 14, ").endsWith("1002, and 500 more");
+    }
+
+    @Test
+    void fileWithOnlyBadRowsIsRefusedWithTheFirst() {
+        assertThatThrownBy(() -> load("a.csv", "t,v\n2024-02-30,1\n", "--skip-bad"))
+                .hasMessageContaining("line 2: the time \"2024-02-30\" does not exist");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            a.csv | city,zip~Oslo,0150~Lisbon,1100
+            a     | {"city":"Oslo"}~{"city":"Lisbon"}
+            a     | Oslo~Lisbon
+            """)
+    void fileWithoutTimesGetsTheTimeOfTheLoadAndKeepsItsFingerprint(String name, String rows) {
+        String content = rows.replace('~', '\n');
+        Instant later = Samples.NOW.plusSeconds(60);
+
+        Loaded first = load(name, content, "--time=now");
+        Loaded second = samples().load(name, content.getBytes(UTF_8), List.of("--time=now"), later);
+
+        assertThatThrownBy(() -> load(name, content)).hasMessageContaining("--time now");
+        assertThat(first.times()).containsExactly(Samples.NOW, Samples.NOW);
+        assertThat(second.times()).containsExactly(later, later);
+        assertThat(second.summary().fingerprint()).isEqualTo(first.summary().fingerprint());
+    }
+
+    @Test
+    void fieldNamedNowIsStillAField() {
+        assertThat(load("a.csv", "now,v\n2024-03-09,1\n", "--time=now").times())
+                .containsExactly(Instant.parse("2024-03-09T00:00:00Z"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"generated_at\":\"2024-04-01\",\"data\":{\"items\":%s}}",
+                "{\n\"tags\":[{\"a\":1}],\n\"data\":{\"items\":%s},\n\"at\":\"2024-04-01\"\n}\n",
+                "{\"exported\":\"2024-04-01\",\"data\":{\"items\":%s}}\n{\"exported\":\"2024-04-02\",\"data\":{\"items\":[]}}"
+            })
+    void objectAroundTheRecordsAsksForRecords(String envelope) {
+        String content = envelope.formatted(ITEMS);
+
+        assertThatThrownBy(() -> load("a.json", content)).hasMessageContaining("\"data.items\", name it with --records");
+        assertThat(load("a.json", content, "--records=data.items").records()).hasSize(2);
+    }
+
+    @Test
+    void objectAroundMoreRecordsThanOneMayHaveAsksForRecords() {
+        String content = "{\"at\":\"2024-04-01\",\"items\":[" + "{\"time\":\"2024-03-09\"},".repeat(800_000) + "{}]}";
+
+        assertThatThrownBy(() -> load("a.json", content)).hasMessageContaining("--records");
+    }
+
+    @Test
+    void recordsWithTheirOwnListsOfEventsStayRecords() {
+        String order = "{\"ordered\":\"2024-04-01\",\"history\":" + ITEMS + "}\n";
+
+        assertThat(load("a.jsonl", order + order).records()).hasSize(2);
+        assertThat(load("a.jsonl", order, "--time=ordered").records()).hasSize(1);
+    }
+
+    @Test
+    void cloudTrailFileGivesOneRecordForEachEvent() {
+        String event = "{\"eventVersion\":\"1.09\",\"userIdentity\":{\"creationDate\":\"2024-03-09T07:00:00Z\"},"
+                + "\"eventTime\":\"2024-03-09T08:15:02Z\",\"eventSource\":\"s3.amazonaws.com\"}";
+
+        Loaded trail = load("trail.json", "{\"Records\":[" + event + "," + event + "]}");
+
+        assertThat(trail.values()).containsExactly(event, event);
+        assertThat(trail.times()).containsOnly(Instant.parse("2024-03-09T08:15:02Z"));
+    }
+
+    @Test
+    void logfmtGivesKeys() {
+        Loaded log = load("a", "ts=2024-03-09T08:15:02Z user=\"ann \\\"a\\\"\" msg=a\n", "--key=user");
+
+        assertThat(log.records().get(0).record().key()).contains(Bytes.utf8("ann \"a\""));
+    }
+
+    private Loaded load(String name, String content, String... options) {
+        return samples().load(name, content, options);
+    }
+
+    private Loaded load(String name, byte[] content, String... options) {
+        return samples().load(name, content, List.of(options), Samples.NOW);
+    }
+
+    private Samples samples() {
+        return new Samples(directory, ZoneOffset.UTC);
+    }
+}

@@ -1,0 +1,149 @@
+package io.tidemark.cli.input;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.cli.input.Samples.Loaded;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Times whose meaning depends on other lines, fields or text. The machine is in Berlin. */
+class TimesInContextTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            01:50 02:10 02:50 02:10 02:50 03:10          | -10 10 50 70 110 130
+            03:10 02:50 02:10 02:50 02:10 01:50          | 130 110 70 50 10 -10
+            02:10 02:50 02:10 02:50                      | 10 50 70 110
+            01:50 02:30 02:20                            | -10 30 80
+            01:58 02:59 02:00 02:59 02:01                | -2 59 60 59 61
+            01:50 02:10 02:05 02:50 02:10 02:07 03:10    | -10 10 5 50 70 67 130
+            """)
+    void repeatedHourFollowsTheOrderOfTheLinesWhateverDstSays(String local, String minutesAfterMidnightUtc) {
+        List<Instant> expected = Stream.of(minutesAfterMidnightUtc.split(" ", -1))
+                .map(minutes -> Instant.parse("2024-10-27T00:00:00Z").plusSeconds(60 * Long.parseLong(minutes)))
+                .toList();
+
+        for (String option : List.of("--zone=Europe/Berlin", "--dst=earlier", "--dst=later")) {
+            Loaded log = load("a.log", night(local), option);
+            assertThat(log.times()).as(option).isEqualTo(expected);
+            assertThat(log.summary().maxTimestampMs())
+                    .isEqualTo(expected.stream().mapToLong(Instant::toEpochMilli).max().orElseThrow());
+            assertThat(load("a.csv", "time\n" + night(local), option).times()).isEqualTo(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"01:50 02:10 02:50 03:10", "02:50 02:10", "05:00 01:00 02:50 02:10 04:00", "01:00 02:55 02:30 02:05 04:00"})
+    void repeatedHourNeedsDstIfTheOrderDoesNotDecide(String local) {
+        assertThatThrownBy(() -> load("a.log", night(local))).hasMessageContaining("--dst");
+        assertThat(load("a.log", night(local), "--dst=earlier").times())
+                .noneMatch(time -> time.toString().startsWith("2024-10-27T01"));
+        assertThat(load("a.log", night(local), "--dst=later").times())
+                .noneMatch(time -> time.toString().startsWith("2024-10-27T00"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            a.log | #Fields: date time~2024-03-09 08:15:02 a                     |
+            a.log | #Time Format: Local~#Fields: date time~2024-03-09 09:15:02 a |
+            a.log | #Fields: date time~2024-03-09 17:15:02 a                     | --zone=Asia/Tokyo
+            a.log | 2024-03-09 08:15:02 utc a                                    |
+            a.log | 2024-03-09 09:15:02 MEZ a                                    |
+            a.log | CET 2024-03-09 09:15:02 a                                    |
+            a.log | 20240309T081502Z a                                           | --time-format=yyyyMMdd'T'HHmmss'Z'
+            a.log | 2024-03-09 09:15:02 CAT food                                 | --ignore-beside-time
+            a.csv | Time (UTC),v~2024-03-09 08:15:02,1                           |
+            a.csv | sent_utc,v~2024-03-09 08:15:02,1                             |
+            a.csv | t,tz~2024-03-09 11:15:02,+03:00                              | --time=t,tz
+            a.csv | t,tz~2024-03-09 09:15:02,Europe/Paris                        |
+            a.csv | t,shown~2024-03-09T08:15:02Z,2024-03-09 09:15 Europe/Berlin  |
+            """)
+    void zoneThatTheFileStatesIsUsed(String name, String content, String option) {
+        String[] options = option == null ? new String[0] : new String[] {option};
+
+        assertThat(load(name, content.replace('~', '\n'), options).times())
+                .containsExactly(Instant.parse("2024-03-09T08:15:02Z"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '^', quoteCharacter = '`', textBlock = """
+            a.log ^ 2024-03-09 08:15:02 -12 degrees                  ^                            ^ "-12", which may be its zone
+            a.log ^ [2024-03-09 08:15:02 +3] a                       ^                            ^ "+3", which may be its zone
+            a.log ^ [2024-03-09 08:15:02] [UTC] a                    ^                            ^ "UTC", which may be its zone
+            a.log ^ 2024-03-09 08:15:02 | +03:00 | a                 ^                            ^ "+03:00", which may be its zone
+            a.log ^ PST 2024-03-09 08:15:02 a                        ^                            ^ "PST", which may be its zone
+            a.log ^ 2024-03-09 08:15:02 Pacific Standard Time a      ^                            ^ which may be its zone
+            a.log ^ 2024-03-09 08:15:02 QST a                        ^                            ^ "QST", which may be its zone
+            a.log ^ 2024-03-09 08:15:02 Europe/Atlantis a            ^                            ^ Europe/Atlantis
+            a.log ^ 2024-03-09 08:15:02 EAT a                        ^ --skip-bad                 ^ such as --zone Africa/
+            a.log ^ 2024-03-09 08:15:02,7,a~2024-03-09 08:15:03,120,b ^                           ^ line 2
+            a.log ^ a 2024-03-09 08:15:02 PM                         ^ --time-regex=a (\\S+ \\S+) ^ followed by "PM"
+            a.log ^ a 1709972102120                                  ^ --time-regex=(\\d{10})     ^ followed by "120"
+            a.log ^ 09.03.2024 08:15 IST a                           ^ --time-format=d.M.y H:m z  ^ several zones
+            a.log ^ 2024-03-09 08:15:02 a~08:15:03 b                 ^                            ^ line 2: "08:15:03 b" seems to have a time
+            a.log ^ Mar  9 08:15:02 a~Okt  9 08:15:03 b              ^ --year=2024                ^ line 2
+            a.log ^ x y 2024-03-09 08:15:02~x y 2024-03-09 08:15:03~2024-03-09 08:15:04 ^        ^ --time-regex
+            a.log ^ level=info ts=2024-03-09T08:15:02Z~level=info ts=soon ^                       ^ line 2
+            a.csv ^ t,tz~2024-03-09 11:15:02,+03:00                  ^                            ^ --time "t,tz"
+            a.csv ^ t,half~2024-03-09 11:15:02,PM                    ^                            ^ --time "t,half"
+            a.csv ^ day,hour~2024-03-09,8                            ^                            ^ --time "day,hour" and --time-format 'yyyy-M-d H'
+            a.csv ^ Time (PST),v~2024-03-09 11:15:02,1               ^                            ^ has PST. Give the --zone
+            a.csv ^ t,v~2024-03-09 08:15:02,1~2024-03-09 08:15:02 XYZ,2 ^                         ^ "XYZ", which is no known zone
+            a.csv ^ t,v~3/19/2024,1~19/3/2024,2                      ^ --skip-bad                 ^ line 3
+            """)
+    void textThatCouldChangeATimeIsADoubt(String name, String content, String option, String message) {
+        String[] options = option == null ? new String[0] : new String[] {option};
+
+        assertThatThrownBy(() -> load(name, content.replace('~', '\n'), options))
+                .isInstanceOf(InputException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void oneTimeInAUsualPlaceDoesNotHideManyInAnother() {
+        String content = "2024-03-09 08:15:00 started\n" + "job 7 ran 2024-03-09 08:15:02\n".repeat(5);
+
+        assertThatThrownBy(() -> load("a.log", content)).hasMessageContainingAll("line 2", "--time-regex");
+        assertThat(load("a.log", content, "--other-times=join").records()).hasSize(1);
+    }
+
+    @Test
+    void summarySaysWhatBecameOfLinesWithoutTheirOwnRecord() {
+        Loaded log = load("a.log", "# a\nbanner\n\n2024-03-09 08:15:02 a\nDate: 21 Oct 2015 07:28\n");
+
+        assertThat(log.values()).containsExactly("banner\n\n2024-03-09 08:15:02 a\nDate: 21 Oct 2015 07:28");
+        assertThat(log.summary().notes())
+                .contains(
+                        "lines above the first time, joined to the first record: 1",
+                        "joined lines with a time in another place or spelling: 1, the first is line 5",
+                        "skipped header lines with #: 1");
+    }
+
+    @Test
+    void recordWithMoreThanAThousandLinesNeedsAnOption() {
+        String content = "2024-03-09 08:15:02 threads:\n" + "\tat a\n".repeat(1_001);
+
+        assertThatThrownBy(() -> load("a.log", content)).hasMessageContaining("--other-times join");
+        assertThat(load("a.log", content, "--other-times=join").values()).containsExactly(content.strip());
+    }
+
+    private static String night(String times) {
+        return Stream.of(times.split(" ", -1)).map(time -> "2024-10-27 " + time + "\n").collect(Collectors.joining());
+    }
+
+    private Loaded load(String name, String content, String... options) {
+        return new Samples(directory, ZoneId.of("Europe/Berlin")).load(name, content, options);
+    }
+}
