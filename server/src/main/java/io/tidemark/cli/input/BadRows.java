@@ -3,6 +3,7 @@ package io.tidemark.cli.input;
 import io.tidemark.cli.input.InputException.BadRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Refuses the file at its first bad row. With --skip-bad, it names and counts the rows instead. Used for one pass. */
@@ -14,6 +15,8 @@ final class BadRows {
     private final List<BadRow> explained = new ArrayList<>();
     private final List<Long> furtherLines = new ArrayList<>();
     private long count;
+    private long known = Long.MAX_VALUE;
+    private Consumer<String> newRows = row -> {};
 
     BadRows(InputOptions options) {
         this.skips = options.skipsBad;
@@ -23,12 +26,25 @@ final class BadRows {
         return skips;
     }
 
+    long count() {
+        return count;
+    }
+
+    /** Names each row at once that comes after those which an earlier pass has reported. */
+    void announceAfter(long reported, Consumer<String> listener) {
+        known = reported;
+        newRows = listener;
+    }
+
     /** Throws unless bad rows are skipped. */
     void add(BadRow row) {
         if (!skips) {
             throw row.refusal();
         }
         count++;
+        if (count > known) {
+            newRows.accept("skipped " + row.getMessage());
+        }
         if (count <= MAX_EXPLAINED) {
             explained.add(row);
         } else if (count <= MAX_NAMED) {

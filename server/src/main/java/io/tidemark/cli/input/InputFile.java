@@ -20,6 +20,7 @@ public final class InputFile {
     private final Source source;
     private final Reading reading;
     private final InputSummary summary;
+    private final long badRows;
 
     private record Source(
             FileBytes file,
@@ -58,10 +59,11 @@ public final class InputFile {
         }
     }
 
-    private InputFile(Source source, Reading reading, InputSummary summary) {
+    private InputFile(Source source, Reading reading, InputSummary summary, long badRows) {
         this.source = source;
         this.reading = reading;
         this.summary = summary;
+        this.badRows = badRows;
     }
 
     /**
@@ -94,11 +96,14 @@ public final class InputFile {
     /**
      * Reads the file again, and goes on with what is appended to it.
      *
+     * @param skippedRows gets a message for each appended row that --skip-bad leaves out
      * @param awaitMore is called when all bytes are read. It gets the last record if more lines can belong to it; the
      *     action has not got that one yet. The reading ends only with an exception.
      */
-    public void follow(Consumer<InputRecord> action, Consumer<Optional<InputRecord>> awaitMore) {
-        RecordParser parser = Pass.of(source, reading, true).parser();
+    public void follow(Consumer<InputRecord> action, Consumer<String> skippedRows, Consumer<Optional<InputRecord>> awaitMore) {
+        Pass pass = Pass.of(source, reading, true);
+        pass.badRows().announceAfter(badRows, skippedRows);
+        RecordParser parser = pass.parser();
         parse(source, source.file().follow(() -> awaitMore.accept(parser.openRecord())), parser, action);
     }
 
@@ -140,7 +145,7 @@ public final class InputFile {
             pass.badRows().requireNone();
             throw new InputException.NoRecords();
         }
-        return new InputFile(source, reading, summary);
+        return new InputFile(source, reading, summary, pass.badRows().count());
     }
 
     private static void parse(Source source, InputStream bytes, RecordParser parser, Consumer<InputRecord> records) {

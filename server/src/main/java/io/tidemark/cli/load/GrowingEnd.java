@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Reads on at the end of a loaded file, and writes what is appended in parts. It reads each new line only once. */
 final class GrowingEnd {
@@ -58,9 +59,9 @@ final class GrowingEnd {
      * Returns when another run has continued the file, or {@code awaitMore} says false. What it has only collected by
      * then is not written.
      */
-    void follow(BooleanSupplier awaitMore) {
+    void follow(BooleanSupplier awaitMore, Consumer<String> skippedRows) {
         try {
-            file.content().follow(this::takeComplete, last -> {
+            file.content().follow(this::takeComplete, skippedRows, last -> {
                 writeWhatIsDue(last);
                 if (!awaitMore.getAsBoolean()) {
                     throw new Stop();

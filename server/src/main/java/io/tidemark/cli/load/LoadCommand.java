@@ -50,7 +50,7 @@ public final class LoadCommand implements Callable<Integer> {
             index = "1..*",
             arity = "1..*",
             paramLabel = "FILE",
-            description = "a file, which may be packed with gzip; or - for standard input")
+            description = "a file, which may be packed with gzip or zstd; or - for standard input")
     List<Path> files;
 
     @Mixin

@@ -47,7 +47,7 @@ final class OlderCopy {
 
     /** The hashes of the notes cover the times. Here they are left out, because a time can be that of the load. */
     private static InputRecord withoutTime(Optional<Bytes> key, Optional<Bytes> value) {
-        return new InputRecord(0, new NewRecord(0, key, value, List.of()));
+        return new InputRecord(0, new NewRecord(0, key, value, List.of()), false);
     }
 
     Verdict compare(ApiClient api, TargetTopic topic, boolean isPartFinished) {

@@ -46,6 +46,7 @@ record Report(PrintWriter out, PrintWriter err) {
                 + " from " + Instant.ofEpochMilli(summary.minTimestampMs()) + " to "
                 + Instant.ofEpochMilli(summary.maxTimestampMs()));
         print("  " + String.join("; ", summary.notes()));
+        summary.badRows().forEach(line -> print("  " + line));
     }
 
     void written(String prefix, String topic, long written, long records) {

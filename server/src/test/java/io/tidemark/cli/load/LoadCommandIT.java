@@ -134,6 +134,18 @@ class LoadCommandIT {
     }
 
     @Test
+    void tableWithoutTimesIsLoadedOnceAndItsBadRowIsNamed() throws IOException {
+        Path file = Files.writeString(directory.resolve("cities.csv"), "city,zip\nOslo,0150\nRome\nLisbon,1100\n");
+
+        CommandResult first = load("cities", file, "--time=now", "--skip-bad");
+        CommandResult second = load("cities", file, "--time=now", "--skip-bad");
+
+        assertThat(first.out()).contains("skipped bad rows: 1", "line 3: the row has 1 fields", "Wrote 2 records");
+        assertThat(second.out()).contains("Wrote 0 records");
+        assertThat(values("cities", 0)).hasSize(2);
+    }
+
+    @Test
     void badLineInAnyFileWritesNothing() throws IOException {
         Path bad = Files.writeString(directory.resolve("bad.csv"), "t,v\n2024-03-09,1\nsoon,2\n");
 

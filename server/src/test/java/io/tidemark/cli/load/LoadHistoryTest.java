@@ -103,6 +103,6 @@ class LoadHistoryTest {
     }
 
     private static InputRecord record(String value) {
-        return new InputRecord(1, new NewRecord(7, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of()));
+        return new InputRecord(1, new NewRecord(7, Optional.empty(), Optional.of(Bytes.utf8(value)), List.of()), true);
     }
 }
