@@ -65,9 +65,7 @@ final class Archives {
         if (GZIP.matcher(signature).lookingAt()) {
             return new BufferedInputStream(new GZIPInputStream(file, BUFFER_BYTES), BUFFER_BYTES);
         }
-        return ZSTD.matcher(signature).lookingAt()
-                ? new BufferedInputStream(new ZstdFrames(file), BUFFER_BYTES)
-                : file;
+        return ZSTD.matcher(signature).lookingAt() ? new BufferedInputStream(new ZstdFrames(file), BUFFER_BYTES) : file;
     }
 
     /** Throws if the unpacked content is a known kind of file that is not text. */

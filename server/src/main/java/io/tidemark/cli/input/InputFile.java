@@ -100,7 +100,8 @@ public final class InputFile {
      * @param awaitMore is called when all bytes are read. It gets the last record if more lines can belong to it; the
      *     action has not got that one yet. The reading ends only with an exception.
      */
-    public void follow(Consumer<InputRecord> action, Consumer<String> skippedRows, Consumer<Optional<InputRecord>> awaitMore) {
+    public void follow(
+            Consumer<InputRecord> action, Consumer<String> skippedRows, Consumer<Optional<InputRecord>> awaitMore) {
         Pass pass = Pass.of(source, reading, true);
         pass.badRows().announceAfter(badRows, skippedRows);
         RecordParser parser = pass.parser();

@@ -18,7 +18,8 @@ final class JsonEnvelope {
     private static final Pattern TIME_OF_PAGE =
             Pattern.compile("(?i).*(?:generat|export|fetch|retriev|queried|as_?of).*");
 
-    private static final Pattern NAME_OF_TIME = Pattern.compile("(?i:t|ts|time|timestamp|date|created|.*_at)|.*[a-z]At");
+    private static final Pattern NAME_OF_TIME =
+            Pattern.compile("(?i:t|ts|time|timestamp|date|created|.*_at)|.*[a-z]At");
 
     private final TimeSpellings spellings;
     private Optional<String> array = Optional.empty();

@@ -67,8 +67,9 @@ final class LogLayout {
                 .findFirst();
         this.places = new LinePlaces(options, spellings, statedColumn());
         List<String> timed = lines.stream()
-                .filter(line ->
-                        !W3C_HEADER.matcher(line).matches() && !HTTP_HEADER.matcher(line).lookingAt() && places.find(line).isPresent())
+                .filter(line -> !W3C_HEADER.matcher(line).matches()
+                        && !HTTP_HEADER.matcher(line).lookingAt()
+                        && places.find(line).isPresent())
                 .toList();
         List<String> rows = timed.stream().filter(line -> !line.startsWith("#")).toList();
         this.hashMarksHeader = !hasRecordsWithHash(timed, rows, options);

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,7 +31,8 @@ final class RecordStarts {
     private static final Pattern MANY_DIGITS = Pattern.compile("\\d(?:\\D{0,5}+\\d){7}");
     private static final Pattern HEX_ID = Pattern.compile("\\b(?=[\\d-]{0,40}[a-f])[\\da-f-]{16,}+\\b");
     private static final Pattern PROGRAM = Pattern.compile("\\p{L}*+[\\d._:/-]\\S");
-    private static final Pattern MESSAGE = Pattern.compile("(?:(?<mark>[]:]|[ -]+\\[|[\\h|-]+" + LinePlaces.LEVEL + ")|\\h).*?\\p{L}");
+    private static final Pattern MESSAGE =
+            Pattern.compile("(?:(?<mark>[]:]|[ -]+\\[|[\\h|-]+" + LinePlaces.LEVEL + ")|\\h).*?\\p{L}");
     private static final int MAX_CHARS_BEFORE_CLOCK = 100;
 
     private enum Verdict {
@@ -47,7 +48,6 @@ final class RecordStarts {
 
     private final InputOptions options;
     private final TimeParser times;
-    private final LogLayout layout;
     private final Matcher clock = CLOCK.matcher("");
     private Optional<Found> typical;
     private Optional<Style> style;
@@ -74,7 +74,6 @@ final class RecordStarts {
     RecordStarts(InputOptions options, TimeParser times, LogLayout layout) {
         this.options = options;
         this.times = times;
-        this.layout = layout;
         this.typical = layout.typicalTime();
         this.style = typical.map(Style::of);
     }
@@ -128,8 +127,9 @@ final class RecordStarts {
         boolean isAlike = other.hasFormOf(file)
                 && (other.place() == file.place() || (other.isAfterOneWord() && file.isAfterOneWord()));
         boolean isAtStart = other.place() == Place.START && other.form() != Form.NUMBER;
-        Optional<Long> previousMs =
-                records > 0 ? Optional.of(recordMs) : times.estimate(typical.orElseThrow().time(), times.nowMs());
+        Optional<Long> previousMs = records > 0
+                ? Optional.of(recordMs)
+                : times.estimate(typical.orElseThrow().time(), times.nowMs());
         Optional<Long> timeMs = previousMs.flatMap(previous -> times.estimate(found.time(), previous));
         if (timeMs.isEmpty()) {
             // The time does not exist. If the line begins a record, the message says so.
@@ -142,14 +142,21 @@ final class RecordStarts {
             otherPrograms.add(other);
             return Verdict.BEGINS_RECORD;
         }
-        if (other.place() == Place.AFTER_LABEL || (file.hasTimeOfDay() && !other.hasTimeOfDay())) {
+        // A date alone counts as its midnight, so it can only continue the times on a later day.
+        boolean isDateAlone = file.hasTimeOfDay() && !other.hasTimeOfDay();
+        if (other.place() == Place.AFTER_LABEL || (isDateAlone && (stepMs < 0 || records == 0))) {
             return (isAlike || isAtStart) && isRelated && records > 0 ? Verdict.DOUBT : Verdict.CONTINUES_RECORD;
         }
-        if ((isAtStart || isAlike) && isRelated && stepMs >= -DISORDER_MS) {
+        // A log can pause for long, so a time that is far ahead is not as unrelated as an old one.
+        boolean mayFollow = isRelated || (records > 0 && other.form() == file.form());
+        if ((isAtStart || isAlike) && mayFollow && stepMs >= -DISORDER_MS) {
             return Verdict.BEGINS_RECORD_IF_SORTED;
         }
         boolean mayBeEntry = isAtStart || (other.place() == Place.AFTER_WORD && hasMessage(line, found));
-        return isEntry || isAlike || (mayBeEntry && isRelated) ? Verdict.DOUBT : Verdict.CONTINUES_RECORD;
+        boolean isLaterEntry = records > 0 && stepMs > 0 && isAtStart && hasMessage(line, found);
+        return isEntry || isAlike || isLaterEntry || (mayBeEntry && isRelated)
+                ? Verdict.DOUBT
+                : Verdict.CONTINUES_RECORD;
     }
 
     /** Returns whether the time has what programs write around it: a level, brackets, their name, and a message. */
@@ -163,7 +170,8 @@ final class RecordStarts {
                     case LOGFMT -> Logfmt.isEntry(line);
                     case AFTER_TAGS -> hasMessage;
                     case START -> hasMark || found.time().form() == Form.GLOG;
-                    case AFTER_WORD -> hasMark || (hasMessage && PROGRAM.matcher(line).lookingAt());
+                    case AFTER_WORD ->
+                        hasMark || (hasMessage && PROGRAM.matcher(line).lookingAt());
                     case AFTER_LABEL, AFTER_SERVICE -> false;
                 };
     }
@@ -182,7 +190,8 @@ final class RecordStarts {
         if (records == 0 && suspects.size() > (isConvincing(style.get()) ? 1 : 0)) {
             throw timesElsewhere();
         }
-        unconfirmed = verdict == Verdict.BEGINS_RECORD_IF_SORTED ? Optional.of(new Line(number, line)) : Optional.empty();
+        unconfirmed =
+                verdict == Verdict.BEGINS_RECORD_IF_SORTED ? Optional.of(new Line(number, line)) : Optional.empty();
         splitOthers += isOther ? 1 : 0;
         recordLine = line;
         if (records == 0 && suspects.stream().anyMatch(banner -> hasClockLikeRecords(banner.text()))) {
@@ -217,7 +226,8 @@ final class RecordStarts {
         }
         if (hasClockLikeRecords(line)) {
             throw new BadRow(
-                    number, InputException.quote(line) + " seems to have a time, but not in " + expected() + remedy(line));
+                    number,
+                    InputException.quote(line) + " seems to have a time, but not in " + expected() + remedy(line));
         }
         noteSuspect(number, line);
     }
@@ -271,7 +281,8 @@ final class RecordStarts {
 
     /** A time in a spelling that nothing here knows still has many digits close together. */
     private boolean hasManyDigits(String line) {
-        return style.filter(RecordStarts::isConvincing).isEmpty() && MANY_DIGITS.matcher(HEX_ID.matcher(line).replaceAll("")).find();
+        return style.filter(RecordStarts::isConvincing).isEmpty()
+                && MANY_DIGITS.matcher(HEX_ID.matcher(line).replaceAll("")).find();
     }
 
     /** Throws if most times at the start of the file are not in the place that was found. */

@@ -19,8 +19,8 @@ final class TextBesideTime {
 
     private static final Pattern MORE_DIGITS = Pattern.compile("[:.]?\\d+|,\\d{1,9}(?![\\d,]|\\.\\d)");
     private static final Pattern HALF = Pattern.compile("\\h{0,2}(?:([AaPp])(?:[Mm]\\b|\\. ?[Mm]\\.))");
-    private static final Pattern CLOCK_NEXT =
-            Pattern.compile("(?:T|[^\\p{L}\\d]{1,5})(?:\\d{1,2}:\\d{1,2}|\\d\\d([.-])\\d\\d\\1\\d\\d(?!\\d|\\.\\d\\d?\\b))\\S*");
+    private static final Pattern CLOCK_NEXT = Pattern.compile(
+            "(?:T|[^\\p{L}\\d]{1,5})(?:\\d{1,2}:\\d{1,2}|\\d\\d([.-])\\d\\d\\1\\d\\d(?!\\d|\\.\\d\\d?\\b))\\S*");
     private static final Pattern CLOCK_ANYWHERE = Pattern.compile(
             "(?<![\\d:.])(?:\\d{1,2}[:h時时]\\d\\S*|\\d{1,2} ?[AP]M\\b)"
                     + "|\\G\\D{1,6}(?:[01]\\d|2[0-3])(?:[0-5]\\d(?:[0-5]\\d)?|([.-])[0-5]\\d\\1[0-5]\\d)(?!\\d|\\.\\d\\d?\\b)");
@@ -53,7 +53,9 @@ final class TextBesideTime {
         if (options.ignoresBesideTime) {
             return found.time();
         }
-        if (found.time() instanceof Count && isAt(moreDigits, line, found.end()) && ":,".indexOf(line.charAt(found.end())) < 0) {
+        if (found.time() instanceof Count
+                && isAt(moreDigits, line, found.end())
+                && ":,".indexOf(line.charAt(found.end())) < 0) {
             throw readInPart(number, line, found, moreDigits.group());
         }
         if (!(found.time() instanceof Calendar time)) {

@@ -39,7 +39,8 @@ final class TimeAdvice {
     private static final Pattern EPOCH = Pattern.compile("(?<![\\w.])1\\d{9}(?:\\d{3}){0,3}(?:\\.\\d+)?(?![\\w.])");
     private static final String CLOCK_REGEX = "\\d{1,2}:\\d\\d(?::\\d\\d(?:[.,]\\d+)?)?(?: ?[AP]M)?";
     private static final Pattern CLOCK = Pattern.compile("(?<![\\d:])\\d\\d:\\d\\d:\\d\\d(?!:\\w\\w:)");
-    private static final Pattern ANY_CLOCK = Pattern.compile("(?<![:.])(?:\\d:\\d\\d?:\\d\\d?|\\d\\d\\.[0-5]\\d\\.[0-5]\\d)(?!\\d|[:.]\\w\\w?\\b)");
+    private static final Pattern ANY_CLOCK =
+            Pattern.compile("(?<![:.])(?:\\d:\\d\\d?:\\d\\d?|\\d\\d\\.[0-5]\\d\\.[0-5]\\d)(?!\\d|[:.]\\w\\w?\\b)");
     private static final Pattern LABEL_AT_END = Pattern.compile("(?: at |\\b\\w+=\"?|\"[\\w@]+\": ?\"?)$");
 
     private TimeAdvice() {}
@@ -212,7 +213,8 @@ final class TimeAdvice {
 
     /** Returns whether the line has a date with a time of day, wherever it is. */
     static boolean hasTime(String line, TimeSpellings spellings) {
-        return ANY_CLOCK.matcher(line)
+        return ANY_CLOCK
+                        .matcher(line)
                         .region(0, Math.min(line.length(), MAX_SEARCHED_CHARS))
                         .find()
                 || wordStarts(line).stream()

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.function.BiPredicate;
 
 /** Makes records from rows or objects: finds the fields with the time and the key. Used for one pass. */
 final class TimeAndKeyFields {
@@ -240,7 +240,8 @@ final class TimeAndKeyFields {
     }
 
     private boolean isPlainTime(String name, String value) {
-        return spellings.looksLikeTime(name, value) && !ZONE_IN_WORDS.matcher(value).find();
+        return spellings.looksLikeTime(name, value)
+                && !ZONE_IN_WORDS.matcher(value).find();
     }
 
     private static Optional<String> firstField(Map<String, String> fields, BiPredicate<String, String> fits) {

@@ -57,7 +57,8 @@ final class TimeSpellings {
     private static final Pattern YEAR_AT_END = Pattern.compile(" (?:19|20)\\d\\d\\b(?![:.]\\d)");
 
     /** A date that goes on like this was only understood in part. */
-    private static final Pattern MORE_THAN_A_DATE = Pattern.compile("[:.]?\\d| \\d{1,2}\\.\\d|[\\h,;|@/:_-]{1,5}\\d{1,2}:\\d|T\\d");
+    private static final Pattern MORE_THAN_A_DATE =
+            Pattern.compile("[:.]?\\d| \\d{1,2}\\.\\d|[\\h,;|@/:_-]{1,5}\\d{1,2}:\\d|T\\d");
 
     private static final Pattern NUMBER = Pattern.compile("\\d{9,19}(?:\\.\\d{1,9})?(?![\\w.])");
     private static final Pattern DOT_NET_DATE = Pattern.compile("/Date\\((\\d{9,13})(?:[-+]\\d{4})?\\)/");
@@ -122,7 +123,9 @@ final class TimeSpellings {
 
     /** Returns the number at this position, if it has enough digits for a time since 1970. */
     Optional<WrittenTime> numberAt(String text, int position) {
-        return isDigit(text, position + 8) && isAt(number, text, position) ? Optional.of(new Count(number.group())) : Optional.empty();
+        return isDigit(text, position + 8) && isAt(number, text, position)
+                ? Optional.of(new Count(number.group()))
+                : Optional.empty();
     }
 
     /** Returns whether a field has a time. A phone number looks like seconds, so a number also needs a fitting name. */

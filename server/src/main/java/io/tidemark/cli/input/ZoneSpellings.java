@@ -3,19 +3,19 @@ package io.tidemark.cli.input;
 import io.tidemark.cli.input.WrittenTime.Zone;
 import java.text.DateFormatSymbols;
 import java.time.Instant;
-import java.util.Objects;
-import java.util.stream.Collectors;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Recognises the ways in which files write zones. Not thread-safe. */
@@ -71,19 +71,18 @@ final class ZoneSpellings {
             + "|\\h{0,2}[(\\[]?(?:(" + NAME + ")|([A-Z]{3,5})\\b)(?:[)\\]]$)?)" + REPETITION);
 
     /** Punctuation, and then a zone. It may belong to the time before it, or to the message. */
-    private static final Pattern ZONE_NEARBY =
-            Pattern.compile("[\\h\\])\\[(|,;/\"']{1,5}+(?:(?i:tz|zone|timezone)[=:] ?\"?)?(?:(" + NAME + ")|([A-Z]{3,5})\\b)");
+    private static final Pattern ZONE_NEARBY = Pattern.compile(
+            "[\\h\\])\\[(|,;/\"']{1,5}+(?:(?i:tz|zone|timezone)[=:] ?\"?)?(?:(" + NAME + ")|([A-Z]{3,5})\\b)");
 
     /** Text that is like a zone, or stands where only a zone is usual, such as before the process id of PostgreSQL. */
-    private static final Pattern UNKNOWN_ZONE = Pattern.compile(
-            SIGN + "\\d{1,4}(?::\\d\\d)?(?![\\w.])"
-                    + "|\\h{1,2}+(?:" + SIGN
-                    + "(?:1[0-4](?![\\w%]|[.,]\\d)|[01]\\d[0-5]\\d(?![\\w%]|[.,]\\d)|\\d(?::\\d\\d|(?=]| \\[)))"
-                    + "|(?!" + LinePlaces.LEVEL
-                    + "|(?:POST|TEST|LIST|HOST|LAST|FAST|REST|COST|LOST|MUST|JUST|BEST|RST|DST)\\b)"
-                    + "(?:[A-Z]{1,2}[SD]T\\b|[A-Z]{2,3}T(?=])|[A-Za-z]{2,5}(?= \\[\\d+(?:-\\d+)?]:? .*?[A-Z]{3,}:  ?)"
-                    + "|[A-Z]{2,5}(?= \\[\\d+] )|[ECMP]T\\b|Z(?= ))"
-                    + "|\\(?(?<words>(?:[A-Z][\\w.-]++ ){1,4}?Time)\\b)");
+    private static final Pattern UNKNOWN_ZONE = Pattern.compile(SIGN + "\\d{1,4}(?::\\d\\d)?(?![\\w.])"
+            + "|\\h{1,2}+(?:" + SIGN
+            + "(?:1[0-4](?![\\w%]|[.,]\\d)|[01]\\d[0-5]\\d(?![\\w%]|[.,]\\d)|\\d(?::\\d\\d|(?=]| \\[)))"
+            + "|(?!" + LinePlaces.LEVEL
+            + "|(?:POST|TEST|LIST|HOST|LAST|FAST|REST|COST|LOST|MUST|JUST|BEST|RST|DST)\\b)"
+            + "(?:[A-Z]{1,2}[SD]T\\b|[A-Z]{2,3}T(?=])|[A-Za-z]{2,5}(?= \\[\\d+(?:-\\d+)?]:? .*?[A-Z]{3,}:  ?)"
+            + "|[A-Z]{2,5}(?= \\[\\d+] )|[ECMP]T\\b|Z(?= ))"
+            + "|\\(?(?<words>(?:[A-Z][\\w.-]++ ){1,4}?Time)\\b)");
 
     private static final Pattern OFFSET = Pattern.compile("(?i:UTC|GMT)? ?(" + SIGN + ")(\\d{1,2}?):?(\\d\\d)??");
 
@@ -109,7 +108,8 @@ final class ZoneSpellings {
 
     /** Returns the zone that follows a time which ends at this position. */
     Optional<Zone> after(String text, int position) {
-        if (!mayFollow(text, position) || !zone.reset(text).region(position, text.length()).lookingAt()) {
+        if (!mayFollow(text, position)
+                || !zone.reset(text).region(position, text.length()).lookingAt()) {
             return Optional.empty();
         }
         int length = zone.end() - position;
@@ -125,18 +125,24 @@ final class ZoneSpellings {
 
     /** Returns a zone that stands after punctuation at this position. */
     Optional<Zone> near(String text, int position) {
-        return mayFollow(text, position) && nearby.reset(text).region(position, text.length()).lookingAt()
+        return mayFollow(text, position)
+                        && nearby.reset(text).region(position, text.length()).lookingAt()
                 ? name(nearby, 1).map(name -> new Zone(name, nearby.end() - position, false))
                 : Optional.empty();
     }
 
     /** Returns text at this position that may be a zone, but is not understood. */
     Optional<String> unknownAfter(String text, int position) {
-        if (!mayFollow(text, position) || !unknown.reset(text).region(position, text.length()).lookingAt()) {
+        if (!mayFollow(text, position)
+                || !unknown.reset(text).region(position, text.length()).lookingAt()) {
             return Optional.empty();
         }
         String words = unknown.group("words");
-        return words == null ? Optional.of(unknown.group().strip()) : Optional.of(words).filter(name -> name.matches(".* (?:Standard|Daylight|Summer) Time") || LongNames.ALL.contains(name));
+        return words == null
+                ? Optional.of(unknown.group().strip())
+                : Optional.of(words)
+                        .filter(name ->
+                                name.matches(".* (?:Standard|Daylight|Summer) Time") || LongNames.ALL.contains(name));
     }
 
     /** Most messages begin with a level, a number or a word in lower case. This test is quicker than the patterns. */

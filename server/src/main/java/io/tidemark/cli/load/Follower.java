@@ -110,7 +110,8 @@ final class Follower {
         Optional<Prefix> end = checked.filter(this::growsByLines).flatMap(this::loadedPrefix);
         if (end.isPresent()) {
             try (Progress progress = report.progress()) {
-                new GrowingEnd(checked.orElseThrow(), end.get(), loader, pace, progress).follow(() -> awaitMore(file), row -> report.warn(file.path(), row));
+                new GrowingEnd(checked.orElseThrow(), end.get(), loader, pace, progress)
+                        .follow(() -> awaitMore(file), row -> report.warn(file.path(), row));
             }
             return;
         }

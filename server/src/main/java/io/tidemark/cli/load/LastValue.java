@@ -133,7 +133,9 @@ record LastValue(Growth growth, Beginning whole, Beginning stem) {
     private static InputRecord withValue(InputRecord input, Bytes value) {
         NewRecord record = input.record();
         return new InputRecord(
-                input.line(), new NewRecord(record.timestampMs(), record.key(), Optional.of(value), record.headers()), input.hasOwnTime());
+                input.line(),
+                new NewRecord(record.timestampMs(), record.key(), Optional.of(value), record.headers()),
+                input.hasOwnTime());
     }
 
     ObjectNode encode() {

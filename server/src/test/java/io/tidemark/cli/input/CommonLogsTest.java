@@ -81,7 +81,10 @@ class CommonLogsTest {
 
         assertThat(loaded.times())
                 .as("%s with %s", sample, arguments)
-                .isEqualTo(sample.lines().stream().filter(Line::beginsRecord).map(Line::time).toList());
+                .isEqualTo(sample.lines().stream()
+                        .filter(Line::beginsRecord)
+                        .map(Line::time)
+                        .toList());
         if (loaded.summary().format() == InputFormat.LOG) {
             assertThat(loaded.values().stream().flatMap(String::lines).filter(line -> !line.isEmpty()))
                     .containsExactlyElementsOf(sample.lines().stream()

@@ -70,7 +70,9 @@ class KindsOfFilesTest {
                 .array();
 
         for (byte[] content : List.of(archive, Zstd.compress(archive))) {
-            assertThatThrownBy(() -> load("a", content)).hasMessageContaining(kind).hasMessageNotContaining("encoding");
+            assertThatThrownBy(() -> load("a", content))
+                    .hasMessageContaining(kind)
+                    .hasMessageNotContaining("encoding");
         }
     }
 
@@ -164,7 +166,8 @@ class KindsOfFilesTest {
     void objectAroundTheRecordsAsksForRecords(String envelope) {
         String content = envelope.formatted(ITEMS);
 
-        assertThatThrownBy(() -> load("a.json", content)).hasMessageContaining("\"data.items\", name it with --records");
+        assertThatThrownBy(() -> load("a.json", content))
+                .hasMessageContaining("\"data.items\", name it with --records");
         assertThat(load("a.json", content, "--records=data.items").records()).hasSize(2);
     }
 

@@ -36,11 +36,28 @@ class RandomSpellingsTest {
     private record Choices(List<String> ordinary, List<String> unusual) {}
 
     private static final Choices DATES = new Choices(
-            List.of("yyyy-MM-dd", "yyyy/MM/dd", "yyyy.M.d", "dd/MMM/yyyy", "d MMM yyyy", "EEE, dd MMM yyyy", "MMM d, yyyy"),
-            List.of("dd/MM/yyyy", "M/d/yyyy", "dd.MM.yy", "yyyyMMdd", "yyMMdd", "MMM d", "dd-MMM-yy", "dd MMM yy",
-                    "yyyy-MMM-dd", "MM-dd", "yyyy年M月d日"));
-    private static final Choices GAPS =
-            new Choices(List.of(" ", "'T'", "_", "  ", " - ", ":", " 'at' "), List.of("-", "", " EEE ", " '--' ", "~", "."));
+            List.of(
+                    "yyyy-MM-dd",
+                    "yyyy/MM/dd",
+                    "yyyy.M.d",
+                    "dd/MMM/yyyy",
+                    "d MMM yyyy",
+                    "EEE, dd MMM yyyy",
+                    "MMM d, yyyy"),
+            List.of(
+                    "dd/MM/yyyy",
+                    "M/d/yyyy",
+                    "dd.MM.yy",
+                    "yyyyMMdd",
+                    "yyMMdd",
+                    "MMM d",
+                    "dd-MMM-yy",
+                    "dd MMM yy",
+                    "yyyy-MMM-dd",
+                    "MM-dd",
+                    "yyyy年M月d日"));
+    private static final Choices GAPS = new Choices(
+            List.of(" ", "'T'", "_", "  ", " - ", ":", " 'at' "), List.of("-", "", " EEE ", " '--' ", "~", "."));
     private static final Choices CLOCKS = new Choices(
             List.of("HH:mm:ss", "HH:mm:ss.SSS", "H:mm:ss", "HH:mm:ss.SSSSSS", "h:mm:ss a", "hh:mm:ss.SSSa"),
             List.of("HHmmss", "HH.mm.ss", "HH-mm-ss", "H:m:s", "HH:mm:ss:SSS", "HH:mm:ss,SSS", "HH'h'mm'm'ss"));
@@ -50,11 +67,23 @@ class RandomSpellingsTest {
 
     /** A line is its place with the time for @, and a message. */
     private static final Choices PLACES = new Choices(
-            List.of("@ ", "[@] ", "INFO @ ", "WARN [main] @ ", "web-1  | @ ", "host7 @: ", "level=info time=\"@\" msg="),
+            List.of(
+                    "@ ",
+                    "[@] ",
+                    "INFO @ ",
+                    "WARN [main] @ ",
+                    "web-1  | @ ",
+                    "host7 @: ",
+                    "level=info time=\"@\" msg="),
             List.of("a b c @ ", "(@) ", "<13>@ ", "@|", "@\t", "pid=7 [@] ", "{\"at\":\"@\"} "));
 
     private static final List<String> MESSAGES = List.of(
-            "started", "GET /a?from=2020-01-01", "Köln, Süd", "10.0.0.1 connected", "retry at 2031-01-01 10:00:00", "7");
+            "started",
+            "GET /a?from=2020-01-01",
+            "Köln, Süd",
+            "10.0.0.1 connected",
+            "retry at 2031-01-01 10:00:00",
+            "7");
     private static final Choices CONTINUATIONS = new Choices(
             List.of(
                     "\tat com.example.App.main(App.java:7)",
@@ -71,8 +100,15 @@ class RandomSpellingsTest {
             "#Version: 1.0\n#Date: 2015-10-21 07:28:00\n",
             "# 2015-10-21 written by a tool\n");
     private static final List<ZoneId> REGIONS = Stream.of(
-                    "UTC", "Europe/Berlin", "America/New_York", "Asia/Kolkata", "America/Sao_Paulo", "Asia/Jakarta",
-                    "Australia/Sydney", "Asia/Kathmandu", "Pacific/Honolulu")
+                    "UTC",
+                    "Europe/Berlin",
+                    "America/New_York",
+                    "Asia/Kolkata",
+                    "America/Sao_Paulo",
+                    "Asia/Jakarta",
+                    "Australia/Sydney",
+                    "Asia/Kathmandu",
+                    "Pacific/Honolulu")
             .map(ZoneId::of)
             .toList();
 
@@ -97,7 +133,9 @@ class RandomSpellingsTest {
         try {
             loaded = samples.load(file.name, file.bytes, file.arguments, Samples.NOW);
         } catch (InputException e) {
-            assertThat(file.isOrdinary).as("%s is refused: %s", file, e.getMessage()).isFalse();
+            assertThat(file.isOrdinary)
+                    .as("%s is refused: %s", file, e.getMessage())
+                    .isFalse();
             assertThat(e).as("%s", file).hasMessageContaining(" --");
             refused++;
             return;
@@ -152,11 +190,13 @@ class RandomSpellingsTest {
             Instant time = change.orElse(start);
             for (int left = change.isPresent() ? 40 : 2 + random.nextInt(10); left > 0; left--) {
                 times.add(time.truncatedTo(precision));
-                time = time.plusMillis(change.isPresent() ? 300_000 + random.nextInt(600_000) : random.nextInt(4_000_000));
+                time = time.plusMillis(
+                        change.isPresent() ? 300_000 + random.nextInt(600_000) : random.nextInt(4_000_000));
             }
             isOrdinary &= change.isPresent()
                     || times.stream()
-                            .allMatch(each -> zone.getRules().getTransition(LocalDateTime.ofInstant(each, zone)) == null);
+                            .allMatch(
+                                    each -> zone.getRules().getTransition(LocalDateTime.ofInstant(each, zone)) == null);
         }
 
         private String log(List<String> written) {
@@ -177,13 +217,16 @@ class RandomSpellingsTest {
             String separator = any(List.of(",", ";", "\t", "|"));
             StringBuilder rows = new StringBuilder(any(List.of("", "Orders\n\n")) + "id" + separator + "time\n");
             for (String time : written) {
-                rows.append(random.nextInt(100) + separator + (time.contains(separator) ? '"' + time + '"' : time) + "\n");
+                rows.append(
+                        random.nextInt(100) + separator + (time.contains(separator) ? '"' + time + '"' : time) + "\n");
             }
             return rows.toString();
         }
 
         private String json(List<String> written) {
-            List<String> objects = written.stream().map(time -> "{\"id\":7,\"time\":\"" + time + "\"}").toList();
+            List<String> objects = written.stream()
+                    .map(time -> "{\"id\":7,\"time\":\"" + time + "\"}")
+                    .toList();
             int form = random.nextInt(mayBeUnusual ? 3 : 2);
             isOrdinary &= form < 2;
             return switch (form) {

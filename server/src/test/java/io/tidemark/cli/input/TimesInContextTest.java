@@ -39,13 +39,22 @@ class TimesInContextTest {
             Loaded log = load("a.log", night(local), option);
             assertThat(log.times()).as(option).isEqualTo(expected);
             assertThat(log.summary().maxTimestampMs())
-                    .isEqualTo(expected.stream().mapToLong(Instant::toEpochMilli).max().orElseThrow());
+                    .isEqualTo(expected.stream()
+                            .mapToLong(Instant::toEpochMilli)
+                            .max()
+                            .orElseThrow());
             assertThat(load("a.csv", "time\n" + night(local), option).times()).isEqualTo(expected);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"01:50 02:10 02:50 03:10", "02:50 02:10", "05:00 01:00 02:50 02:10 04:00", "01:00 02:55 02:30 02:05 04:00"})
+    @ValueSource(
+            strings = {
+                "01:50 02:10 02:50 03:10",
+                "02:50 02:10",
+                "05:00 01:00 02:50 02:10 04:00",
+                "01:00 02:55 02:30 02:05 04:00"
+            })
     void repeatedHourNeedsDstIfTheOrderDoesNotDecide(String local) {
         assertThatThrownBy(() -> load("a.log", night(local))).hasMessageContaining("--dst");
         assertThat(load("a.log", night(local), "--dst=earlier").times())
@@ -140,7 +149,9 @@ class TimesInContextTest {
     }
 
     private static String night(String times) {
-        return Stream.of(times.split(" ", -1)).map(time -> "2024-10-27 " + time + "\n").collect(Collectors.joining());
+        return Stream.of(times.split(" ", -1))
+                .map(time -> "2024-10-27 " + time + "\n")
+                .collect(Collectors.joining());
     }
 
     private Loaded load(String name, String content, String... options) {
