@@ -112,6 +112,8 @@ final class Comparison {
             // A note of release 7f21046a has too little to tell the two cases apart.
             return loaded.isEmpty() && isNameKnown;
         }
-        return !beginsWithNamesake && (overlapsNamesake || namesake.get().sharesBeginningWith(file.hashes()));
+        // The logs of two machines can have one name, and some equal lines.
+        boolean continuesAnEnd = loaded.isPresent() && history.childCount(loaded.map(Part::to)) == 0;
+        return !beginsWithNamesake && !continuesAnEnd && (overlapsNamesake || namesake.get().sharesBeginningWith(file.hashes()));
     }
 }

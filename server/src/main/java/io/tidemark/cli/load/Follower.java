@@ -230,7 +230,7 @@ final class Follower {
     }
 
     private void load(CheckedFile file) {
-        boolean isFirst = !hasReportedContent;
+        boolean isFirst = !hasReportedContent && file.source().path().equals(path);
         if (isFirst) {
             hasReportedContent = true;
             report.content(file);

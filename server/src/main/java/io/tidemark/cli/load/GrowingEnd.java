@@ -1,6 +1,8 @@
 package io.tidemark.cli.load;
 
 import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.input.FileBytes;
+import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
@@ -56,10 +58,18 @@ final class GrowingEnd {
     }
 
     /**
-     * Returns when another run has continued the file, or {@code awaitMore} says false. What it has only collected by
-     * then is not written.
+     * Returns when another run has continued the file, or {@code awaitMore} says false. The caller must then load the
+     * file again, because records may be left.
      */
     void follow(BooleanSupplier awaitMore, Consumer<String> skippedRows) {
+        try {
+            read(awaitMore, skippedRows);
+        } catch (Stop e) {
+            progress.clear();
+        }
+    }
+
+    private void read(BooleanSupplier awaitMore, Consumer<String> skippedRows) {
         try {
             file.content().follow(this::takeComplete, skippedRows, last -> {
                 writeWhatIsDue(last);
@@ -67,17 +77,29 @@ final class GrowingEnd {
                     throw new Stop();
                 }
             });
-        } catch (Stop e) {
-            progress.clear();
+        } catch (FileBytes.ChangedException e) {
+            // The log was emptied, perhaps without a copy. Then only this run has its last lines.
+            open.ifPresent(this::takeOpen);
+            writePart();
+            throw e;
+        } catch (InputException e) {
+            writePart();
+            throw e;
         }
     }
 
     private void takeComplete(InputRecord record) {
         take(record);
         isLastHashedOpen = false;
+        open = Optional.empty();
         if (collectedBytes >= MAX_PART_BYTES || collected.size() >= MAX_PART_RECORDS || hasLingered()) {
             writePart();
         }
+    }
+
+    private void takeOpen(InputRecord record) {
+        take(record);
+        isLastHashedOpen = true;
     }
 
     private boolean hasLingered() {
@@ -104,8 +126,7 @@ final class GrowingEnd {
             changedAt = pace.now();
         }
         if (open.isPresent() && pace.hasPassed(QUIET, changedAt)) {
-            take(open.get());
-            isLastHashedOpen = true;
+            takeOpen(open.get());
             writePart();
         } else if (hasLingered()) {
             writePart();

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Finds the older files of a log in its directory, such as app.log.1, app.log-20240309.gz or app-2024-03-09.log. */
 final class RotatedFiles {
-    private static final String NUMBER = "[._-]\\d[\\d._T-]*";
+    private static final String NUMBER = "([._-]\\d[\\d._T-]*|\\.old|(?=\\.))";
 
     /** Before the extension, only a date shows a rotation: worker-2.log is not an older worker.log. */
     private static final String DATE = "[._-]\\d{4}-?\\d\\d-?\\d\\d[\\d._T-]*";

@@ -13,6 +13,8 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.testing.TidemarkServer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -217,6 +219,18 @@ class GrowingLogIT {
 
         assertThat(String.join("\n", rig.values()) + "\n")
                 .isEqualTo(text(1, 1) + text(10, 19) + text(1, 1) + text(20, 20) + text(31, 31) + text(30, 30));
+    }
+
+    @Test
+    void logsOfTwoMachinesWithOneNameAndAnEqualLineAreContinued() throws IOException {
+        Files.createDirectory(rig.path("other"));
+        rig.append(LOG, text(1, 2));
+        rig.append("other/" + LOG, text(3, 4) + "2024-03-10 midnight\n");
+        rig.load(LOG, "other/" + LOG);
+        rig.append(LOG, "2024-03-10 midnight\n");
+
+        assertThat(rig.load(LOG, "other/" + LOG).err()).isEmpty();
+        assertThat(rig.values()).hasSize(6);
     }
 
     @Test
@@ -448,6 +462,39 @@ class GrowingLogIT {
                 LOG);
 
         assertThat(rig.values()).isEqualTo(lines(1, 9));
+    }
+
+    @Test
+    void followerWritesWhatItHasReadWhenTheLogIsEmptiedWithoutACopy() {
+        rig.append(LOG, text(1, 1));
+
+        rig.follow(
+                pause -> {
+                    switch (pause) {
+                        case 1 -> rig.append(LOG, text(2, 3));
+                        case 2 -> rig.overwrite(LOG, text(4, 4));
+                        default -> {}
+                    }
+                    return pause < 10;
+                },
+                LOG);
+
+        assertThat(rig.values()).isEqualTo(lines(1, 4));
+    }
+
+    @Test
+    void followerWritesTheRowsAboveABadOneAndFails() {
+        rig.append("a.csv", "t,v\n2024-03-09,1\n");
+
+        CommandResult result = rig.follow(
+                pause -> {
+                    rig.append("a.csv", "2024-03-10,2\nsoon,3\n");
+                    return pause < 10;
+                },
+                "a.csv");
+
+        assertThat(result.err()).contains("a.csv: line 4");
+        assertThat(rig.values()).hasSize(2);
     }
 
     @Test
