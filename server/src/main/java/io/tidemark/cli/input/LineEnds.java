@@ -3,6 +3,7 @@ package io.tidemark.cli.input;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /** Finds the end of the last whole line of a file, without reading the lines before it. */
 public final class LineEnds {
@@ -37,6 +38,20 @@ public final class LineEnds {
             }
         }
         return 0;
+    }
+
+    /** Returns where one of the last lines begins that opens a quote which nothing closes. Knows no UTF-16. */
+    public static Optional<Long> startOfOpenQuote(FileBytes file) throws IOException {
+        long start = Math.max(0, file.size() - STEP_BYTES);
+        byte[] bytes = file.readAt(start, (int) (file.size() - start));
+        boolean isOpen = false;
+        for (int i = bytes.length - 1; i >= 0; i--) {
+            isOpen ^= bytes[i] == '"';
+            if (isOpen && bytes[i] == '\n') {
+                return Optional.of(start + i + 1);
+            }
+        }
+        return Optional.empty();
     }
 
     /** In UTF-16 and UTF-32, the other bytes of a line end are zero. Their order does not matter here. */

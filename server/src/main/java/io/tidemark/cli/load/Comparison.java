@@ -114,6 +114,8 @@ final class Comparison {
         }
         // The logs of two machines can have one name, and some equal lines.
         boolean continuesAnEnd = loaded.isPresent() && history.childCount(loaded.map(Part::to)) == 0;
-        return !beginsWithNamesake && !continuesAnEnd && (overlapsNamesake || namesake.get().sharesBeginningWith(file.hashes()));
+        return !beginsWithNamesake
+                && !continuesAnEnd
+                && (overlapsNamesake || namesake.get().sharesBeginningWith(file.hashes()));
     }
 }

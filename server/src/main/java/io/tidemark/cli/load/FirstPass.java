@@ -9,6 +9,7 @@ import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.LineEnds;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Checks a file. A last line without an end belongs to a finished file, but not to one whose writer is in the middle
@@ -29,14 +30,12 @@ record FirstPass(InputOptions options, Pace pace, Report report) {
     /** Checks the file as it is now. Leaves out a last line that is probably being written, and says so. */
     CheckedFile check(SourceFile file, LoadHistory history) {
         long size = file.size();
-        long wholeLines = sizeOfWholeLines(file, size);
-        if (wholeLines == size) {
-            return check(file, size, true);
-        }
         boolean isFresh = !pace.hasPassed(AT_REST, file.modified());
-        if (isFresh && (history.hasGrown(file.name(), size) || grows(file, size))) {
+        if (isFresh
+                && (history.hasGrown(file.name(), size)
+                        || (sizeOfWholeLines(file, size) < size && grows(file, size)))) {
             CheckedFile checked = checkWholeLines(file);
-            if (checked.bytes() < file.size()) {
+            if (checked.bytes() < size) {
                 report.warn(
                         file.path(),
                         "the last line has no end yet. A later load writes it, when it has one or the file has not"
@@ -59,14 +58,15 @@ record FirstPass(InputOptions options, Pace pace, Report report) {
         try {
             return check(file, wholeLines, true);
         } catch (InputException e) {
-            // A JSON document is not made of lines, and shows itself whether it is complete.
-            if (wholeLines < size) {
-                CheckedFile all = checkOrThrow(file, size, false, e);
-                if (all.summary().format() == InputFormat.JSON) {
-                    return all;
-                }
-            }
-            throw e;
+            // A JSON document is not made of lines, and a row of CSV can have several.
+            return Optional.of(size)
+                    .filter(all -> all > wholeLines)
+                    .flatMap(all -> tryCheck(file, all, false))
+                    .filter(checked -> checked.summary().format() == InputFormat.JSON)
+                    .or(() -> startOfOpenQuote(file, wholeLines)
+                            .flatMap(wholeRows -> tryCheck(file, wholeRows, true))
+                            .filter(checked -> checked.summary().format() == InputFormat.CSV))
+                    .orElseThrow(() -> e);
         }
     }
 
@@ -78,7 +78,7 @@ record FirstPass(InputOptions options, Pace pace, Report report) {
             if (!mayBeCut || wholeLines == size) {
                 throw e;
             }
-            CheckedFile checked = checkOrThrow(file, wholeLines, true, e);
+            CheckedFile checked = tryCheck(file, wholeLines, true).orElseThrow(() -> e);
             report.warn(
                     file.path(),
                     "the last line has no end and cannot be read yet, so it is left out. A later load writes it when"
@@ -87,11 +87,11 @@ record FirstPass(InputOptions options, Pace pace, Report report) {
         }
     }
 
-    private CheckedFile checkOrThrow(SourceFile file, long size, boolean isLineEnd, InputException firstProblem) {
+    private Optional<CheckedFile> tryCheck(SourceFile file, long size, boolean isLineEnd) {
         try {
-            return check(file, size, isLineEnd);
+            return Optional.of(check(file, size, isLineEnd));
         } catch (InputException e) {
-            throw firstProblem;
+            return Optional.empty();
         }
     }
 
@@ -127,7 +127,15 @@ record FirstPass(InputOptions options, Pace pace, Report report) {
         return file.size() != size;
     }
 
-    long sizeOfWholeLines(SourceFile file, long size) {
+    private static Optional<Long> startOfOpenQuote(SourceFile file, long size) {
+        try {
+            return LineEnds.startOfOpenQuote(file.firstBytes(size));
+        } catch (IOException e) {
+            throw SourceFile.unreadable(e);
+        }
+    }
+
+    private long sizeOfWholeLines(SourceFile file, long size) {
         try {
             return LineEnds.sizeOfWholeLines(file.firstBytes(size), options);
         } catch (IOException e) {

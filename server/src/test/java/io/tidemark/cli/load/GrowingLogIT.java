@@ -198,6 +198,22 @@ class GrowingLogIT {
     }
 
     @Test
+    void rowOfSeveralLinesWaitsForItsClosingQuote() {
+        rig.append("a.csv", "t,v\n2024-03-09,\"a\"\n");
+        rig.load("a.csv");
+        rig.append("a.csv", "2024-03-10,b\n2024-03-11,\"first\nsecond \"\"x\"\"\n");
+
+        assertThat(rig.load("a.csv").out()).contains("Wrote 1 record");
+        rig.follow(
+                pause -> {
+                    rig.append("a.csv", pause == 2 ? "third\"\n" : "");
+                    return pause < 12;
+                },
+                "a.csv");
+        assertThat(rig.values()).hasSize(3).last().asString().contains("first", "third");
+    }
+
+    @Test
     void jsonArrayThatIsWrittenAnewIsContinued() {
         rig.overwrite("a.json", "[{\"t\":\"2024-03-09\"}]");
         rig.load("a.json");

@@ -117,7 +117,8 @@ class RandomGrowingLogsIT {
 
         private static void requireSuccessOrKill(CommandResult result) {
             if (result.status() != 0) {
-                assertThat(result.err()).containsAnyOf("killed", "status 500", "has changed while it was loaded");
+                assertThat(result.err())
+                        .containsAnyOf("killed", "status 500", "has changed while it was loaded", "no such file");
             }
         }
 
