@@ -443,6 +443,22 @@ class GrowingLogIT {
     }
 
     @Test
+    void followerOfABannerWaitsForTheFirstTimeAndIsContinued() {
+        rig.append(LOG, ":: Banner ::\n");
+
+        CommandResult result = rig.follow(
+                pause -> {
+                    rig.append(LOG, pause % 10 == 0 ? text(pause / 10, pause / 10) : "");
+                    return pause < 39;
+                },
+                LOG);
+
+        assertThat(result.err()).contains("Waiting for more lines");
+        assertThat(rig.load(LOG).status()).isZero();
+        assertThat(rig.values()).containsExactly(":: Banner ::\n" + TIME + "line 1", TIME + "line 2", TIME + "line 3");
+    }
+
+    @Test
     void followerReadsARenamedFileUntilItsWriterHasMovedOn() {
         rig.append(LOG, text(1, 1));
 
