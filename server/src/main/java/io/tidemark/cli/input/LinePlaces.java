@@ -22,7 +22,7 @@ final class LinePlaces {
 
     /** The name of the service, as docker compose writes it before each line. */
     private static final Pattern SERVICE =
-            Pattern.compile("(?:" + COLOUR + ")?[A-Za-z][\\w.-]*+ ++\\| ?(?:" + COLOUR + ")? ?");
+            Pattern.compile("(?:" + COLOUR + ")?\\w[\\w.-]*+ ++\\| ?(?:" + COLOUR + ")? ?");
 
     /** A word after which a time is a part of the message, as in "Expires: …" and "since …". */
     private static final Pattern LABEL =
@@ -31,7 +31,7 @@ final class LinePlaces {
 
     private static final Pattern LABELLED = Pattern.compile("(?!" + LEVEL + ")[A-Za-z][\\w.$-]*+(?: \\w++){0,3}: ");
     private static final Pattern DAY = Pattern.compile("(?:.*[\"'\\[(<>,])?\\d{1,2}");
-    private static final Pattern OPENING = Pattern.compile("#*[\"'(<{|]");
+    private static final Pattern OPENING = Pattern.compile("#*[\"'(<{|*]");
     private static final Pattern ACCESS_LOG_TIME = Pattern.compile(" \\[(?=\\d\\d/[A-Za-z]{3}/\\d{4}:)");
     private static final Set<String> TIME_KEYS =
             Set.of("time", "ts", "t", "timestamp", "@timestamp", "datetime", "date", "Time", "Timestamp", "TIME");

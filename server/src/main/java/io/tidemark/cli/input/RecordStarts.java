@@ -142,6 +142,10 @@ final class RecordStarts {
             otherPrograms.add(other);
             return Verdict.BEGINS_RECORD;
         }
+        // Where any word comes before the time, one that sounds like a label can be a name too.
+        if (isAlike && file.place() == Place.AFTER_WORD && hasMessage(line, found)) {
+            return Verdict.BEGINS_RECORD;
+        }
         // A date alone counts as its midnight, so it can only continue the times on a later day.
         boolean isDateAlone = file.hasTimeOfDay() && !other.hasTimeOfDay();
         if (other.place() == Place.AFTER_LABEL || (isDateAlone && (stepMs < 0 || records == 0))) {
@@ -227,7 +231,8 @@ final class RecordStarts {
         if (hasClockLikeRecords(line)) {
             throw new BadRow(
                     number,
-                    InputException.quote(line) + " seems to have a time, but not in " + expected() + remedy(line));
+                    InputException.quote(line) + " seems to have a time, but not with a date in " + expected()
+                            + remedy(line));
         }
         noteSuspect(number, line);
     }
@@ -236,7 +241,7 @@ final class RecordStarts {
         if (options.timeRegex.isPresent()) {
             return "the form of --time-regex.";
         }
-        return options.timeFormat.isPresent() ? "the spelling of --time-format." : "a clear spelling with a date.";
+        return options.timeFormat.isPresent() ? "the spelling of --time-format." : "a clear spelling.";
     }
 
     private String remedy(String line) {

@@ -150,7 +150,7 @@ final class TimeAndKeyFields {
                         .map(pattern -> "no field fits --time-format " + InputException.quote(pattern)
                                 + ". In a pattern, dd, MM and HH need two digits; d, M and H also take one.")
                         .orElse("no field has a time in a clear spelling. Name it with --time, and give --time-format"
-                                + " if necessary. If there is none, give --time now.")
+                                + " if necessary. If there is none, give --time now. For a log, give --format log.")
                 + advice.orElse("");
     }
 

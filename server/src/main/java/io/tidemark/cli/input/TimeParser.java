@@ -17,6 +17,7 @@ import java.time.LocalTime;
 import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,9 @@ final class TimeParser {
         static final Reading MONTH_FIRST = new Reading(false, RepeatedHours.Findings.NONE);
     }
 
+    /** A local minute in which the clocks were not changed. The next line is most likely in the same one. */
+    private record Minute(long number, ZoneId zone, long offsetMs) {}
+
     private final InputOptions options;
     private final Clock clock;
     private final Reading reading;
@@ -46,6 +50,7 @@ final class TimeParser {
 
     private ZoneId zone;
     private long latestNumberMs;
+    private Minute lastMinute = new Minute(0, ZoneOffset.UTC, 0);
     private Optional<String> unit = Optional.empty();
     private Optional<LocalDate> lastWithoutYear = Optional.empty();
     private Optional<LocalDateTime> lastWithoutDate = Optional.empty();
@@ -205,12 +210,24 @@ final class TimeParser {
     private long fromCalendar(long line, Calendar time) {
         LocalDateTime local = date(line, time).atTime(time.timeOfDay().orElse(LocalTime.MIDNIGHT));
         ZoneId where = zoneOf(line, time, local);
-        ZoneOffsetTransition change = where.getRules().getTransition(local);
-        if (change == null) {
-            long timeMs = local.toInstant(where.getRules().getOffset(local)).toEpochMilli();
-            repeatedHours.add(line, timeMs);
-            return timeMs;
+        long localMs =
+                Math.multiplyExact(local.toEpochSecond(ZoneOffset.UTC), 1_000) + local.get(ChronoField.MILLI_OF_SECOND);
+        long minute = Math.floorDiv(localMs, 60_000);
+        if (lastMinute.number() != minute || !lastMinute.zone().equals(where)) {
+            ZoneOffsetTransition change = where.getRules().getTransition(local);
+            if (change != null) {
+                return atClockChange(line, time, local, change, where);
+            }
+            lastMinute =
+                    new Minute(minute, where, where.getRules().getOffset(local).getTotalSeconds() * 1_000L);
         }
+        long timeMs = localMs - lastMinute.offsetMs();
+        repeatedHours.add(line, timeMs);
+        return timeMs;
+    }
+
+    private long atClockChange(
+            long line, Calendar time, LocalDateTime local, ZoneOffsetTransition change, ZoneId where) {
         long before = local.toInstant(change.getOffsetBefore()).toEpochMilli();
         if (change.isOverlap()) {
             return repeatedHours.choose(line, time.text(), change, where.getId(), before);

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Recognises the ways in which files write times: a date, then a time of day, then a zone. Not thread-safe. */
 final class TimeSpellings {
@@ -80,6 +81,7 @@ final class TimeSpellings {
     private final Matcher clockAfterDate = CLOCK_AFTER_DATE.matcher("");
     private final Matcher clockAlone = CLOCK_ALONE.matcher("");
     private final Matcher number = NUMBER.matcher("");
+    private @Nullable WrittenTime lastRead;
 
     TimeSpellings(InputOptions options, ZoneSpellings zones) {
         this.options = options;
@@ -143,6 +145,14 @@ final class TimeSpellings {
 
     /** Returns the time that the text must be, or why it is none. */
     WrittenTime read(String text) {
+        // Neighbouring rows often have the same time.
+        if (lastRead == null || !lastRead.text().equals(text)) {
+            lastRead = readNew(text);
+        }
+        return lastRead;
+    }
+
+    private WrittenTime readNew(String text) {
         if (pattern.isEmpty() && isNumber(text)) {
             return new Count(text);
         }

@@ -79,8 +79,9 @@ final class ZoneSpellings {
             + "|\\h{1,2}+(?:" + SIGN
             + "(?:1[0-4](?![\\w%]|[.,]\\d)|[01]\\d[0-5]\\d(?![\\w%]|[.,]\\d)|\\d(?::\\d\\d|(?=]| \\[)))"
             + "|(?!" + LinePlaces.LEVEL
-            + "|(?:POST|TEST|LIST|HOST|LAST|FAST|REST|COST|LOST|MUST|JUST|BEST|RST|DST)\\b)"
-            + "(?:[A-Z]{1,2}[SD]T\\b|[A-Z]{2,3}T(?=])|[A-Za-z]{2,5}(?= \\[\\d+(?:-\\d+)?]:? .*?[A-Z]{3,}:  ?)"
+            + "|(?:POST|TEST|LIST|HOST|LAST|FAST|REST|COST|LOST|MUST|JUST|BEST|RST|DST"
+            + "|MQTT|JWT|TXT|EVT|MGMT|STMT|FMT|CNT|ACCT|TGT|CRT|RTT|NFT)\\b)"
+            + "(?:[A-Z]{1,2}[SD]T\\b|[A-Z]?[A-Z&&[^AEIOU]]{2}T\\b|[A-Z]{2,3}T(?=])|[A-Za-z]{2,5}(?= \\[\\d+(?:-\\d+)?]:? .*?[A-Z]{3,}:  ?)"
             + "|[A-Z]{2,5}(?= \\[\\d+] )|[ECMP]T\\b|Z(?= ))"
             + "|\\(?(?<words>(?:[A-Z][\\w.-]++ ){1,4}?Time)\\b)");
 
