@@ -207,7 +207,8 @@ final class FlushScheduleTest {
         return List.of(
                 named("1", streams(JAVA, 1, 6, 500, poisson(11))),
                 named("2", streams(JAVA, 10, 24, 1_000, poisson(100))),
-                named("3", streams(JAVA, 10, 100, 1_000, poisson(500))),
+                // The quick run has one of the ten producers.
+                named("3", streams(JAVA, SeededTestRunner.size(1, 10), 100, 1_000, poisson(500))),
                 named("4", streamsInTransactions(10, 24, 100)));
     }
 
