@@ -2,12 +2,14 @@ package io.tidemark.partition;
 
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
+import io.tidemark.store.Backoff;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +29,11 @@ public final class TailWriter {
      * and more conflicts between concurrent seals.
      */
     static final int SEAL_LENGTH = 16;
+
+    /** A background seal is tried this often while the table throttles it. The pauses take up to 11 seconds together. */
+    static final int MAX_THROTTLED_TRIES = 10;
+
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
 
     private static final Logger LOG = LoggerFactory.getLogger(TailWriter.class);
 
@@ -101,17 +108,27 @@ public final class TailWriter {
         }
         environment.runInBackground(() -> {
             try {
-                // Check that the tail is still long. It may have been sealed before this background task started.
-                PartitionHead newest =
-                        heads.cached(partition).map(CachedHead::head).orElse(head);
-                if (newest.tail().size() >= SEAL_LENGTH) {
-                    seal(partition, newest);
-                }
+                sealWhileLong(partition, head);
             } finally {
                 backgroundSeals.remove(partition, ended);
                 ended.complete(true);
             }
         });
+    }
+
+    /**
+     * Repeats a throttled seal. Otherwise the head would grow until the next seal. Each of its updates would then cost
+     * more units, just when the table has too few.
+     */
+    private void sealWhileLong(PartitionId partition, PartitionHead head) {
+        for (int tries = 1; ; tries++) {
+            // The tail may have grown meanwhile, or another process may have sealed it.
+            PartitionHead newest = heads.cached(partition).map(CachedHead::head).orElse(head);
+            if (newest.tail().size() < SEAL_LENGTH || !trySeal(partition, newest, tries < MAX_THROTTLED_TRIES)) {
+                return;
+            }
+            environment.sleeper().sleep(BACKOFF.pause(tries, environment.random()));
+        }
     }
 
     /**
@@ -153,15 +170,24 @@ public final class TailWriter {
      * retries.
      */
     public void seal(PartitionId partition, PartitionHead head) {
+        trySeal(partition, head, /* mayRepeat= */ false);
+    }
+
+    /** Returns whether the seal was throttled, and must be repeated. */
+    private boolean trySeal(PartitionId partition, PartitionHead head, boolean mayRepeat) {
         try {
             if (sealer.seal(partition, head) instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                 offloadedProducers.offloadAll(
                         partition, applied.item(), environment.clock().instant());
             }
         } catch (StoreUnavailableException e) {
+            if (mayRepeat && StoreUnavailableException.isThrottling(e)) {
+                return true;
+            }
             LOG.warn("seal failed: the store did not answer, partition={} effect={}", partition, e.effect());
         } catch (RuntimeException e) {
             LOG.error("seal failed, partition={}", partition, e);
         }
+        return false;
     }
 }

@@ -13,12 +13,15 @@ import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests sealing in the background, which moves the tail into a page while appends continue. The tests use no threads.
@@ -28,11 +31,14 @@ final class BackgroundSealTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(1);
     private final FaultInjector faults = new FaultInjector();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private boolean isInTask;
+    private int pauses;
 
     private final RuntimeEnvironment.Sleeper sleeper = new RuntimeEnvironment.Sleeper() {
         @Override
         public void sleep(Duration duration) {
-            throw new AssertionError("an append must not sleep");
+            assertThat(isInTask).as("an append must not sleep").isTrue();
+            pauses++;
         }
 
         @Override
@@ -74,12 +80,39 @@ final class BackgroundSealTest {
         faults.fail(StoreCall::isWrite);
         runTasks();
         faults.heal();
+        assertThat(pauses).isZero();
         assertThat(env.head(0).offsets().sealed()).isZero();
 
         append(TailWriter.SEAL_LENGTH);
         runTasks();
 
         assertThat(env.head(0).tail()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            value = StoreCall.CallType.class,
+            names = {"PUT", "UPDATE"})
+    void throttledSealIsRepeatedWithoutAnotherAppend(StoreCall.CallType throttled) {
+        append(TailWriter.SEAL_LENGTH);
+        faults.withCause(Kind.THROTTLED).fail(call -> call.kind() == throttled && pauses < 3);
+
+        runTasks();
+
+        assertThat(pauses).isEqualTo(3);
+        assertThat(env.head(0).tail()).isEmpty();
+        assertThat(TopicEnvironment.readFrom(env.process(), 0, 0)).hasSize(TailWriter.SEAL_LENGTH);
+    }
+
+    @Test
+    void sealThatIsAlwaysThrottledGivesUp() {
+        append(TailWriter.SEAL_LENGTH);
+        faults.withCause(Kind.THROTTLED).fail(StoreCall::isWrite);
+
+        runTasks();
+
+        assertThat(pauses).isEqualTo(TailWriter.MAX_THROTTLED_TRIES - 1);
+        assertThat(env.head(0).tail()).hasSize(TailWriter.SEAL_LENGTH);
     }
 
     private void append(int batches) {
@@ -90,7 +123,9 @@ final class BackgroundSealTest {
 
     private void runTasks() {
         while (!tasks.isEmpty()) {
+            isInTask = true;
             tasks.remove().run();
+            isInTask = false;
         }
     }
 }

@@ -5,6 +5,7 @@ import io.tidemark.cluster.ServerRegistry.Server;
 import io.tidemark.server.kafka.cluster.HeartbeatObserver.Verdict;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
+import io.tidemark.store.Backoff;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
@@ -28,6 +29,7 @@ public final class ClusterMembership implements AutoCloseable {
 
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+    private static final Backoff THROTTLED_HEARTBEAT = new Backoff(Duration.ofMillis(100), Duration.ofMillis(400));
 
     /** How long a new server waits for the next heartbeat of the registered servers before it joins them. */
     private static final Duration MAX_FIRST_LOOK = Duration.ofSeconds(5);
@@ -103,7 +105,7 @@ public final class ClusterMembership implements AutoCloseable {
             updateOthers();
             hasJoined = true;
             onChange.run();
-            repeat(shared, HEARTBEAT_INTERVAL, shared.own()::heartbeat, shared.nanoTime());
+            repeat(shared, HEARTBEAT_INTERVAL, () -> heartbeat(shared), shared.nanoTime());
             repeat(shared, CHECK_INTERVAL, this::updateOthers, shared.nanoTime());
             LOG.debug("joined the cluster, nodeId={} host={} port={}", self().id(), address.host(), address.port());
         });
@@ -124,6 +126,27 @@ public final class ClusterMembership implements AutoCloseable {
                         .allMatch(server -> server.isAt(address.host(), address.port()))
                 && shared.nanoTime() - begin < MAX_FIRST_LOOK.toNanos()) {
             shared.environment().sleep(FIRST_LOOK_INTERVAL);
+        }
+    }
+
+    /** Repeats a throttled heartbeat until the next one is due. Three missed ones would cost this server its groups. */
+    private void heartbeat(Membership shared) {
+        long begin = shared.nanoTime();
+        for (int failures = 1; ; failures++) {
+            try {
+                shared.own().heartbeat();
+                return;
+            } catch (StoreUnavailableException e) {
+                if (!StoreUnavailableException.isThrottling(e) || isClosed) {
+                    throw e;
+                }
+                Duration pause = THROTTLED_HEARTBEAT.pause(
+                        failures, shared.environment().storage().random());
+                if (pause.plusNanos(shared.nanoTime() - begin).compareTo(HEARTBEAT_INTERVAL) >= 0) {
+                    throw e;
+                }
+                shared.environment().sleep(pause);
+            }
         }
     }
 

@@ -11,12 +11,14 @@ import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.store.SilencedLogger;
+import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.TopicId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -285,6 +287,29 @@ final class ClusterMembershipTest {
         time.advance(ofSeconds(19));
 
         assertThat(starts).containsExactly(3L, 13L, 16L, 19L);
+    }
+
+    @Test
+    void serverKeepsItsGroupsIfFourOfFiveHeartbeatsAreThrottled() {
+        Server a = join("a");
+        AtomicInteger tries = new AtomicInteger();
+        a.table.withCause(Kind.THROTTLED).fail(call -> isHeartbeat(call) && tries.incrementAndGet() % 5 != 0);
+
+        for (int second = 0; second < 32; second++) {
+            time.advance(ofSeconds(1));
+            assertThat(a.list.isHeartbeatOverdue()).isFalse();
+        }
+        assertThat(tries).hasValue(10 * 5);
+    }
+
+    @Test
+    void serverWhoseHeartbeatsAreAllThrottledBecomesOverdue() {
+        Server a = join("a");
+        a.table.withCause(Kind.THROTTLED).fail(ClusterMembershipTest::isHeartbeat);
+
+        time.advance(ofSeconds(11));
+
+        assertThat(a.list.isHeartbeatOverdue()).isTrue();
     }
 
     @Test
