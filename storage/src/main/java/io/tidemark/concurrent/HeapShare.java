@@ -27,6 +27,8 @@ public enum HeapShare {
     HTTP_UPLOADS(24),
     /** Replies to large HTTP requests that are not sent yet. */
     HTTP_REPLIES(13),
+    /** Batches that wait for the commit interval. If there are more, they are flushed early. */
+    WAITING_BATCHES(32),
     /** The committed offsets of all groups, which Kafka's coordinator keeps in memory. */
     COMMITTED_OFFSETS(6),
     /** Batches that were read for a fetch that is expected. */

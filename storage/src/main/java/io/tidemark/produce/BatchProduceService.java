@@ -36,9 +36,6 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 public final class BatchProduceService {
-    /** Uploads that may run at once. A local disk gets one, so that more requests share an object and its sync. */
-    private static final int MAX_UPLOADS = 3;
-
     private final TopicAndPartitionFinder partitions;
     private final BatchValidator validator;
     private final FlushQueue queue;
@@ -57,7 +54,7 @@ public final class BatchProduceService {
         this.queue = new FlushQueue(
                 new BatchAppendPipeline(objects, partitions, tails, partitionAdder, environment),
                 tails.heads(),
-                objects.isLocal() ? 1 : MAX_UPLOADS,
+                objects.isLocal(),
                 environment);
         this.partitionAdder = partitionAdder;
         this.environment = environment;

@@ -1,5 +1,6 @@
 package io.tidemark.produce;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.record.ResultOrError;
@@ -33,8 +34,17 @@ import org.slf4j.LoggerFactory;
  * a function needs. The requests of an {@link IntervalWriter} bring the threads for their flushes.
  */
 final class FlushQueue implements FlushSchedule.Queue {
-    /** A flush takes at most this many bytes, or one larger batch. If so many bytes wait, they are flushed at once. */
+    /** A flush takes at most this many bytes, or one larger batch. */
     static final int MAX_FLUSH_BYTES = 8 << 20;
+
+    /** If so many bytes wait, all are due. Each such early flush costs an update of each busy partition. */
+    static final long MAX_WAITING_BYTES = Math.max(MAX_FLUSH_BYTES, HeapShare.WAITING_BATCHES.bytes());
+
+    /** Uploads that may run at once. If none is free, more requests share the next object. */
+    private static final int MAX_UPLOADS = 3;
+
+    /** The same while a whole object waits. It could not grow by waiting. */
+    private static final int MAX_FULL_UPLOADS = 8;
 
     /** The order of the partitions in an object. A merge reads neighbouring partitions with one request. */
     private static final Comparator<PartitionId> OBJECT_ORDER =
@@ -44,7 +54,7 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     private final BatchAppendPipeline pipeline;
     private final PartitionHeadStore heads;
-    private final int maxUploads;
+    private final boolean isLocal;
     private final RuntimeEnvironment environment;
     private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer();
 
@@ -67,10 +77,12 @@ final class FlushQueue implements FlushSchedule.Queue {
      */
     private record Caller(QueuedRequest request, CompletableFuture<Boolean> turn) {}
 
-    FlushQueue(BatchAppendPipeline pipeline, PartitionHeadStore heads, int maxUploads, RuntimeEnvironment environment) {
+    /** @param isLocal whether objects are on a local disk. It gets one upload, so that more requests share a sync. */
+    FlushQueue(
+            BatchAppendPipeline pipeline, PartitionHeadStore heads, boolean isLocal, RuntimeEnvironment environment) {
         this.pipeline = pipeline;
         this.heads = heads;
-        this.maxUploads = maxUploads;
+        this.isLocal = isLocal;
         this.environment = environment;
     }
 
@@ -130,7 +142,11 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     @Override
     public synchronized boolean makeAllDueExcept(Set<PartitionId> skipped) {
-        waiting.keySet().stream().filter(id -> !skipped.contains(id)).forEach(due::add);
+        // If the batches need several objects, each gets neighbouring partitions. A merge then reads fewer objects.
+        waiting.keySet().stream()
+                .filter(id -> !skipped.contains(id))
+                .sorted(OBJECT_ORDER)
+                .forEach(due::add);
         return !waiting.isEmpty();
     }
 
@@ -187,12 +203,19 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     /** If this returns true, some thread must call {@link #flush}. */
     private synchronized boolean reserveUpload() {
-        if (isStarting || uploads == maxUploads || (due.isEmpty() && waitingBytes < MAX_FLUSH_BYTES)) {
+        if (isStarting || uploads >= maxUploads() || (due.isEmpty() && waitingBytes < MAX_WAITING_BYTES)) {
             return false;
         }
         isStarting = true;
         uploads++;
         return true;
+    }
+
+    private synchronized int maxUploads() {
+        if (isLocal) {
+            return 1;
+        }
+        return waitingBytes >= MAX_FLUSH_BYTES ? MAX_FULL_UPLOADS : MAX_UPLOADS;
     }
 
     private void flush() {
@@ -211,16 +234,15 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     /** Removes the batches of the next flush from the queue. Returns them by partition, in the order of the object. */
     private synchronized List<List<Entry>> take() {
-        Set<PartitionId> candidates = new LinkedHashSet<>(due);
-        if (waitingBytes >= MAX_FLUSH_BYTES) {
-            candidates.addAll(waiting.keySet());
+        if (waitingBytes >= MAX_WAITING_BYTES) {
+            makeAllDueExcept(Set.of());
         }
         Map<PartitionId, List<Entry>> taken = new TreeMap<>(OBJECT_ORDER);
         long sizeBytes = 0;
-        for (PartitionId partition : candidates) {
+        for (PartitionId partition : List.copyOf(due)) {
             Deque<Entry> entries =
                     Optional.ofNullable(waiting.remove(partition)).orElseThrow();
-            boolean wasDue = due.remove(partition);
+            due.remove(partition);
             while (!entries.isEmpty()
                     && (sizeBytes == 0 || sizeBytes + entries.getFirst().batch().sizeBytes() <= MAX_FLUSH_BYTES)) {
                 Entry next = entries.removeFirst();
@@ -231,9 +253,7 @@ final class FlushQueue implements FlushSchedule.Queue {
             if (!entries.isEmpty()) {
                 // The flush is full. The rest goes to the end, so that one busy partition cannot starve the others.
                 waiting.put(partition, entries);
-                if (wasDue) {
-                    due.add(partition);
-                }
+                due.add(partition);
                 break;
             }
         }

@@ -39,9 +39,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -202,16 +204,62 @@ final class IntervalWriterTest {
     }
 
     @Test
-    void eightMebibytesAreFlushedAtOnceWithAtMostThreeUploads() throws InterruptedException {
+    void batchesWaitUntilTheyFillTheirShareOfTheHeapAndThenAllAreFlushed() throws InterruptedException {
         Bytes batch = kibibytes(500);
+        int fitting = (int) ((FlushQueue.MAX_WAITING_BYTES - 1) / batch.size());
         server.run(() -> {
             server.becomeBusy();
-            IntStream.range(0, 5 * 16).forEach(i -> send("c" + i, i % 3, batch));
-            server.time.sleep(UPLOAD.dividedBy(2));
+            IntStream.range(0, fitting).forEach(i -> send("c" + i, i % 3, batch));
+            server.time.sleep(Duration.ofMillis(1));
+            assertThat(server.uploads()).isEqualTo(1);
 
-            assertThat(server.uploads()).isEqualTo(1 + 3);
+            send("last", 0, batch);
+            server.time.sleep(UPLOAD.multipliedBy(3));
+
+            assertThat(IntStream.range(0, 3)
+                            .mapToLong(partition ->
+                                    server.env.head(partition).offsets().high())
+                            .sum())
+                    .isEqualTo(1 + fitting + 1);
         });
-        assertThat(server.uploads()).isEqualTo(1 + 5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3", "16, 8"})
+    void threeUploadsRunAtOnceAndEightIfTheirObjectsAreFull(int batchesAtOnce, int uploads)
+            throws InterruptedException {
+        SimulatedServer eager = new SimulatedServer(1, Duration.ZERO);
+        Bytes batch = kibibytes(500);
+        eager.run(() -> {
+            for (int i = 0; i < 10; i++) {
+                for (int j = 0; j < batchesAtOnce; j++) {
+                    var unused = eager.send(i + "-" + j, 0, batch);
+                }
+                eager.time.sleep(Duration.ofMillis(1));
+            }
+
+            assertThat(eager.uploads()).isEqualTo(uploads);
+        });
+    }
+
+    @Test
+    void objectsOfAnIntervalHoldNeighbouringPartitions() throws InterruptedException {
+        SimulatedServer wide = new SimulatedServer(20, INTERVAL);
+        Bytes batch = kibibytes(500);
+        wide.run(() -> {
+            wide.becomeBusy();
+            for (int partition = 19; partition > 0; partition--) {
+                var unused = wide.send("c" + partition, partition, batch);
+            }
+        });
+
+        assertThat(IntStream.range(1, 20)
+                        .boxed()
+                        .collect(Collectors.groupingBy(partition -> ((BatchReference.Run)
+                                        wide.env.head(partition).tail().get(0))
+                                .object()))
+                        .values())
+                .containsExactlyInAnyOrder(IntStream.range(1, 17).boxed().toList(), List.of(17, 18, 19));
     }
 
     @ParameterizedTest
