@@ -9,7 +9,6 @@ import io.tidemark.benchmarks.bill.Tally.Counts;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
-import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.groups.LagMonitor;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -43,6 +42,9 @@ final class Trial implements AutoCloseable {
     private static final Duration WARM_UP = Duration.ofSeconds(6);
 
     private static final Duration WARM_UP_WITHOUT_READERS = Duration.ofSeconds(2);
+
+    /** After so many intervals, the first probe of each connection is over, or has released it. */
+    private static final int WARM_UP_INTERVALS = 20;
 
     /** A run that fell behind measures again, because the machine may have been busy only for a moment. */
     private static final int MAX_WINDOWS = 3;
@@ -100,7 +102,8 @@ final class Trial implements AutoCloseable {
         BrokerSettings shared = new BrokerSettings(
                 false, TidemarkSettings.DEFAULT.maxTransactionTimeout(), Map.of(), false, Optional.of(address));
         Result result;
-        try (KafkaServer server = KafkaServer.start(address, tidemark, "bill", shared, SystemEnvironment.create())) {
+        try (KafkaServer server =
+                KafkaServer.start(address, tidemark, "bill", shared, new SlowServerEnvironment(time))) {
             Clients clients = new Clients(workload, server.bootstrapServers(), time, tally);
             try {
                 clients.startConsumers();
@@ -109,7 +112,7 @@ final class Trial implements AutoCloseable {
                 await(
                         "a record is acknowledged",
                         () -> workload.producers() == 0 || tally.counts().acknowledged() > 0);
-                time.sleep(workload.isUnpaced() ? WARM_UP_WITHOUT_READERS : WARM_UP);
+                time.sleep(warmUp());
                 result = measure(server);
                 for (int tries = 1; tries < MAX_WINDOWS && !doubts.isEmpty(); tries++) {
                     result = measure(server);
@@ -127,12 +130,17 @@ final class Trial implements AutoCloseable {
         return result;
     }
 
+    private Duration warmUp() {
+        Duration least = workload.isUnpaced() ? WARM_UP_WITHOUT_READERS : WARM_UP;
+        Duration probed = interval.multipliedBy(workload.producers() == 0 ? 0 : WARM_UP_INTERVALS);
+        return probed.compareTo(least) > 0 ? probed : least;
+    }
+
     private Tidemark newProcess() {
         TidemarkSettings usual = TidemarkSettings.DEFAULT;
-        // The interval is a real timer. All else follows the clock of the environment.
         TidemarkSettings settings = new TidemarkSettings(
                         usual.maintenance(), usual.maxTransactionTimeout(), CACHE_BYTES, /* sealsInBackground= */ true)
-                .withCommitInterval(time.real(interval));
+                .withCommitInterval(interval);
         RuntimeEnvironment environment =
                 new RuntimeEnvironment(time.withZone(ZoneOffset.UTC), new SecureRandom(), time::sleep, threads);
         return new Tidemark(stores.objects(), stores.items(), environment, settings);
