@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Prints what Kafka traffic costs on AWS, by cause. Real clients use a real server. Its stores are in memory, count
-# their requests, and answer as slowly as AWS. All workloads take about 40 minutes. docs/cost.md explains the method.
+# their requests, and answer as slowly as AWS. All workloads take more than an hour. docs/cost.md explains the method.
 # usage: benchmarks/aws-bill.sh [--interval MS,…] [--slow-motion FACTOR] [WORKLOAD…]
 #   --interval     the commit intervals (default 250,1000)
 #   --slow-motion  multiplies all delays, intervals and client timers (the default depends on the workload)
-#   WORKLOAD       1 to 5, get-1, get-4, bulk-5, bulk-1, commit-each, rdkafka-2, rdkafka-3, rdkafka-idempotent-2 or
-#                  rdkafka-idempotent-3 (default all)
+#   WORKLOAD       1 to 5, get-1, get-4, get-work, shared-2, shared-8, shared-32, lists, bulk-gzip, bulk-5, bulk-1,
+#                  commit-each, rdkafka-2, rdkafka-3, rdkafka-idempotent-2, rdkafka-idempotent-3 or rdkafka-wide
+#                  (default all)
 set -euo pipefail
 
 # The build takes minutes, so the help comes before it.

@@ -42,8 +42,9 @@ public final class AwsBill implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "WORKLOAD",
-            description = "1 to 5, get-1, get-4, bulk-5, bulk-1, commit-each, rdkafka-2, rdkafka-3,"
-                    + " rdkafka-idempotent-2 or rdkafka-idempotent-3 (default all)")
+            description = "1 to 5, get-1, get-4, get-work, shared-2, shared-8, shared-32, lists, bulk-gzip, bulk-5,"
+                    + " bulk-1, commit-each, rdkafka-2, rdkafka-3, rdkafka-idempotent-2, rdkafka-idempotent-3 or"
+                    + " rdkafka-wide (default all)")
     List<String> names = new ArrayList<>();
 
     private boolean hasFallenBehind;

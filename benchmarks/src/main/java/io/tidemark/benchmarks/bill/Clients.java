@@ -13,6 +13,8 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -44,6 +46,8 @@ final class Clients {
             "metadata.max.age.ms", 300_000);
 
     private static final Duration TRANSACTION = Duration.ofMillis(100);
+    private static final Duration WORK = Duration.ofMillis(30);
+    private static final int LIST_RECORDS = 1_000;
     private static final int KEY_BYTES = 8;
 
     /** The backlog of a bulk producer: enough for many full requests, and sent in a moment at the end of the run. */
@@ -97,7 +101,7 @@ final class Clients {
             producers.add(start(this::runLibrdkafka));
             return;
         }
-        for (int i = 0; i < workload.producers(); i++) {
+        for (int i = 0; i < (workload.sender() == Sender.SHARING ? 1 : workload.producers()); i++) {
             int number = i;
             producers.add(start(() -> produce(number)));
         }
@@ -163,6 +167,7 @@ final class Clients {
         switch (workload.sender()) {
             case TRANSACTIONS, COMMITTING_EACH -> config.put("transactional.id", "producer-" + number);
             case BULK -> config.put("buffer.memory", BULK_BUFFER_BYTES);
+            case BULK_GZIP -> config.putAll(Map.of("buffer.memory", BULK_BUFFER_BYTES, "compression.type", "gzip"));
             case BULK_ONE_IN_FLIGHT ->
                 config.putAll(Map.of("buffer.memory", BULK_BUFFER_BYTES, "max.in.flight.requests.per.connection", 1));
             default -> {}
@@ -173,7 +178,13 @@ final class Clients {
             if (config.containsKey("transactional.id")) {
                 producer.initTransactions();
             }
+            List<Thread> sharing = IntStream.range(1, workload.sender() == Sender.SHARING ? workload.producers() : 1)
+                    .mapToObj(thread -> start(() -> new JavaProducer(producer, thread).run()))
+                    .toList();
             new JavaProducer(producer, number).run();
+            for (Thread thread : sharing) {
+                thread.join();
+            }
         }
     }
 
@@ -196,8 +207,18 @@ final class Clients {
             }
             while (isProducing) {
                 switch (workload.sender()) {
-                    case WAITING -> send().get();
-                    case BULK, BULK_ONE_IN_FLIGHT -> {
+                    case WAITING, SHARING -> send().get();
+                    case WAITING_AND_WORKING -> {
+                        send().get();
+                        time.sleep(WORK);
+                    }
+                    case LISTS -> {
+                        for (Future<RecordMetadata> answer :
+                                Stream.generate(this::send).limit(LIST_RECORDS).toList()) {
+                            answer.get();
+                        }
+                    }
+                    case BULK, BULK_GZIP, BULK_ONE_IN_FLIGHT -> {
                         Future<?> unused = send(new ProducerRecord<>(TOPIC, value));
                     }
                     case COMMITTING_EACH -> {

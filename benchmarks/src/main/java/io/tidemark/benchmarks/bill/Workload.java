@@ -32,6 +32,12 @@ record Workload(
             new Workload("5", Sender.STEADY, 0, 0, 200, new Readers(10, 1), Duration.ofSeconds(60), 1),
             new Workload("get-1", Sender.WAITING, 1, 0, 6, NOBODY, SHORT, 4),
             new Workload("get-4", Sender.WAITING, 4, 0, 6, NOBODY, SHORT, 4),
+            new Workload("get-work", Sender.WAITING_AND_WORKING, 1, 0, 6, NOBODY, USUAL, 2),
+            new Workload("shared-2", Sender.SHARING, 2, 0, 6, NOBODY, USUAL, 4),
+            new Workload("shared-8", Sender.SHARING, 8, 0, 6, NOBODY, USUAL, 4),
+            new Workload("shared-32", Sender.SHARING, 32, 0, 6, NOBODY, USUAL, 4),
+            new Workload("lists", Sender.LISTS, 1, 0, 6, NOBODY, USUAL, 4),
+            new Workload("bulk-gzip", Sender.BULK_GZIP, 1, 0, 6, NOBODY, SHORT, 4),
             new Workload("bulk-5", Sender.BULK, 1, 0, 1, NOBODY, SHORT, 4),
             new Workload("bulk-1", Sender.BULK_ONE_IN_FLIGHT, 1, 0, 1, NOBODY, SHORT, 4),
             new Workload("commit-each", Sender.COMMITTING_EACH, 1, 0, 6, NOBODY, SHORT, 4),
@@ -39,7 +45,9 @@ record Workload(
             new Workload("rdkafka-3", Sender.LIBRDKAFKA, 10, 5_000, 100, new Readers(3, 2), USUAL, 8),
             new Workload("rdkafka-idempotent-2", Sender.IDEMPOTENT_LIBRDKAFKA, 10, 1_000, 24, ONE_GROUP, USUAL, 3),
             new Workload(
-                    "rdkafka-idempotent-3", Sender.IDEMPOTENT_LIBRDKAFKA, 10, 5_000, 100, new Readers(3, 2), USUAL, 8));
+                    "rdkafka-idempotent-3", Sender.IDEMPOTENT_LIBRDKAFKA, 10, 5_000, 100, new Readers(3, 2), USUAL, 8),
+            new Workload(
+                    "rdkafka-wide", Sender.IDEMPOTENT_LIBRDKAFKA, 1, 300, 200, ONE_GROUP, Duration.ofSeconds(64), 2));
 
     /** How a producer sends. */
     enum Sender {
@@ -49,8 +57,15 @@ record Workload(
         TRANSACTIONS,
         /** Calls {@code send().get()} in a loop. */
         WAITING,
+        /** The same, with 30 ms of work after each record. */
+        WAITING_AND_WORKING,
+        /** Like {@link #WAITING}, but the workload's producers are threads that share one client. */
+        SHARING,
+        /** Sends 1,000 records, and waits for all of them. */
+        LISTS,
         /** Sends records without keys as fast as it can. */
         BULK,
+        BULK_GZIP,
         BULK_ONE_IN_FLIGHT,
         /** Commits a transaction for each record. */
         COMMITTING_EACH,
@@ -63,7 +78,11 @@ record Workload(
     record Readers(int groups, int members) {}
 
     int recordBytes() {
-        return name.equals("1") ? 500 : 1_000;
+        return switch (name) {
+            case "1" -> 500;
+            case "lists", "rdkafka-wide" -> 100;
+            default -> 1_000;
+        };
     }
 
     /** Returns whether the producers send again as soon as they can, so that the server decides their rate. */
