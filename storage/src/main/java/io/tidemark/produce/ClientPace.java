@@ -51,6 +51,7 @@ final class ClientPace {
     private int unanswered;
     private int unansweredAtLastArrival;
     private int promptInARow;
+    private boolean followsAnswer;
     private Optional<Instant> lastAnswer = Optional.empty();
 
     /** Whether the client has never had several partitions in a request, nor more requests than a window. */
@@ -59,6 +60,7 @@ final class ClientPace {
     private final BitSet partitionsInCycle = new BitSet(0);
     private int partitionsInLastCycle;
     private long cycle;
+    private long fullWindowTick = Long.MIN_VALUE;
 
     /**
      * What is known about a request when it arrives.
@@ -89,9 +91,10 @@ final class ClientPace {
      */
     Arrival arrived(Instant now, boolean wantsAnswer, Optional<Instant> otherAnswer, Duration promptWindow) {
         Instant since = now.minus(promptWindow);
+        followsAnswer = lastAnswer.filter(at -> !at.isBefore(since)).isPresent();
         boolean isPrompt = wantsAnswer
                 && unanswered == 0
-                && (lastAnswer.filter(at -> !at.isBefore(since)).isPresent()
+                && (followsAnswer
                         || otherAnswer.filter(at -> !at.isBefore(since)).isPresent());
         boolean isExempt = isPrompt && promptInARow == PROMPT_SERIES;
         promptInARow = isPrompt ? Math.min(promptInARow + 1, PROMPT_SERIES) : 0;
@@ -113,6 +116,7 @@ final class ClientPace {
             request.bytes().keySet().forEach(this::countPartition);
         }
         if (!isNarrow || unanswered == FULL_WINDOW_REQUESTS) {
+            fullWindowTick = probe.tick();
             probe.setGrowsSlowly(isNarrow && partitionCount() > 2 * FULL_WINDOW_REQUESTS);
         }
     }
@@ -178,7 +182,9 @@ final class ClientPace {
      * clients. A narrow client, like librdkafka with idempotence, gets only five partitions written by a flush.
      */
     int flushesOfNarrowWindow() {
-        if (!isNarrow || unanswered < FULL_WINDOW_REQUESTS) {
+        // With Nagle's algorithm, four requests can wait in the client's socket until the first one is answered.
+        boolean beginsFullWindow = followsAnswer && fullWindowTick >= probe.tick() - 1;
+        if (!isNarrow || (unanswered < FULL_WINDOW_REQUESTS && !beginsFullWindow)) {
             return 1;
         }
         long flushes =

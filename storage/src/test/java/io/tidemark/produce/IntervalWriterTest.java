@@ -155,6 +155,27 @@ final class IntervalWriterTest {
         assertThat(server.writer.earlyRequests(EarlyFlushCause.PROBE)).isPositive();
     }
 
+    /** Nagle's algorithm lets only the first request of librdkafka's next window through. */
+    @Test
+    void narrowClientOnManyPartitionsGetsAnEarlyFlushBeforeItsWindowIsFullAgain() throws InterruptedException {
+        SimulatedServer wide = new SimulatedServer(20, Duration.ofSeconds(1));
+        wide.run(() -> {
+            for (int first = 0; first < 20; first += 5) {
+                IntStream.range(first, first + 5)
+                        .mapToObj(partition -> wide.send("a", partition, plain("v", 1)))
+                        .toList()
+                        .forEach(wide::await);
+            }
+            long before = wide.writer.earlyRequests(EarlyFlushCause.NARROW);
+            Instant sent = wide.env.now();
+
+            value(wide.await(wide.send("a", 0, plain("v", 1))));
+
+            assertThat(wide.writer.earlyRequests(EarlyFlushCause.NARROW)).isEqualTo(before + 1);
+            assertThat(Duration.between(sent, wide.env.now())).isLessThan(UPLOAD.plusMillis(335));
+        });
+    }
+
     @Test
     void clockThatJumpsDelaysNoAnswer() throws InterruptedException {
         server.run(() -> {
