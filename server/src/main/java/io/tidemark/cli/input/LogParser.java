@@ -37,6 +37,8 @@ final class LogParser implements RecordParser {
     private long timestampMs;
     private boolean isInBadRow;
     private boolean hasSeenKey;
+    private long bannerStart;
+    private String firstOfBanner = "";
     private long bannerLines;
     private long joinedLines;
     private long headerLines;
@@ -144,7 +146,11 @@ final class LogParser implements RecordParser {
             linesOfBadRows++;
             return;
         }
-        if (number - timeLine > MAX_JOINED_LINES && options.otherTimes.isEmpty()) {
+        if (timeLine == 0 && bannerLines == 0) {
+            bannerStart = number;
+            firstOfBanner = InputException.quote(line);
+        }
+        if (number - (timeLine == 0 ? bannerStart : timeLine) > MAX_JOINED_LINES && options.otherTimes.isEmpty()) {
             throw timeLine == 0
                     ? noTime()
                     : new InputException(
@@ -173,19 +179,14 @@ final class LogParser implements RecordParser {
                 .filter(line -> !layout.isHeader(line, true))
                 .limit(LINES_FOR_ADVICE)
                 .toList();
-        String first = InputException.quote(value.substring(0, Math.min(value.length(), 100))
-                .lines()
-                .findFirst()
-                .orElse(""));
         String cause = options.timeRegex.isPresent()
-                ? " does not fit --time-regex, and no line after it does."
-                : " does not begin with a time, and no line after it does.";
+                ? " does not fit --time-regex, nor do the next lines."
+                : " does not begin with a time, nor do the next lines.";
         String advice = TimeAdvice.forLines(lines, times.spellings())
                 .map(option -> " Give " + option + ".")
                 .orElse(" Say where it is with --time-regex, and how it is written with --time-format. If the lines"
                         + " have no time, give --time now.");
-        return new InputException(
-                lastLine - value.chars().filter(character -> character == '\n').count(), first + cause + advice);
+        return new InputException(bannerStart, firstOfBanner + cause + advice);
     }
 
     private void finishRecord(Consumer<InputRecord> records) {

@@ -148,6 +148,15 @@ class TimesInContextTest {
         assertThat(load("a.log", content, "--other-times=join").values()).containsExactly(content.strip());
     }
 
+    @Test
+    void bannerBelowALongHeaderIsLoadedOrNamed() {
+        String start = "# a\n".repeat(1_500) + "banner\n";
+
+        assertThat(load("a.log", start + "2024-03-09 08:15:02 a\n").values())
+                .containsExactly("banner\n2024-03-09 08:15:02 a");
+        assertThatThrownBy(() -> load("a.log", start)).hasMessageContaining("line 1501: \"banner\"");
+    }
+
     private static String night(String times) {
         return Stream.of(times.split(" ", -1))
                 .map(time -> "2024-10-27 " + time + "\n")
