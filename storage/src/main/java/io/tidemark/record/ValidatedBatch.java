@@ -7,7 +7,7 @@ import java.util.Optional;
  * real base offset is known only after the append. Readers write the real base offset into the header.
  *
  * @param bytes the record batch (format 2), with the correct maximum timestamp in its header
- * @param uncompressedSizeBytes the size that the batch would have without compression
+ * @param uncompressedSizeBytes the size of the batch that the producer has sent, without compression
  * @param recordCount number of records, at least 1. The batch gets the same number of offsets.
  * @param minTimestampMs the smallest record timestamp; a negative one counts as -1
  * @param maxTimestampMs the largest record timestamp, or -1 if all timestamps are negative

@@ -30,7 +30,11 @@ class BatchRecompressionTest {
         assertThat(stored.producer()).contains(new ProducerIdAndSequence(9, (short) 2, 40));
         assertThat(stored.transactional()).isTrue();
         assertThat(stored.maxTimestampMs()).isEqualTo(300);
-        assertThat(lenient().storedIn(target).accepts(stored.bytes())).isEqualTo(stored);
+        assertThat(lenient().storedIn(target).accepts(stored.bytes()))
+                .usingRecursiveComparison()
+                .withEqualsForType(Bytes::equals, Bytes.class)
+                .ignoringFields("uncompressedSizeBytes")
+                .isEqualTo(stored);
     }
 
     @Test
