@@ -17,6 +17,7 @@ class TopicCreationMatchesKafkaIT {
     private static final AtomicInteger TOPICS = new AtomicInteger();
 
     private final KafkaAndTidemarkLog both = new KafkaAndTidemarkLog(stores());
+    private final String suffix = "-%05d".formatted(TOPICS.incrementAndGet());
 
     @Tag("D93")
     @ParameterizedTest
@@ -97,18 +98,18 @@ class TopicCreationMatchesKafkaIT {
     @Tag("D93")
     @Test
     void topicNameLongerThan249CharactersIsRejected() {
-        assertThat(both.createTopic("n".repeat(250), 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
-        assertThat(both.createTopic("n".repeat(249), 1, Map.of())).isEqualTo(Errors.NONE);
+        assertThat(both.createTopic(unique("n".repeat(244)), 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+        assertThat(both.createTopic(unique("n".repeat(243)), 1, Map.of())).isEqualTo(Errors.NONE);
     }
 
     @Tag("D93")
     @Test
     void topicNameThatDiffersFromAnotherOnlyInDotVersusUnderscoreIsRejected() {
-        assertThat(both.createTopic("collides.with_me", 1, Map.of())).isEqualTo(Errors.NONE);
+        assertThat(both.createTopic(unique("collides.with_me"), 1, Map.of())).isEqualTo(Errors.NONE);
         for (String other : List.of("collides_with.me", "collides.with.me", "collides_with_me")) {
-            assertThat(both.createTopic(other, 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
+            assertThat(both.createTopic(unique(other), 1, Map.of())).isEqualTo(Errors.INVALID_TOPIC_EXCEPTION);
         }
-        assertThat(both.createTopic("collides.with-me", 1, Map.of())).isEqualTo(Errors.NONE);
+        assertThat(both.createTopic(unique("collides.with-me"), 1, Map.of())).isEqualTo(Errors.NONE);
     }
 
     @Tag("D93")
@@ -116,18 +117,23 @@ class TopicCreationMatchesKafkaIT {
     void partitionCountMustBePositiveOrMinusOneForTheDefault() {
         assertThat(both.createTopic("no-partitions", 0, Map.of())).isEqualTo(Errors.INVALID_PARTITIONS);
         assertThat(both.createTopic("no-partitions", -2, Map.of())).isEqualTo(Errors.INVALID_PARTITIONS);
-        assertThat(both.createTopic("default-partitions", -1, Map.of())).isEqualTo(Errors.NONE);
+        assertThat(both.createTopic(unique("default-partitions"), -1, Map.of())).isEqualTo(Errors.NONE);
     }
 
     @Tag("D93")
     @Test
     void existingTopicNameIsRejected() {
-        assertThat(both.createTopic("once-only", 1, Map.of())).isEqualTo(Errors.NONE);
-        assertThat(both.createTopic("once-only", 3, Map.of())).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
+        assertThat(both.createTopic(unique("once-only"), 1, Map.of())).isEqualTo(Errors.NONE);
+        assertThat(both.createTopic(unique("once-only"), 3, Map.of())).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
     }
 
     private Errors create(String prefix, Map<String, String> configs) {
         return both.createTopic(prefix + "-" + TOPICS.incrementAndGet(), 1, configs);
+    }
+
+    /** Adds six characters to a name, because the subclasses of this test use the same broker. */
+    private String unique(String name) {
+        return name + suffix;
     }
 
     /** Returns new stores for Tidemark. A subclass overrides this method to run the tests over the network. */
