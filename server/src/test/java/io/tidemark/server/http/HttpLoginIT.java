@@ -146,9 +146,9 @@ class HttpLoginIT {
                 () -> stranger.with("Authorization", "Bearer " + secure.issuer().token("brief", Duration.ofSeconds(3))),
                 fresh -> fresh.get("topics").statusCode() == 200);
 
-        assertThat(ConditionWaiter.until(() -> client.get("topics"), answer -> answer.statusCode() != 200)
-                        .body())
-                .contains("the token has expired");
+        // The first refusal has another text if the token expires during that request.
+        ConditionWaiter.holds("the token is refused", () -> client.get("topics").statusCode() == 401);
+        assertThat(client.get("topics").body()).contains("the token has expired");
     }
 
     @ParameterizedTest
