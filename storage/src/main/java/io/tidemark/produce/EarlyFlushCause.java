@@ -9,5 +9,7 @@ public enum EarlyFlushCause {
     /** The client sends one partition in a request, and has many more partitions than requests in flight. */
     NARROW,
     /** The client is being probed, or a probe has shown that waiting slows it. */
-    PROBE
+    PROBE,
+    /** The request writes to a topic whose config forbids waiting. */
+    IMMEDIATE
 }

@@ -127,14 +127,14 @@ final class FlushSchedule {
         });
         if (!waits) {
             if (timing.hasInterval() && request.arrival.isExempt()) {
-                count(EarlyFlushCause.PROMPT);
+                count(request, EarlyFlushCause.PROMPT);
             }
             client.release().forEach(queue::makeDue);
         } else if (client.isBulk(batches)) {
-            count(EarlyFlushCause.BULK);
+            count(request, EarlyFlushCause.BULK);
             flushBulk(client.release());
         } else if (isIntervalRunning) {
-            planEarlyFlush(client);
+            planEarlyFlush(request);
         } else {
             queue.makeAllDueExcept(Set.of());
             beginInterval();
@@ -152,13 +152,14 @@ final class FlushSchedule {
         }
     }
 
-    private void planEarlyFlush(ClientPace client) {
+    private void planEarlyFlush(Request request) {
+        ClientPace client = request.client;
         int narrow = client.flushesOfNarrowWindow();
         int flushes = Math.max(narrow, client.probe().flushesPerInterval());
         if (flushes == 1) {
             return;
         }
-        count(flushes == narrow ? EarlyFlushCause.NARROW : EarlyFlushCause.PROBE);
+        count(request, flushes == narrow ? EarlyFlushCause.NARROW : EarlyFlushCause.PROBE);
         long intervalMs = timing.interval().toMillis();
         if (intervalMs < MIN_WAIT_MS * flushes) {
             client.release().forEach(queue::makeDue);
@@ -224,8 +225,12 @@ final class FlushSchedule {
         queue.makeAllDueExcept(Set.of());
     }
 
-    private void count(EarlyFlushCause cause) {
+    void count(Request request, EarlyFlushCause cause) {
         earlyRequests.merge(cause, 1L, Long::sum);
+        // A refused request has no records, and causes no write.
+        if (request.records > 0) {
+            request.sender.onEarlyFlush().accept(cause);
+        }
     }
 
     long earlyRequests(EarlyFlushCause cause) {

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -58,8 +59,17 @@ public final class IntervalWriter {
      * The sender of a request.
      *
      * @param wantsAnswer false for {@code acks=0}
+     * @param onEarlyFlush is told if the request does not wait for the whole interval. It must not block.
      */
-    public record Sender(String connectionId, Optional<String> transactionalId, boolean wantsAnswer) {}
+    public record Sender(
+            String connectionId,
+            Optional<String> transactionalId,
+            boolean wantsAnswer,
+            Consumer<EarlyFlushCause> onEarlyFlush) {
+        public Sender(String connectionId, Optional<String> transactionalId, boolean wantsAnswer) {
+            this(connectionId, transactionalId, wantsAnswer, cause -> {});
+        }
+    }
 
     private record Received(
             Sender sender,
@@ -202,6 +212,9 @@ public final class IntervalWriter {
         synchronized (this) {
             queue.add(request, Optional.of(received.sender().connectionId()));
             schedule.queued(received.scheduled(), sizes(request), isUrgent);
+            if (isUrgent && hasImmediateTopic(request)) {
+                schedule.count(received.scheduled(), EarlyFlushCause.IMMEDIATE);
+            }
         }
         CompletableFuture<?> unused = request.results().whenComplete((results, failure) -> {
             if (failure == null) {

@@ -346,6 +346,7 @@ final class IntervalWriterTest {
             assertThat(Duration.between(sent, server.env.now())).isEqualTo(UPLOAD);
             assertThat(server.values(1)).containsExactly("earlier.0");
             assertThat(server.values(2)).isEmpty();
+            assertThat(server.earlyFlushes).containsExactly("a IMMEDIATE");
         });
     }
 

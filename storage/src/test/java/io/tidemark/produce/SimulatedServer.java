@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A process with an {@link IntervalWriter}, in simulated time. An upload takes as long as on AWS; other calls take no time. */
 final class SimulatedServer {
@@ -32,6 +33,9 @@ final class SimulatedServer {
     final FaultInjector calls;
     final Tidemark tidemark;
     final IntervalWriter writer;
+
+    /** The connection and the cause of each request that did not wait. */
+    final List<String> earlyFlushes = new CopyOnWriteArrayList<>();
 
     SimulatedServer(int partitions, Duration interval) {
         this.env = TopicEnvironment.inMemory(partitions);
@@ -59,7 +63,13 @@ final class SimulatedServer {
                 .mapToInt(batch -> batch.batch().size())
                 .sum();
         return writer.produce(
-                new IntervalWriter.Sender(connection, request.transactionalId(), true), sizeBytes, () -> request);
+                new IntervalWriter.Sender(
+                        connection,
+                        request.transactionalId(),
+                        true,
+                        cause -> earlyFlushes.add(connection + " " + cause)),
+                sizeBytes,
+                () -> request);
     }
 
     CompletableFuture<ResultOrError<BatchAppendResult>> send(String connection, int partition, Bytes batch) {
