@@ -124,6 +124,7 @@ resource "aws_ecs_task_definition" "server" {
         KAFKA_PORT            = tostring(local.kafka_port)
         HTTP_PORT             = tostring(local.http_port)
         COMMIT_INTERVAL       = "${var.server.commit_interval_ms}ms"
+        TIDEMARK_RACK         = "ecs"
         TLS_CERTIFICATE       = var.server.certificate
       } : { name = name, value = value }]
       # ECS reads the key when it starts a task. Terraform knows only its name.

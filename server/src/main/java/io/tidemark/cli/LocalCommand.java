@@ -104,6 +104,9 @@ final class LocalCommand implements Callable<Integer> {
                     + " so they find the servers when all addresses have changed. Needs --table and --advertise")
     Optional<InetSocketAddress> bootstrapAddress = Optional.empty();
 
+    @Mixin
+    RackOption rack;
+
     @Option(
             names = "--maintenance-interval",
             paramLabel = "SECONDS",
@@ -173,7 +176,7 @@ final class LocalCommand implements Callable<Integer> {
                             "there are no logins: everybody who can reach {} can read and write all data",
                             options.access().host());
         }
-        LocalServer server = LocalServer.start(options);
+        LocalServer server = LocalServer.start(rack.applyTo(options, System.getenv()));
         Runtime.getRuntime().addShutdownHook(new Thread(server::close, "stop"));
         server.onBroken(LocalCommand::exitBroken);
         String ready = String.format(

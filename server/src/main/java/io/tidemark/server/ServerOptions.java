@@ -21,6 +21,7 @@ import java.util.function.Consumer;
  * @param kafkaPort the port for Kafka clients; 0 for any free port; absent if the user has not chosen one
  * @param advertised the Kafka address to advertise, like {@code advertised.listeners}; defaults to the bind address
  * @param bootstrapAddress a name that leads to any running server of these stores
+ * @param rack the zone of this server, which Kafka clients see as its rack
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions
  * @param maintenanceInterval time between two maintenance runs; absent if maintenance never runs
  * @param commitInterval how long the requests of Kafka producers are collected for one write; absent for the default
@@ -35,6 +36,7 @@ public record ServerOptions(
         StorageBackend location,
         Optional<InetSocketAddress> advertised,
         Optional<InetSocketAddress> bootstrapAddress,
+        Optional<String> rack,
         Duration maxTransactionTimeout,
         Optional<Duration> maintenanceInterval,
         Optional<Duration> commitInterval,
@@ -50,6 +52,7 @@ public record ServerOptions(
             8080,
             OptionalInt.empty(),
             new StorageBackend.Directory(StorageBackend.DEFAULT_DIRECTORY),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             TidemarkSettings.DEFAULT.maxTransactionTimeout(),
@@ -74,7 +77,8 @@ public record ServerOptions(
                 Map.of(),
                 isAlone,
                 advertised,
-                bootstrapAddress);
+                bootstrapAddress,
+                rack);
     }
 
     /** Returns whether only this machine can reach the server. */
@@ -128,6 +132,10 @@ public record ServerOptions(
         return with(copy -> copy.bootstrapAddress = Optional.of(value));
     }
 
+    public ServerOptions withRack(String value) {
+        return with(copy -> copy.rack = Optional.of(value));
+    }
+
     public ServerOptions withMaxTransactionTimeout(Duration value) {
         return with(copy -> copy.maxTransactionTimeout = value);
     }
@@ -173,6 +181,7 @@ public record ServerOptions(
                 copy.location,
                 copy.advertised,
                 copy.bootstrapAddress,
+                copy.rack,
                 copy.maxTransactionTimeout,
                 copy.maintenanceInterval,
                 copy.commitInterval,
@@ -191,6 +200,7 @@ public record ServerOptions(
         StorageBackend location = location();
         Optional<InetSocketAddress> advertised = advertised();
         Optional<InetSocketAddress> bootstrapAddress = bootstrapAddress();
+        Optional<String> rack = rack();
         Duration maxTransactionTimeout = maxTransactionTimeout();
         Optional<Duration> maintenanceInterval = maintenanceInterval();
         Optional<Duration> commitInterval = commitInterval();

@@ -30,6 +30,7 @@ class LocalCommandTest {
                         new StorageBackend.Directory(Path.of(".tidemark")),
                         Optional.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         Duration.ofMinutes(15),
                         Optional.of(Duration.ofSeconds(30)),
                         Optional.empty(),

@@ -36,6 +36,7 @@ public final class ServerRegistry {
      * @param incarnationId identifies the server's process
      * @param heartbeats a counter that grows while the server is alive
      * @param rejoins whether the server registers again if its registration is deleted
+     * @param rack the zone of the server
      */
     public record Server(
             int nodeId,
@@ -44,7 +45,8 @@ public final class ServerRegistry {
             String incarnationId,
             long heartbeats,
             boolean rejoins,
-            Optional<Identity> identity) {
+            Optional<Identity> identity,
+            Optional<String> rack) {
         public boolean isAt(String otherHost, int otherPort) {
             return host.equals(otherHost) && port == otherPort;
         }
@@ -59,11 +61,12 @@ public final class ServerRegistry {
                     item.incarnationId(),
                     item.heartbeats(),
                     item.rejoins(),
-                    identity);
+                    identity,
+                    item.rack());
         }
 
         private Server with(Optional<Identity> current) {
-            return new Server(nodeId, host, port, incarnationId, heartbeats, rejoins, current);
+            return new Server(nodeId, host, port, incarnationId, heartbeats, rejoins, current, rack);
         }
 
         private ServerRegistrationItem item() {
@@ -75,7 +78,8 @@ public final class ServerRegistry {
                     heartbeats,
                     rejoins,
                     identity.map(Identity::login),
-                    identity.map(Identity::certificate));
+                    identity.map(Identity::certificate),
+                    rack);
         }
     }
 
@@ -107,12 +111,13 @@ public final class ServerRegistry {
      *
      * @param incarnationId identifies this server process; a value that was never used before
      */
-    public Server join(String host, int port, String incarnationId) {
+    public Server join(String host, int port, String incarnationId, Optional<String> rack) {
         for (int i = 0; i < MAX_TRIES; i++) {
             List<Server> servers = all();
             Optional<Server> before = find(servers, host, port);
             int nodeId = before.map(Server::nodeId).orElseGet(() -> nextNodeId(servers));
-            Server joined = new Server(nodeId, host, port, incarnationId, 0, true, ownIdentity.map(Supplier::get));
+            Server joined =
+                    new Server(nodeId, host, port, incarnationId, 0, true, ownIdentity.map(Supplier::get), rack);
             ItemCondition unchanged = before.map(server -> server.item().sameIncarnationCondition())
                     .orElseGet(ItemFormatVersion::absentCondition);
             if (put(joined, unchanged)) {
@@ -143,7 +148,8 @@ public final class ServerRegistry {
                     missing.incarnationId(),
                     0,
                     true,
-                    ownIdentity.map(Supplier::get));
+                    ownIdentity.map(Supplier::get),
+                    missing.rack());
             if (put(joined, ItemFormatVersion.absentCondition())) {
                 return Optional.of(joined);
             }

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param rejoins whether the server registers again if this item is deleted. Release e2b9b7cb does not.
  * @param login the SCRAM credential with which the process logs in to other servers; empty without TLS
  * @param certificate the SHA-256 hash of the certificate that the server presents; empty without TLS
+ * @param rack the zone of the server. Earlier releases neither write nor read it.
  */
 public record ServerRegistrationItem(
         int nodeId,
@@ -29,7 +30,8 @@ public record ServerRegistrationItem(
         long heartbeats,
         boolean rejoins,
         Optional<String> login,
-        Optional<String> certificate) {
+        Optional<String> certificate,
+        Optional<String> rack) {
     private static final String PARTITION_KEY = "N";
     private static final String SORT_PREFIX = "server#";
     private static final String HIGHEST_SUFFIX = "~";
@@ -40,6 +42,7 @@ public record ServerRegistrationItem(
     private static final String REJOINS = "rejoins";
     private static final AttributePath LOGIN = AttributePath.of("login");
     private static final AttributePath CERTIFICATE = AttributePath.of("cert");
+    private static final AttributePath RACK = AttributePath.of("rack");
 
     public static ItemKey key(int nodeId) {
         return new ItemKey(PARTITION_KEY, SORT_PREFIX + nodeId);
@@ -86,6 +89,7 @@ public record ServerRegistrationItem(
         }
         login.ifPresent(credential -> item.set(LOGIN, ItemValue.of(credential)));
         certificate.ifPresent(hash -> item.set(CERTIFICATE, ItemValue.of(hash)));
+        rack.ifPresent(name -> item.set(RACK, ItemValue.of(name)));
         return item.build();
     }
 
@@ -99,6 +103,7 @@ public record ServerRegistrationItem(
                 attributes.number(HEARTBEATS),
                 item.attribute(REJOINS).isPresent(),
                 attributes.optionalText(LOGIN),
-                attributes.optionalText(CERTIFICATE));
+                attributes.optionalText(CERTIFICATE),
+                attributes.optionalText(RACK));
     }
 }

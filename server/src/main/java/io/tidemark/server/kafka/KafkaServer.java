@@ -189,12 +189,12 @@ public final class KafkaServer implements AutoCloseable {
             // Clients cannot connect to a wildcard address such as 0.0.0.0, so they get the loopback address instead.
             InetAddress host =
                     local.getAddress().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : local.getAddress();
-            Broker self = new Broker(clusterId, BROKER_ID, host.getHostAddress(), local.getPort());
+            Broker self = new Broker(clusterId, BROKER_ID, host.getHostAddress(), local.getPort(), settings.rack());
             return ClusterMembership.alone(self, start);
         }
         InetSocketAddress advertised = settings.advertised().get();
         int port = advertised.getPort() == 0 ? local.getPort() : advertised.getPort();
-        Broker self = new Broker(clusterId, BROKER_ID, advertised.getHostString(), port);
+        Broker self = new Broker(clusterId, BROKER_ID, advertised.getHostString(), port, settings.rack());
         if (settings.isAlone()) {
             return ClusterMembership.alone(self, start);
         }

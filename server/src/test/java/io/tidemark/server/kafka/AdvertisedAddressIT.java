@@ -23,7 +23,7 @@ final class AdvertisedAddressIT {
         BrokerSettings settings = new BrokerSettings(true, Duration.ofMinutes(15), Map.of(), true, address);
         try (TestServer store = new TestServer()) {
             ServerRegistry registry = store.process().servers();
-            Server crashed = registry.join("old.example.com", 9092, "crashed");
+            Server crashed = registry.join("old.example.com", 9092, "crashed", Optional.empty());
 
             try (KafkaServer server = store.another(settings, StoreInterceptor.NONE);
                     RawClient client = new RawClient(TestServer.port(server))) {

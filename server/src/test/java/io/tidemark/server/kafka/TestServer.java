@@ -113,7 +113,8 @@ public final class TestServer implements AutoCloseable {
                 shared.groups(),
                 false,
                 shared.advertised(),
-                Optional.of(InetSocketAddress.createUnresolved("localhost", port)));
+                Optional.of(InetSocketAddress.createUnresolved("localhost", port)),
+                Optional.empty());
     }
 
     private TestServer(int port, BrokerSettings settings) {

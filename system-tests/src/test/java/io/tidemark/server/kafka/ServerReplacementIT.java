@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -47,7 +48,7 @@ final class ServerReplacementIT {
     void newServerNeverNamesADeadOne() throws Exception {
         try (TestServer store = new TestServer()) {
             createTopic(store);
-            store.process().servers().join("dead.invalid", 9092, "dead");
+            store.process().servers().join("dead.invalid", 9092, "dead", Optional.empty());
 
             try (KafkaServer server = store.another(MultiServerGroupsIT.SHARED, StoreInterceptor.NONE)) {
                 MetadataResponse first = metadata(TestServer.port(server));

@@ -85,6 +85,7 @@ public final class BrokerConfigs {
                 protocol.name + "://"
                         + Utils.formatAddress(self.get().host(), self.get().port()));
         set("auto.create.topics.enable", settings.createsTopics());
+        settings.rack().ifPresent(rack -> set("broker.rack", rack));
         set("connections.max.idle.ms", limits.maxIdle().toMillis());
         set("default.replication.factor", 1);
         set("delete.topic.enable", true);

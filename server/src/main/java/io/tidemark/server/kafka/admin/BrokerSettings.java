@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param advertised the address at which clients and other servers reach this server. If it is empty, clients get
  *     the address on which the server listens.
  * @param bootstrapAddress a name that leads to any running server of these stores
+ * @param rack the zone of this server (broker.rack)
  */
 public record BrokerSettings(
         boolean createsTopics,
@@ -22,19 +23,20 @@ public record BrokerSettings(
         Map<String, String> groups,
         boolean isAlone,
         Optional<InetSocketAddress> advertised,
-        Optional<InetSocketAddress> bootstrapAddress) {
+        Optional<InetSocketAddress> bootstrapAddress,
+        Optional<String> rack) {
     public BrokerSettings {
         groups = Map.copyOf(groups);
     }
 
-    /** Creates settings without a bootstrap address. */
+    /** Creates settings without a bootstrap address and without a rack. */
     public BrokerSettings(
             boolean createsTopics,
             Duration maxTransactionTimeout,
             Map<String, String> groups,
             boolean isAlone,
             Optional<InetSocketAddress> advertised) {
-        this(createsTopics, maxTransactionTimeout, groups, isAlone, advertised, Optional.empty());
+        this(createsTopics, maxTransactionTimeout, groups, isAlone, advertised, Optional.empty(), Optional.empty());
     }
 
     /** Creates the settings of a server that has exclusive access to its stores. */

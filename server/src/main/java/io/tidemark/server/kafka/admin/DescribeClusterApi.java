@@ -37,7 +37,8 @@ public final class DescribeClusterApi {
                         .add(new DescribeClusterBroker()
                                 .setBrokerId(broker.id())
                                 .setHost(broker.host())
-                                .setPort(broker.port())));
+                                .setPort(broker.port())
+                                .setRack(broker.rack().orElse(null))));
         return new DescribeClusterResponse(response);
     }
 }

@@ -16,16 +16,18 @@ final class ReplicaAssignments {
      * Returns what is wrong with the replicas of some partitions, if anything.
      *
      * @param factor the length that each list must have
-     * @param mayRepeat whether a list may repeat servers if there are too few, as {@link ClusterMembership#replicas} does
+     * @param mayRepeat whether a list may repeat servers if its first rack has too few, as {@link ClusterMembership#replicas} does
      */
     static Optional<ApiError> check(
             ClusterMembership servers, List<List<Integer>> assignments, int factor, boolean mayRepeat) {
-        List<Integer> ids = servers.all().stream().map(Broker::id).toList();
+        List<Broker> all = servers.all();
+        List<Integer> ids = all.stream().map(Broker::id).toList();
         for (List<Integer> replicas : assignments) {
             if (replicas.isEmpty() || !ids.containsAll(replicas)) {
                 return invalid("The replicas of a partition must be some of the brokers " + ids + ".");
             }
-            if (Set.copyOf(replicas).size() < (mayRepeat ? Math.min(ids.size(), replicas.size()) : replicas.size())) {
+            int inRack = all.get(ids.indexOf(replicas.get(0))).inSameRack(all).size();
+            if (Set.copyOf(replicas).size() < (mayRepeat ? Math.min(inRack, replicas.size()) : replicas.size())) {
                 return invalid("The replicas of a partition include a broker more than once.");
             }
             if (replicas.size() != factor) {

@@ -229,7 +229,8 @@ public final class ClusterMembership implements AutoCloseable {
 
     public Broker self() {
         return membership
-                .map(shared -> new Broker(address.clusterId(), shared.own().nodeId(), address.host(), address.port()))
+                .map(shared -> new Broker(
+                        address.clusterId(), shared.own().nodeId(), address.host(), address.port(), address.rack()))
                 .orElse(address);
     }
 
@@ -271,7 +272,7 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     private Broker broker(Server server) {
-        return new Broker(address.clusterId(), server.nodeId(), server.host(), server.port());
+        return new Broker(address.clusterId(), server.nodeId(), server.host(), server.port(), server.rack());
     }
 
     /** Returns the server for work that any server can do: this one, unless it has left the list. */
@@ -294,19 +295,26 @@ public final class ClusterMembership implements AutoCloseable {
      * stops, only the partitions that it led get a new leader.
      */
     public Broker leader(TopicId topic, int partition) {
+        return leader(all(), topic, partition);
+    }
+
+    private static Broker leader(List<Broker> servers, TopicId topic, int partition) {
         int hash = 31 * topic.value().hashCode() + partition;
-        return all().stream()
+        return servers.stream()
                 .max(Comparator.comparing(server -> mix(31 * hash + server.id())))
                 .orElseThrow();
     }
 
     /**
-     * Returns the node ids that clients see as the replicas of a partition, the leader first. Every server can serve every
-     * partition. If the topic's replication factor is higher than the number of servers, the ids repeat.
+     * Returns the node ids that clients see as the replicas of a partition, the leader first. They are all in the
+     * leader's rack, because a consumer takes a partition as near if any replica is. If the topic's replication factor is
+     * higher than the number of these servers, the ids repeat.
      */
     public List<Integer> replicas(Topic topic, int partition) {
-        List<Integer> ids = all().stream().map(Broker::id).toList();
-        int first = Math.max(0, ids.indexOf(leader(topic.id(), partition).id()));
+        List<Broker> all = all();
+        Broker leader = leader(all, topic.id(), partition);
+        List<Integer> ids = leader.inSameRack(all).stream().map(Broker::id).toList();
+        int first = ids.indexOf(leader.id());
         return IntStream.range(first, first + topic.replicationFactor())
                 .mapToObj(i -> ids.get(i % ids.size()))
                 .toList();

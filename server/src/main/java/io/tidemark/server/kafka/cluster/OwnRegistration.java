@@ -54,13 +54,14 @@ final class OwnRegistration {
         this.registry = registry;
         this.portCheck = portCheck;
         this.nanoTime = nanoTime;
-        this.entry = new Server(address.id(), address.host(), address.port(), incarnationId, 0, true, Optional.empty());
+        this.entry = new Server(
+                address.id(), address.host(), address.port(), incarnationId, 0, true, Optional.empty(), address.rack());
     }
 
     void join() {
         confirmedNanos = nanoTime.getAsLong();
         nextReportNanos = confirmedNanos;
-        entry = registry.join(entry.host(), entry.port(), entry.incarnationId());
+        entry = registry.join(entry.host(), entry.port(), entry.incarnationId(), entry.rack());
     }
 
     void heartbeat() {

@@ -13,10 +13,15 @@ import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
+import io.tidemark.topic.TopicName;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -86,7 +91,7 @@ final class ClusterMembershipTest {
 
     @Test
     void newServerWaitsFiveSecondsForASilentServerAndDoesNotListIt() {
-        registry.join("silent", 9092, "silent");
+        registry.join("silent", 9092, "silent", Optional.empty());
 
         Server a = join("a");
 
@@ -323,6 +328,53 @@ final class ClusterMembershipTest {
         assertThat(starts).containsExactly(3L, 6L, 9L);
     }
 
+    @Test
+    void replicasAreTheServersInTheRackOfTheLeaderAndServersWithoutARackFormOne() {
+        List<Server> servers = List.of(
+                new Server("a1", Optional.of("a")),
+                new Server("b1", Optional.of("b")),
+                new Server("old1"),
+                new Server("a2", Optional.of("a")),
+                new Server("old2"));
+        servers.forEach(server -> server.list.join());
+        time.advance(ofSeconds(5));
+
+        assertThat(servers)
+                .allSatisfy(server -> assertThat(server.replicas())
+                        .isEqualTo(servers.get(0).replicas())
+                        .containsOnly(
+                                List.of(1, 4, 1),
+                                List.of(4, 1, 4),
+                                List.of(2, 2, 2),
+                                List.of(3, 5, 3),
+                                List.of(5, 3, 5)));
+    }
+
+    @Test
+    void racksDoNotChangeTheLeadersThatEarlierReleasesChoose() {
+        Server a = join("a");
+        Server b = join("b");
+        List<String> withoutRacks = b.leaders();
+        b.list.close();
+
+        Server restarted = new Server("b", Optional.of("zone"));
+        restarted.list.join();
+        time.advance(ofSeconds(5));
+
+        assertThat(a.list.all()).extracting(Broker::rack).containsExactly(Optional.empty(), Optional.of("zone"));
+        assertThat(a.leaders()).isEqualTo(restarted.leaders()).isEqualTo(withoutRacks);
+    }
+
+    @Test
+    void deletedServerJoinsAgainWithItsRack() {
+        new Server("a", Optional.of("zone")).list.join();
+        registry.remove(registry.all().get(0));
+
+        time.advance(ofSeconds(4));
+
+        assertThat(registry.all()).extracting(ServerRegistry.Server::rack).containsExactly(Optional.of("zone"));
+    }
+
     private Server join(String host) {
         Server server = new Server(host);
         server.list.join();
@@ -344,9 +396,13 @@ final class ClusterMembershipTest {
         boolean portAnswers = true;
 
         Server(String host) {
+            this(host, Optional.empty());
+        }
+
+        Server(String host, Optional<String> rack) {
             this.list = ClusterMembership.shared(
                     new ServerRegistry(new InterceptedItemStore(store.items(), table)),
-                    new Broker("test", 1, host, 9092),
+                    new Broker("test", 1, host, 9092, rack),
                     "process-" + processes++,
                     () -> portAnswers,
                     time);
@@ -370,6 +426,21 @@ final class ClusterMembershipTest {
 
         List<String> sees() {
             return list.all().stream().map(Broker::host).toList();
+        }
+
+        /** Returns the three replicas of each partition. */
+        List<List<Integer>> replicas() {
+            Topic topic = new Topic(
+                    new TopicName("orders"),
+                    TOPIC,
+                    PARTITIONS,
+                    TopicConfig.DEFAULTS,
+                    Instant.EPOCH,
+                    false,
+                    Optional.of(3));
+            return IntStream.range(0, PARTITIONS)
+                    .mapToObj(partition -> list.replicas(topic, partition))
+                    .toList();
         }
 
         /** Returns the leader of each partition. */

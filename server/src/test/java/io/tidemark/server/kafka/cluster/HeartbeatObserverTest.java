@@ -43,7 +43,7 @@ final class HeartbeatObserverTest {
 
     @Test
     void deadServerIsForgottenAfterFiveMinutesOrAfterADayIfItWouldNotRejoin() {
-        Server older = new Server(2, "host", 2, "older", 7, false, Optional.empty());
+        Server older = new Server(2, "host", 2, "older", 7, false, Optional.empty(), Optional.empty());
         at(0, server(1, 7), older);
 
         assertThat(at(299, server(1, 7), older).forgotten()).isEmpty();
@@ -57,6 +57,6 @@ final class HeartbeatObserverTest {
     }
 
     private static Server server(int id, long heartbeats) {
-        return new Server(id, "host", id, "process " + id, heartbeats, true, Optional.empty());
+        return new Server(id, "host", id, "process " + id, heartbeats, true, Optional.empty(), Optional.empty());
     }
 }

@@ -50,7 +50,7 @@ final class OwnRegistrationTest {
 
     @Test
     void deletedServerJoinsAgainWithItsIdAndGivesUpItsGroups() {
-        registry.join("other", 9092, "other");
+        registry.join("other", 9092, "other", Optional.empty());
         registry.removeIfSilent(entry());
 
         heartbeatAt(3);
@@ -64,7 +64,7 @@ final class OwnRegistrationTest {
     @Test
     void deletedServerGetsANewIdIfItsOwnIsTakenEvenIfTheReplyIsLost() {
         registry.removeIfSilent(entry());
-        registry.join("other", 9092, "other");
+        registry.join("other", 9092, "other", Optional.empty());
         faults.lose(call -> call.kind() == StoreCall.CallType.PUT, 1, FaultInjector.Loss.LOST_REPLY);
 
         assertThatThrownBy(() -> heartbeatAt(3)).isInstanceOf(StoreUnavailableException.class);
@@ -78,7 +78,7 @@ final class OwnRegistrationTest {
 
     @Test
     void serverDoesNotEvictANewProcessAtItsAddress() {
-        Server successor = registry.join("own", 9092, "successor");
+        Server successor = registry.join("own", 9092, "successor", Optional.empty());
 
         heartbeatAt(11);
         own.leave();
@@ -108,8 +108,8 @@ final class OwnRegistrationTest {
 
     @Test
     void onlyARegistrationOfThisReleasePromisesToRejoin() {
-        ServerRegistrationItem older =
-                new ServerRegistrationItem(2, "older", 9092, "older", 0, false, Optional.empty(), Optional.empty());
+        ServerRegistrationItem older = new ServerRegistrationItem(
+                2, "older", 9092, "older", 0, false, Optional.empty(), Optional.empty(), Optional.empty());
         assertThat(older.encode().attribute("rejoins")).isEmpty();
         store.items().put(ServerRegistrationItem.key(2), older.encode(), List.of());
 
