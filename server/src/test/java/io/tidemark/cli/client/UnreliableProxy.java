@@ -72,14 +72,15 @@ public final class UnreliableProxy implements AutoCloseable {
                 exchange.sendResponseHeaders(500, -1);
                 return;
             }
-            HttpResponse<byte[]> answer = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
-                    .join();
+            HttpResponse<byte[]> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
             if (fate != Fate.FORWARD) {
                 exchange.sendResponseHeaders(fate == Fate.LOSE_ANSWER ? 504 : 500, -1);
                 return;
             }
             exchange.sendResponseHeaders(answer.statusCode(), answer.body().length == 0 ? -1 : answer.body().length);
             exchange.getResponseBody().write(answer.body());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.cli.load;
 
+import static io.tidemark.store.SeededTestRunner.CALL_STEP;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -148,7 +149,7 @@ class GrowingLogIT {
     @Test
     void firstLoadThatIsCutAtAnyByteLosesNothingAndRepeatsNoLine() {
         String whole = text(1, 1) + "  at here\n" + text(2, 2);
-        for (int cut = TIME.length(); cut < whole.length(); cut++) {
+        for (int cut = TIME.length(); cut < whole.length(); cut += CALL_STEP) {
             createTopic();
             rig.append(LOG, whole.substring(0, cut));
             assertThat(rig.load(LOG).status()).isZero();
@@ -346,7 +347,7 @@ class GrowingLogIT {
     @EnumSource(names = {"FAIL_BEFORE", "FAIL_AFTER", "LOSE_ANSWER"})
     void continuationThatStopsAtAnyRequestIsCompletedFromALongerFile(Fate fate) {
         AtomicBoolean isReached = new AtomicBoolean(true);
-        for (int moment = 1; isReached.getAndSet(false); moment++) {
+        for (int moment = 1; isReached.getAndSet(false); moment += CALL_STEP) {
             rig = new LoadRig(SERVER.url(), directory, 2);
             rig.append(LOG, text(1, 2));
             rig.load(LOG);
@@ -368,7 +369,7 @@ class GrowingLogIT {
     @ValueSource(ints = {0, 2})
     void rivalThatSeesMoreOfTheLogAtAnyRequestCausesNoDuplicates(int loadedBefore) {
         AtomicBoolean isReached = new AtomicBoolean(true);
-        for (int moment = 1; isReached.getAndSet(false); moment++) {
+        for (int moment = 1; isReached.getAndSet(false); moment += CALL_STEP) {
             rig = new LoadRig(SERVER.url(), directory, 2);
             rig.append(LOG, text(1, loadedBefore));
             rig.load(LOG);

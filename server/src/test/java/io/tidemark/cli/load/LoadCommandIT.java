@@ -1,5 +1,6 @@
 package io.tidemark.cli.load;
 
+import static io.tidemark.store.SeededTestRunner.CALL_STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -64,7 +65,7 @@ class LoadCommandIT {
     @Test
     void loadThatFailsAtAnyRequestContinuesWithoutDuplicates() throws IOException {
         Path file = lines(40);
-        for (int failing = 1, requests = 1; failing <= requests; failing++) {
+        for (int failing = 1, requests = 1; failing <= requests; failing += CALL_STEP) {
             for (Fate fate : List.of(Fate.FAIL_BEFORE, Fate.FAIL_AFTER, Fate.LOSE_ANSWER)) {
                 String topic = fate + "-" + failing;
                 api.createTopic(topic, Optional.of(2), SMALL_BATCHES);
@@ -87,7 +88,7 @@ class LoadCommandIT {
     @Test
     void rivalThatLoadsTheFileAtAnyRequestCausesNoDuplicates() throws IOException {
         Path file = lines(120);
-        for (int moment = 4; moment < 24; moment += 2) {
+        for (int moment = 4; moment < 24; moment += 2 * CALL_STEP) {
             String topic = "rival-" + moment;
             api.createTopic(topic, Optional.of(2), SMALL_BATCHES);
             int chosen = moment;

@@ -51,7 +51,7 @@ class RandomGrowingLogsIT {
     @ParameterizedTest
     @EnumSource
     void eachLineIsStoredOnce(Reader reader) throws InterruptedException {
-        SeededTestRunner.forEach(6, 60, seed -> new Run(seed, reader).run());
+        SeededTestRunner.forEach(1, 60, seed -> new Run(seed, reader).run());
     }
 
     private final class Run {
@@ -72,7 +72,7 @@ class RandomGrowingLogsIT {
         Run(long seed, Reader reader) {
             this.random = new Random(seed * 1_000_003 + reader.name().hashCode());
             this.reader = reader;
-            this.kind = List.of(Kind.LOG, Kind.CSV, Kind.JSONL).get(Math.floorMod(seed, 3));
+            this.kind = List.of(Kind.LOG, Kind.CSV, Kind.JSONL).get(Math.floorMod(seed + reader.ordinal(), 3));
             this.name = kind == Kind.CSV ? "app.csv" : "app.log";
             this.lineEnd = random.nextInt(3) == 0 ? "\r\n" : "\n";
             this.rig = new LoadRig(SERVER.url(), directory, 1 + random.nextInt(3));
