@@ -31,6 +31,9 @@ final class FormatDetector {
             return hasLines ? InputFormat.JSONL : InputFormat.JSON;
         }
         String name = fileName.toLowerCase(Locale.ROOT).replaceAll("(\\.\\d+)?(\\.(gz|zstd?))?$", "");
+        if (name.matches(".*\\.(?:jsonl|ndjson)") && beginning.lines().limit(3).anyMatch(FormatDetector::isJsonLine)) {
+            return InputFormat.JSONL;
+        }
         InputFormat table = tableFormat(name, beginning);
         if (name.endsWith(".csv") || name.endsWith(".tsv") || !options.columns.isEmpty()) {
             return table;

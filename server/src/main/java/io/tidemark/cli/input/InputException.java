@@ -25,6 +25,15 @@ public class InputException extends RuntimeException {
         }
     }
 
+    /** Thrown if a log has lines, but none with a time. */
+    public static final class NoTime extends InputException {
+        private static final long serialVersionUID = 1L;
+
+        NoTime(long line, String problem) {
+            super(line, problem);
+        }
+    }
+
     /** Thrown if one row, object or line cannot become a record. The rest of the file may be good. */
     static final class BadRow extends InputException {
         private static final long serialVersionUID = 1L;

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.CharBuffer;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,11 +22,14 @@ public final class InputFile {
     private final Reading reading;
     private final InputSummary summary;
     private final long badRows;
+    private final Optional<String> firstUndatedTime;
+    private final boolean endsInsideTime;
 
     private record Source(
             FileBytes file,
             InputOptions options,
             Clock clock,
+            Optional<Instant> above,
             InputFormat format,
             String beginning,
             Consumer<InputRecord> progress) {}
@@ -35,7 +39,7 @@ public final class InputFile {
         /** The last argument is false if an earlier pass has checked all records that this one gets. */
         static Pass of(Source source, Reading reading, boolean checksRecords) {
             InputOptions options = source.options();
-            TimeParser times = new TimeParser(options, source.clock(), reading);
+            TimeParser times = new TimeParser(options, source.clock(), reading, source.above());
             BadRows badRows = new BadRows(options);
             TimeAndKeyFields fields = new TimeAndKeyFields(options, times, checksRecords);
             String beginning = source.beginning();
@@ -59,24 +63,32 @@ public final class InputFile {
         }
     }
 
-    private InputFile(Source source, Reading reading, InputSummary summary, long badRows) {
+    private InputFile(Source source, Reading reading, InputSummary summary, Pass pass) {
         this.source = source;
         this.reading = reading;
         this.summary = summary;
-        this.badRows = badRows;
+        this.badRows = pass.badRows().count();
+        this.firstUndatedTime = pass.times().firstUndatedTime();
+        this.endsInsideTime = pass.parser().endsInsideTime();
     }
 
     /**
      * Reads the whole file.
      *
      * @param clock gives the time of day and the zone of this machine
+     * @param above the time of a line before the first one. It counts more than --year and --date.
      * @param progress gets each record, perhaps more than once
      */
-    public static InputFile check(FileBytes file, InputOptions options, Clock clock, Consumer<InputRecord> progress) {
+    public static InputFile check(
+            FileBytes file,
+            InputOptions options,
+            Clock clock,
+            Optional<Instant> above,
+            Consumer<InputRecord> progress) {
         String beginning = beginning(file, options);
         TimeSpellings spellings = new TimeParser(options, clock, Reading.DAY_FIRST).spellings();
         InputFormat format = FormatDetector.detect(file.name(), beginning, options, spellings);
-        Source source = new Source(file, options, clock, format, beginning, progress);
+        Source source = new Source(file, options, clock, above, format, beginning, progress);
         InputFile checked = checkInEitherOrder(source);
         // The first pass has only found out what the times in a repeated hour mean.
         return checked.reading.repeatedHours().orders().isEmpty()
@@ -86,6 +98,16 @@ public final class InputFile {
 
     public InputSummary summary() {
         return summary;
+    }
+
+    /** Returns the text of the first time, if the times have no year or no date. */
+    public Optional<String> firstUndatedTime() {
+        return firstUndatedTime;
+    }
+
+    /** Returns whether the last line was cut off before the end of its time. */
+    public boolean endsInsideTime() {
+        return endsInsideTime;
     }
 
     /** Reads the checked bytes again, and gives each record to the action. */
@@ -146,7 +168,7 @@ public final class InputFile {
             pass.badRows().requireNone();
             throw new InputException.NoRecords();
         }
-        return new InputFile(source, reading, summary, pass.badRows().count());
+        return new InputFile(source, reading, summary, pass);
     }
 
     private static void parse(Source source, InputStream bytes, RecordParser parser, Consumer<InputRecord> records) {

@@ -107,6 +107,11 @@ public final class InputOptions {
     @Option(names = "--skip-bad", description = "leave out rows that cannot be read, and name them")
     boolean skipsBad;
 
+    /** Returns the date or year that the user gives the first line. A later one is the larger text. */
+    public Optional<String> start() {
+        return date.map(LocalDate::toString).or(() -> year.map(String::valueOf));
+    }
+
     /** Returns whether records get the time of the load. A field that is named "now" counts more. */
     boolean asksForNow() {
         return time.filter("now"::equalsIgnoreCase).isPresent();

@@ -44,7 +44,7 @@ final class JsonEnvelope {
         }
         Optional<String> array = options.time.isEmpty() ? likelyArray(beginning, spellings) : Optional.empty();
         if (array.isPresent()) {
-            throw new InputException("the JSON object has an array of objects with times." + askForRecords(array.get())
+            throw new InputException("the JSON object has an array with times." + askForRecords(array.get())
                     + " If the object itself is the record, name its time with --time.");
         }
         return Optional.empty();
@@ -104,9 +104,21 @@ final class JsonEnvelope {
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             if (parser.isExpectedStartObjectToken()) {
                 readObject(parser, "", Optional.of(path));
-            } else {
-                parser.skipChildren();
+            } else if (parser.isExpectedStartArrayToken()) {
+                readRow(parser, path);
             }
+        }
+    }
+
+    /** Only a page of results has rows that are arrays. In a record, they are a series of measurements. */
+    private void readRow(JsonParser parser, String path) throws IOException {
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            if (hasTimeOfPage
+                    && array.isEmpty()
+                    && spellings.looksLikeTime("time", parser.getText().strip())) {
+                array = Optional.of(path);
+            }
+            parser.skipChildren();
         }
     }
 }

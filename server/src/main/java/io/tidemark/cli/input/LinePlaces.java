@@ -32,7 +32,10 @@ final class LinePlaces {
     private static final Pattern LABELLED = Pattern.compile("(?!" + LEVEL + ")[A-Za-z][\\w.$-]*+(?: \\w++){0,3}: ");
     private static final Pattern DAY = Pattern.compile("(?:.*[\"'\\[(<>,])?\\d{1,2}");
     private static final Pattern OPENING = Pattern.compile("#*[\"'(<{|*]");
-    private static final Pattern ACCESS_LOG_TIME = Pattern.compile(" \\[(?=\\d\\d/[A-Za-z]{3}/\\d{4}:)");
+    private static final Pattern ACCESS_LOG_TIME = Pattern.compile(" \\[(?=\\d\\d/[A-Za-z]{3}/\\d{4}[: ])");
+    private static final Pattern PADDED_LEVEL = Pattern.compile(" {1,4}" + LEVEL + "[\\h:,|-]*+");
+    private static final Pattern JSON_TIME =
+            Pattern.compile("\\{(?:[^{]{0,200}?,)? ?\"(?:time|ts|@?timestamp)\": ?\"?");
     private static final Set<String> TIME_KEYS =
             Set.of("time", "ts", "t", "timestamp", "@timestamp", "datetime", "date", "Time", "Timestamp", "TIME");
     private static final int MAX_TAGS = 6;
@@ -48,12 +51,19 @@ final class LinePlaces {
         ACCESS_LOG,
         LOGFMT,
 
+        /** In a line that is a JSON object. */
+        JSON,
+
         /** Where an option or the header of the file says. */
         STATED
     }
 
     /** The time of a line, and where it begins and ends. */
-    record Found(Place place, int start, int end, WrittenTime time) {}
+    record Found(Place place, int start, int end, WrittenTime time) {
+        Found shifted(int chars) {
+            return new Found(place, start + chars, end + chars, time);
+        }
+    }
 
     private final InputOptions options;
     private final TimeSpellings spellings;
@@ -77,6 +87,13 @@ final class LinePlaces {
     }
 
     Optional<Found> find(String line) {
+        if (line.charAt(0) == 0) {
+            // A crash leaves zeros before the next line.
+            String rest = line.replaceFirst("\0+", "");
+            return rest.isBlank()
+                    ? Optional.empty()
+                    : find(rest).map(found -> found.shifted(line.length() - rest.length()));
+        }
         if (options.timeRegex.isPresent()) {
             return byRegex(options.timeRegex.get().matcher(line), line);
         }
@@ -87,8 +104,11 @@ final class LinePlaces {
             return timeOrNumber(Place.STATED, line, wordStart(line, column.get()));
         }
         if (Character.isWhitespace(line.charAt(0))) {
-            // An indented line continues a record, whatever it says.
-            return inAccessLog(line);
+            // Other indented lines continue a record, whatever they say.
+            return inAccessLog(line).or(() -> after(PADDED_LEVEL, Place.AFTER_TAGS, line));
+        }
+        if (line.charAt(0) == '{' && JSON_TIME.matcher(line).lookingAt()) {
+            return after(JSON_TIME, Place.JSON, line);
         }
         return at(Place.START, line, afterBracket(line, 0))
                 .or(() -> afterWord(line))
@@ -123,6 +143,15 @@ final class LinePlaces {
             }
         }
         return new Found(Place.STATED, start, end, time);
+    }
+
+    private Optional<Found> after(Pattern beginning, Place place, String line) {
+        Matcher match = beginning.matcher(line);
+        if (!match.lookingAt()) {
+            return Optional.empty();
+        }
+        int start = afterBracket(line, match.end());
+        return place == Place.JSON ? timeOrNumber(place, line, start) : at(place, line, start);
     }
 
     private Optional<Found> afterWord(String line) {

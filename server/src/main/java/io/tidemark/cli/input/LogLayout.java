@@ -37,7 +37,10 @@ final class LogLayout {
 
         /** Returns whether a time in this place is seldom a part of a message. */
         boolean isUsualPlace() {
-            return place != Place.AFTER_WORD && place != Place.AFTER_LABEL && place != Place.AFTER_SERVICE;
+            return switch (place) {
+                case AFTER_WORD, AFTER_LABEL, AFTER_SERVICE, JSON -> false;
+                case START, AFTER_TAGS, ACCESS_LOG, LOGFMT, STATED -> true;
+            };
         }
 
         boolean isAfterOneWord() {

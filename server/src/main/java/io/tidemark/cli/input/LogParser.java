@@ -37,6 +37,7 @@ final class LogParser implements RecordParser {
     private long timestampMs;
     private boolean isInBadRow;
     private boolean hasSeenKey;
+    private boolean endsInsideTime;
     private long bannerStart;
     private String firstOfBanner = "";
     private long bannerLines;
@@ -63,6 +64,7 @@ final class LogParser implements RecordParser {
         long number = 0;
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             number++;
+            endsInsideTime = starts.endsInsideTime(line);
             if (!line.isBlank()) {
                 take(number, line, records);
             }
@@ -101,6 +103,9 @@ final class LogParser implements RecordParser {
     }
 
     private void take(long number, String line, Consumer<InputRecord> records) {
+        if (timeLine == 0) {
+            beside.noteLineAbove(line);
+        }
         if (!options.asksForNow() && layout.isHeader(line, timeLine == 0)) {
             headerLines++;
             return;
@@ -186,7 +191,7 @@ final class LogParser implements RecordParser {
                 .map(option -> " Give " + option + ".")
                 .orElse(" Say where it is with --time-regex, and how it is written with --time-format. If the lines"
                         + " have no time, give --time now.");
-        return new InputException(bannerStart, firstOfBanner + cause + advice);
+        return new InputException.NoTime(bannerStart, firstOfBanner + cause + advice);
     }
 
     private void finishRecord(Consumer<InputRecord> records) {
@@ -204,6 +209,11 @@ final class LogParser implements RecordParser {
         }
         NewRecord record = new NewRecord(timestampMs, key, Optional.of(Bytes.utf8(value.toString())), List.of());
         return Optional.of(new InputRecord(timeLine, record, !options.asksForNow()));
+    }
+
+    @Override
+    public boolean endsInsideTime() {
+        return endsInsideTime;
     }
 
     @Override

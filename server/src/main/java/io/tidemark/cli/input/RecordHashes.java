@@ -21,6 +21,7 @@ public final class RecordHashes {
     private final MessageDigest beforeLast = sha256();
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
     private final List<String> milestones = new ArrayList<>();
+    private @Nullable InputRecord first;
     private @Nullable InputRecord last;
     private long count;
 
@@ -38,6 +39,7 @@ public final class RecordHashes {
                 milestones.add(beforeLast());
             }
         }
+        first = count == 0 ? record : first;
         last = record;
         count++;
     }
@@ -49,6 +51,10 @@ public final class RecordHashes {
 
     public long count() {
         return count;
+    }
+
+    public InputRecord first() {
+        return Objects.requireNonNull(first);
     }
 
     public InputRecord last() {

@@ -14,6 +14,11 @@ interface RecordParser {
         return Optional.empty();
     }
 
+    /** Returns whether the last line was cut off before the end of its time. */
+    default boolean endsInsideTime() {
+        return false;
+    }
+
     /** Returns what the user should know about the pass, such as the time field and skipped lines. */
     List<String> notes();
 }

@@ -33,6 +33,7 @@ final class RecordStarts {
     private static final Pattern PROGRAM = Pattern.compile("\\p{L}*+[\\d._:/-]\\S");
     private static final Pattern MESSAGE =
             Pattern.compile("(?:(?<mark>[]:]|[ -]+\\[|[\\h|-]+" + LinePlaces.LEVEL + ")|\\h).*?\\p{L}");
+    private static final Pattern JSON_ENTRY = Pattern.compile("\"(?:msg|message|level|severity)\": ?");
     private static final int MAX_CHARS_BEFORE_CLOCK = 100;
 
     private enum Verdict {
@@ -44,7 +45,11 @@ final class RecordStarts {
         DOUBT
     }
 
-    private record Line(long number, String text) {}
+    private record Line(long number, String text, boolean hasZone) {
+        Line(long number, String text) {
+            this(number, text, false);
+        }
+    }
 
     private final InputOptions options;
     private final TimeParser times;
@@ -52,6 +57,7 @@ final class RecordStarts {
     private Optional<Found> typical;
     private Optional<Style> style;
     private String recordLine = "";
+    private int recordTimeEnd;
     private long recordMs;
     private long records;
     private long minMs = Long.MAX_VALUE;
@@ -89,15 +95,17 @@ final class RecordStarts {
             typical = Optional.of(found);
             style = Optional.of(other);
         }
-        if (isSame(style.get(), other)) {
+        if (isSame(style.get(), other) && !isRowOfMessage(line, found)) {
             verdict = Verdict.BEGINS_RECORD;
             return true;
         }
         verdict = options.otherTimes
                 .map(choice -> choice == OtherTimes.SPLIT ? Verdict.BEGINS_RECORD : Verdict.CONTINUES_RECORD)
-                .orElseGet(() -> judge(style.get(), line, found));
+                .orElseGet(() -> isSame(style.orElseThrow(), other)
+                        ? Verdict.CONTINUES_RECORD
+                        : judge(style.get(), line, found));
         if (verdict == Verdict.DOUBT) {
-            throw doubt(new Line(number, line));
+            throw doubt(new Line(number, line, other.hasZone()));
         }
         if (verdict == Verdict.CONTINUES_RECORD) {
             firstJoinedOther = joinedOthers++ == 0 ? number : firstJoinedOther;
@@ -108,13 +116,26 @@ final class RecordStarts {
         return verdict != Verdict.CONTINUES_RECORD;
     }
 
+    /** Returns whether the line begins with a bare, unrelated time, while the records have theirs in brackets. */
+    private boolean isRowOfMessage(String line, Found found) {
+        return found.start() == 0
+                && recordLine.startsWith("[")
+                && found.place() == Place.START
+                && !looksLikeEntry(line, found)
+                && times.estimate(found.time(), recordMs)
+                        .filter(timeMs -> timeMs < minMs - UNRELATED_MS)
+                        .isPresent();
+    }
+
     /** A level is a word too. And any word can stand in the place of a label, such as the name of a program. */
-    private static boolean isSame(Style file, Style line) {
+    private boolean isSame(Style file, Style line) {
         boolean isSamePlace = line.place() == file.place()
                 || (file.place() == Place.AFTER_WORD && line.place() == Place.AFTER_TAGS)
                 || (file.place() == Place.AFTER_LABEL && line.isAfterOneWord());
         return line.place() == Place.STATED
-                || (isSamePlace && line.hasFormOf(file) && line.hasZone() == file.hasZone());
+                || (isSamePlace
+                        && line.hasFormOf(file)
+                        && (line.hasZone() == file.hasZone() || options.ignoresBesideTime));
     }
 
     /** Judges a line whose time has another style than those of the file. */
@@ -146,6 +167,14 @@ final class RecordStarts {
         if (isAlike && file.place() == Place.AFTER_WORD && hasMessage(line, found)) {
             return Verdict.BEGINS_RECORD;
         }
+        // The name of a stream or a process looks like a label too.
+        if (other.place() == Place.AFTER_LABEL
+                && other.hasFormOf(file)
+                && hasMessage(line, found)
+                && isRelated
+                && stepMs >= 0) {
+            return Verdict.BEGINS_RECORD_IF_SORTED;
+        }
         // A date alone counts as its midnight, so it can only continue the times on a later day.
         boolean isDateAlone = file.hasTimeOfDay() && !other.hasTimeOfDay();
         if (other.place() == Place.AFTER_LABEL || (isDateAlone && (stepMs < 0 || records == 0))) {
@@ -172,6 +201,7 @@ final class RecordStarts {
                 && switch (found.place()) {
                     case ACCESS_LOG, STATED -> true;
                     case LOGFMT -> Logfmt.isEntry(line);
+                    case JSON -> JSON_ENTRY.matcher(line).find();
                     case AFTER_TAGS -> hasMessage;
                     case START -> hasMark || found.time().form() == Form.GLOG;
                     case AFTER_WORD ->
@@ -194,10 +224,12 @@ final class RecordStarts {
         if (records == 0 && suspects.size() > (isConvincing(style.get()) ? 1 : 0)) {
             throw timesElsewhere();
         }
-        unconfirmed =
-                verdict == Verdict.BEGINS_RECORD_IF_SORTED ? Optional.of(new Line(number, line)) : Optional.empty();
+        unconfirmed = verdict == Verdict.BEGINS_RECORD_IF_SORTED
+                ? Optional.of(new Line(number, line, Style.of(found).hasZone()))
+                : Optional.empty();
         splitOthers += isOther ? 1 : 0;
         recordLine = line;
+        recordTimeEnd = found.end();
         if (records == 0 && suspects.stream().anyMatch(banner -> hasClockLikeRecords(banner.text()))) {
             throw timesElsewhere();
         }
@@ -208,6 +240,14 @@ final class RecordStarts {
         if (number > LogLayout.SAMPLE_LINES) {
             finish();
         }
+    }
+
+    /** Returns whether the line is the beginning of a time like that of the last record, and nothing more. */
+    boolean endsInsideTime(String line) {
+        return line.length() < recordTimeEnd
+                && !line.isBlank()
+                && (line.charAt(0) == recordLine.charAt(0) || TimeSpellings.isDigit(line, 0))
+                && recordLine.replaceAll("\\d", "9").startsWith(line.replaceAll("\\d", "9"));
     }
 
     private static boolean isConvincing(Style style) {
@@ -315,7 +355,10 @@ final class RecordStarts {
                 InputException.quote(line.text()) + " has its time in another place or spelling than "
                         + InputException.quote(typical.orElseThrow().time().text())
                         + ", and it does not fit the times around it. If such a line is a part of a record, give"
-                        + " --other-times join. If it begins one, give --other-times split.");
+                        + " --other-times join. If it begins one, give --other-times split."
+                        + (line.hasZone() && !style.orElseThrow().hasZone()
+                                ? " If its zone is a word of its message, give --ignore-beside-time."
+                                : ""));
     }
 
     List<String> notes() {

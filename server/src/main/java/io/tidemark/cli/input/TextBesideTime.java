@@ -4,8 +4,11 @@ import io.tidemark.cli.input.LinePlaces.Found;
 import io.tidemark.cli.input.LinePlaces.Place;
 import io.tidemark.cli.input.WrittenTime.Calendar;
 import io.tidemark.cli.input.WrittenTime.Count;
+import io.tidemark.cli.input.WrittenTime.Form;
 import io.tidemark.cli.input.WrittenTime.Zone;
 import java.time.LocalTime;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +21,12 @@ final class TextBesideTime {
     private static final Pattern NO_CHANGE = Pattern.compile("(?<=[.,]\\d{3})\\d+|(?:[:.,]0+(?![\\d]))*");
 
     private static final Pattern MORE_DIGITS = Pattern.compile("[:.]?\\d+|,\\d{1,9}(?![\\d,]|\\.\\d)");
-    private static final Pattern HALF = Pattern.compile("\\h{0,2}(?:([AaPp])(?:[Mm]\\b|\\. ?[Mm]\\.))");
+    private static final Pattern HALF = Pattern.compile("\\h{0,2}(" + TimeSpellings.HALF_OF_DAY + ")");
+    private static final Pattern FRACTION =
+            Pattern.compile("(?<=:\\d\\d:\\d\\d)(?:\\.\\d+(?![\\d.])|,\\d{3}(?![\\d,]|\\.\\d))");
+    private static final Pattern SIGNED_NUMBER = Pattern.compile("[-+]\\d\\d?");
+    private static final Pattern STATED_ZONE = Pattern.compile(
+            "(?i:\\btime ?zone(?: is)?|\\btz|\\b(?:times|timestamps) (?:are in|are|in))[:= ]+\"?([\\w/:+-]+)");
     private static final Pattern CLOCK_NEXT = Pattern.compile(
             "(?:T|[^\\p{L}\\d]{1,5})(?:\\d{1,2}:\\d{1,2}|\\d\\d([.-])\\d\\d\\1\\d\\d(?!\\d|\\.\\d\\d?\\b))\\S*");
     private static final Pattern CLOCK_ANYWHERE = Pattern.compile(
@@ -34,7 +42,15 @@ final class TextBesideTime {
     private final Matcher moreDigits = MORE_DIGITS.matcher("");
     private final Matcher half = HALF.matcher("");
 
+    private final Matcher fraction = FRACTION.matcher("").useTransparentBounds(true);
+
     private long records;
+    private Optional<Zone> zoneAbove = Optional.empty();
+    private Optional<Zone> firstShortOffset = Optional.empty();
+
+    /** Whether the first time of each spelling ends with AM or PM. */
+    private final Map<Form, Boolean> hasHalf = new EnumMap<>(Form.class);
+
     private long datesWithClockElsewhere;
     private Optional<TimeDoubt> clockElsewhere = Optional.empty();
     private boolean hasNumberAfterComma;
@@ -45,6 +61,14 @@ final class TextBesideTime {
         this.times = times;
         this.zones = times.spellings().zones();
         this.isChosenByUser = options.timeFormat.isPresent() || options.timeRegex.isPresent();
+    }
+
+    /** Notes a line of the header or banner, which can name the zone of the file. */
+    void noteLineAbove(String line) {
+        Matcher stated = STATED_ZONE.matcher(line);
+        if (options.zone.isEmpty() && zoneAbove.isEmpty() && stated.find()) {
+            zoneAbove = zones.whole(stated.group(1));
+        }
     }
 
     /** Checks the line that begins a record, and returns its time. */
@@ -66,27 +90,78 @@ final class TextBesideTime {
             return time;
         }
         if (time.zone().isPresent()) {
+            requireSteadyOffset(number, line, found, time.zone().get());
             return time;
         }
-        int end = isChosenByUser
-                ? requireWholeClock(number, line, found, time.timeOfDay().get())
-                : found.end();
-        if (line.startsWith(",", end)) {
-            checkComma(number, line, found);
+        if (!isChosenByUser) {
+            requireOneKindOfClock(number, found);
+            return withZone(number, line, found, found.end(), time);
         }
-        return withZone(number, line, found, end, time);
+        if (isAt(fraction, line, found.end())) {
+            return withZone(
+                    number,
+                    line,
+                    found,
+                    requireWholeClock(number, line, found, fraction.end(), time),
+                    withFraction(time));
+        }
+        return withZone(number, line, found, requireWholeClock(number, line, found, found.end(), time), time);
+    }
+
+    private Calendar withFraction(Calendar time) {
+        int millis = Integer.parseInt((fraction.group() + "00").substring(1, 4));
+        Optional<LocalTime> clock = time.timeOfDay().map(seconds -> seconds.withNano(millis * 1_000_000));
+        return new Calendar(time.text(), time.form(), time.year(), time.month(), time.day(), clock, time.zone());
+    }
+
+    /** A zone moves by an hour in summer. Numbers that differ more are rather a part of the messages. */
+    private void requireSteadyOffset(long number, String line, Found found, Zone zone) {
+        if (zone.isCertain()
+                || zone.name().length() != 3
+                || !SIGNED_NUMBER.matcher(zone.name()).matches()
+                || !line.startsWith(" ", found.end())
+                || line.startsWith(" [", found.end())) {
+            return;
+        }
+        firstShortOffset = firstShortOffset.or(() -> Optional.of(zone));
+        String first = firstShortOffset.orElseThrow().name();
+        if (Math.abs(Integer.parseInt(zone.name()) - Integer.parseInt(first)) > 1) {
+            throw new TimeDoubt(
+                    number,
+                    found.time().text(),
+                    "ends with a number that may be its zone, but an earlier time has " + first + "." + IGNORE
+                            + " If the lines have several zones, give a --time-format that ends with X.");
+        }
+    }
+
+    /** Among times of 24 hours, PM is rather the first word of a message. */
+    private void requireOneKindOfClock(long number, Found found) {
+        String time = found.time().text();
+        boolean endsWithHalf = time.endsWith("M") || time.endsWith("m");
+        if (hasHalf.computeIfAbsent(found.time().form(), any -> endsWithHalf) != endsWithHalf
+                && options.otherTimes.isEmpty()) {
+            String withoutHalf =
+                    endsWithHalf ? time.substring(0, time.length() - 2).strip() : time;
+            throw new TimeDoubt(
+                    number,
+                    time,
+                    "differs from the times above it: only some have AM or PM. If that is a word of the message, give "
+                            + TimeAdvice.format(withoutHalf).orElse("--time-format")
+                            + " and --ignore-beside-time. Otherwise give --other-times split.");
+        }
     }
 
     /** A pattern or an expression of the user can end too early. Returns where the time of day really ends. */
-    private int requireWholeClock(long number, String line, Found found, LocalTime clock) {
-        int end = isAt(noChange, line, found.end()) ? noChange.end() : found.end();
+    private int requireWholeClock(long number, String line, Found found, int readEnd, Calendar time) {
+        int end = isAt(noChange, line, readEnd) ? noChange.end() : readEnd;
         if (isAt(moreDigits, line, end)) {
             throw readInPart(number, line, found, moreDigits.group());
         }
         if (!isAt(half, line, end)) {
             return end;
         }
-        if (half.group(1).equalsIgnoreCase("p") != (clock.getHour() >= 12)) {
+        if (TimeSpellings.isAfternoon(half.group(1))
+                != (time.timeOfDay().orElseThrow().getHour() >= 12)) {
             throw readInPart(number, line, found, half.group().strip());
         }
         return half.end();
@@ -129,6 +204,9 @@ final class TextBesideTime {
     }
 
     private WrittenTime withZone(long number, String line, Found found, int end, Calendar time) {
+        if (line.startsWith(",", end)) {
+            checkComma(number, line, found);
+        }
         Optional<Zone> stated = end == found.end() ? Optional.empty() : zones.after(line, end);
         if (found.place() == Place.LOGFMT && stated.isEmpty()) {
             Matcher key = ZONE_KEY.matcher(line);
@@ -137,12 +215,24 @@ final class TextBesideTime {
         if (stated.isPresent()) {
             return time.with(time.text(), stated);
         }
+        if (zoneAbove.filter(zone -> times.isChangedBy(time, zone)).isPresent()) {
+            throw new TimeDoubt(
+                    number,
+                    time.text(),
+                    "has no zone, but a line above it names " + zoneAbove.get().name() + ". Give the --zone.");
+        }
         Optional<String> doubt = zones.near(line, end)
                 .or(() -> zoneBefore(line, found))
                 .filter(zone -> times.isChangedBy(time, zone))
                 .map(Zone::name)
                 .or(() -> zones.unknownAfter(line, end));
-        if (doubt.isPresent()) {
+        // The first record had no zone, or there would have been a doubt. So this number begins a message.
+        boolean isMessage = records > 1
+                && doubt.filter(SIGNED_NUMBER.asMatchPredicate())
+                        .filter(text ->
+                                line.startsWith(" " + text + " ", end) && !line.startsWith(" " + text + " [", end))
+                        .isPresent();
+        if (doubt.isPresent() && !isMessage) {
             throw new TimeDoubt(
                     number,
                     time.text(),

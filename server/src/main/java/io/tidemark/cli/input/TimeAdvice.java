@@ -25,7 +25,8 @@ final class TimeAdvice {
 
     /** Anything that may be a date, and its time of day. */
     private static final Pattern LOOSE_TIME = Pattern.compile("(?<weekday>" + TimeSpellings.WEEKDAY + ")?(?<date>"
-            + "\\d{1,4}[-/.年]\\d{1,2}[-/.月]\\d{1,4}|\\d{1,4}[-/. ]?" + MONTH + "[-/. ]?\\d{1,4}(?![:\\d])|" + MONTH
+            + "(?!\\d\\d/\\d\\d-\\d\\d:)\\d{1,4}[-/.年]\\d{1,2}[-/.月]\\d{1,4}|\\d{1,4}[-/. ]?" + MONTH
+            + "[-/. ]?\\d{1,4}(?![:\\d])|" + MONTH
             + "[-/. ]\\d{1,2}(?:[-/.]|,? )\\d{2,4}(?![:\\d])|(?:\\d{1,2}[-/. ]" + MONTH + "|" + MONTH
             + "[-/. ]\\d{1,2}|\\d{1,2}[-/.]\\d{1,2})(?=\\D{1,2}\\d{1,2}:\\d)|\\d{8}(?=\\D|$|\\d{4})|\\d{6})"
             + "(?:(?<gap>\\D{0,6}?)(?<clock>" + LOOSE_CLOCK + ")(?<half>\\h?(?i:[AP]M)\\b)?)?(?!\\d)");

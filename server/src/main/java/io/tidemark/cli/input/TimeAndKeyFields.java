@@ -24,6 +24,7 @@ final class TimeAndKeyFields {
     private static final List<String> CLOUD_TRAIL_FIELDS = List.of("eventVersion", "eventTime", "eventSource");
     private static final Set<String> ZONE_FIELDS = Set.of(
             "tz", "zone", "timezone", "time_zone", "time zone", "offset", "utc_offset", "utc offset", "tz_offset");
+    private static final Pattern OFFSET_FIELD = Pattern.compile("(?i)(?:tz|utc|gmt|time_?zone)[_ ]?offset.*");
     private static final Pattern ZONE_IN_NAME = Pattern.compile(
             "(?i)(?<![a-z])(?:UTC|GMT)(?<offset> ?[-+]\\d[\\d:]*)?(?![a-z])|(?-i:(?<=[a-z])(?:Utc|UTC)$|(?<=[ (_])[A-Z]{3,5}\\b)");
 
@@ -199,6 +200,15 @@ final class TimeAndKeyFields {
         }
         if (!(time instanceof Calendar calendar) || calendar.zone().isPresent()) {
             return;
+        }
+        if (options.zone.isEmpty()
+                && time.hasTimeOfDay()
+                && OFFSET_FIELD.matcher(name).matches()
+                && value.matches("-?[1-9]\\d*(?:\\.\\d+)?")) {
+            throw new TimeDoubt(
+                    line,
+                    time.text(),
+                    "has no zone, but " + InputException.quote(name) + " may be its offset. Give the --zone.");
         }
         partOfTime(calendar, name, value).ifPresent(part -> {
             String joined = time.text() + " " + value;

@@ -45,6 +45,7 @@ final class TimeParser {
     private final InputOptions options;
     private final Clock clock;
     private final Reading reading;
+    private final Optional<Instant> above;
     private final TimeSpellings spellings;
     private final RepeatedHours repeatedHours;
 
@@ -56,11 +57,20 @@ final class TimeParser {
     private Optional<LocalDateTime> lastWithoutDate = Optional.empty();
     private Optional<String> orderMatters = Optional.empty();
     private Optional<String> firstTime = Optional.empty();
+    private Optional<LocalDate> firstDateFromAbove = Optional.empty();
     private boolean isOrderProven;
     private boolean usedZone;
 
-    /** The clock gives the time of day and the zone of this machine. */
     TimeParser(InputOptions options, Clock clock, Reading reading) {
+        this(options, clock, reading, Optional.empty());
+    }
+
+    /**
+     * @param clock gives the time of day and the zone of this machine
+     * @param above the time of a line before the first one. It counts more than --year and --date.
+     */
+    TimeParser(InputOptions options, Clock clock, Reading reading, Optional<Instant> above) {
+        this.above = above;
         this.options = options;
         this.clock = clock;
         this.reading = reading;
@@ -92,6 +102,11 @@ final class TimeParser {
         return isOrderProven;
     }
 
+    /** Returns the text of the first time, if the times have no year or no date. */
+    Optional<String> firstUndatedTime() {
+        return firstTime.filter(any -> lastWithoutYear.isPresent() || lastWithoutDate.isPresent());
+    }
+
     /** Call this after the last time. Returns how later passes must read the file. */
     Reading finish() {
         return new Reading(reading.isDayFirst(), repeatedHours.finish());
@@ -102,6 +117,8 @@ final class TimeParser {
         firstTime.ifPresent(time -> notes.add("times like " + InputException.quote(time)));
         unit.ifPresent(name -> notes.add(name + " since 1970"));
         orderMatters.ifPresent(time -> notes.add(reading.isDayFirst() ? "day before month" : "month before day"));
+        firstDateFromAbove.ifPresent(
+                date -> notes.add("the first line is of " + date + ", as earlier loads of this log show"));
         if (usedZone) {
             notes.add("in the zone " + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone));
         }
@@ -307,13 +324,13 @@ final class TimeParser {
     private LocalDate withYear(long line, Calendar time) {
         int year = lastWithoutYear
                 .map(LocalDate::getYear)
-                .or(() -> options.year)
+                .or(() -> options.year.map(option -> firstYear(time, option)))
                 .orElseThrow(() ->
                         new TimeDoubt(line, time.text(), "has no year. Give the year of the first line with --year."));
         int lastMonth = lastWithoutYear.map(LocalDate::getMonthValue).orElse(time.month());
         int step = Math.abs(time.month() - lastMonth) == 11 ? Integer.signum(lastMonth - time.month()) : 0;
         LocalDate date = LocalDate.of(year + step, time.month(), time.day());
-        if (step == 0 && date.plusDays(MAX_STEP_BACK_WITHOUT_YEAR.toDays()).isBefore(lastWithoutYear.orElse(date))) {
+        if (date.plusDays(MAX_STEP_BACK_WITHOUT_YEAR.toDays()).isBefore(lastWithoutYear.orElse(date))) {
             throw new TimeDoubt(
                     line,
                     time.text(),
@@ -324,17 +341,36 @@ final class TimeParser {
         return date;
     }
 
+    /** Takes the year that is nearest to the line above the file. */
+    private int firstYear(Calendar time, int option) {
+        if (above.isEmpty()) {
+            return option;
+        }
+        LocalDate near = LocalDate.ofInstant(above.get(), zone);
+        int year = near.getYear() + (near.getMonthValue() - time.month()) / 7;
+        if (year != option) {
+            firstDateFromAbove = Optional.of(LocalDate.of(year, time.month(), time.day()));
+        }
+        return year;
+    }
+
     /** Takes the first day on which the time is not long before the line above it. */
     private LocalDate dateFromOption(long line, Calendar time) {
         LocalDate first = options.date.orElseThrow(
                 () -> new TimeDoubt(line, time.text(), "has no date. Give the date of the first line with --date."));
         LocalTime timeOfDay = time.timeOfDay().orElseThrow();
+        boolean isFirst = lastWithoutDate.isEmpty();
         LocalDateTime lowest = lastWithoutDate
+                .or(() -> above.map(moment -> LocalDateTime.ofInstant(moment, zone)))
                 .map(last -> last.minus(MAX_STEP_BACK_WITHOUT_DATE))
                 .orElse(first.atStartOfDay());
         LocalDateTime local = lowest.with(timeOfDay);
         lastWithoutDate = Optional.of(local.isBefore(lowest) ? local.plusDays(1) : local);
-        return lastWithoutDate.get().toLocalDate();
+        LocalDate date = lastWithoutDate.get().toLocalDate();
+        if (isFirst && !date.equals(first)) {
+            firstDateFromAbove = Optional.of(date);
+        }
+        return date;
     }
 
     private static BadRow bad(long line, WrittenTime time, String reason) {

@@ -44,18 +44,31 @@ final class TimeSpellings {
                     2),
             new DateSpelling(Form.GLOG, "[IWEF](\\d{4})?(\\d\\d)(\\d\\d)(?= \\d\\d:\\d\\d:)", 1, 2, 3));
 
+    private static final String MORNING = "上午|午前|오전|vorm\\.";
+    private static final String AFTERNOON = "下午|午後|오후|nachm\\.";
+    private static final Pattern IS_AFTERNOON = Pattern.compile("[Pp]|" + AFTERNOON);
+
+    /** AM or PM, but not the beginning of a name such as pm-prod or pm-01. */
+    static final String HALF_OF_DAY =
+            "(?![ap]m-\\d{1,3}(?![\\d:]))[AaPp](?:[Mm](?:\\b(?![-.]\\p{L})|(?=Z))|\\. ?[Mm]\\.)" + "|(?:" + MORNING
+                    + "|" + AFTERNOON + ")(?!\\p{L})";
+
     /** A comma can also end the time, in a row of numbers. Only a fraction of a usual length is followed by another. */
     private static final String CLOCK = "(\\d{1,2}):(\\d\\d)(?::(\\d\\d)"
             + "(\\.\\d+|,(?:\\d{9}|\\d{6}|\\d{3})(?!\\.?\\d)|,\\d{1,9}(?![\\d,]|\\.\\d))?)?"
-            + "(?:\\h?([AaPp])(?:[Mm](?:\\b|(?=Z))|\\. ?[Mm]\\.))?";
+            + "(?:\\h?(" + HALF_OF_DAY + "))?";
 
     /** After a bare hyphen, 05:00 is more often an offset than a time of day. */
-    private static final Pattern CLOCK_AFTER_DATE = Pattern.compile(
-            "(?!-\\d\\d:\\d\\d(?!:))(?:[Tt]|,? +at +| time=|[\\h,;|@/:_-]++|]\\h?\\[|\"[,;\\t]\")" + CLOCK);
+    private static final Pattern CLOCK_AFTER_DATE =
+            Pattern.compile("(?!-\\d\\d:\\d\\d(?!:))(?:[Tt]|,? +at +| time=|[\\h,;|@/:_-]++|]\\h?\\[|\"[,;\\t]\")"
+                    + "(?:(?:[AP]M|" + MORNING + "|" + AFTERNOON + ")\\h?)?" + CLOCK);
+
+    private static final Pattern HALF_BEFORE = Pattern.compile("[AP]M|" + MORNING + "|" + AFTERNOON);
 
     private static final Pattern CLOCK_ALONE = Pattern.compile(CLOCK);
     private static final Pattern BEFORE_DATE = Pattern.compile(",?\\h+(?:on |- )?");
-    private static final Pattern YEAR_AT_END = Pattern.compile(" (?:19|20)\\d\\d\\b(?![:.]\\d)");
+    private static final Pattern YEAR_AT_END =
+            Pattern.compile(" (?:19|20)\\d\\d\\b(?![:.]\\d|[-.]\\w|:[\\da-f]{0,4}:)");
 
     /** A date that goes on like this was only understood in part. */
     private static final Pattern MORE_THAN_A_DATE =
@@ -306,9 +319,13 @@ final class TimeSpellings {
     /** The groups are those of {@link #CLOCK}. */
     private static LocalTime timeOfDay(Matcher clock, String text) {
         int hour = Integer.parseInt(text, clock.start(1), clock.end(1), 10);
-        if (clock.start(5) >= 0) {
-            ChronoField.CLOCK_HOUR_OF_AMPM.checkValidValue(hour);
-            hour = hour % 12 + (clock.group(5).equalsIgnoreCase("p") ? 12 : 0);
+        Optional<String> half = halfOfDay(clock, text);
+        if (half.isPresent()) {
+            // In Japan, the hour after noon is 0.
+            if (hour != 0 || !half.get().startsWith("午")) {
+                ChronoField.CLOCK_HOUR_OF_AMPM.checkValidValue(hour);
+            }
+            hour = hour % 12 + (isAfternoon(half.get()) ? 12 : 0);
         }
         int second = clock.start(3) < 0 ? 0 : Integer.parseInt(text, clock.start(3), clock.end(3), 10);
         int millis = 0;
@@ -316,6 +333,18 @@ final class TimeSpellings {
             millis = millis * 10 + (i < clock.end(4) ? text.charAt(i) - '0' : 0);
         }
         return LocalTime.of(hour, Integer.parseInt(text, clock.start(2), clock.end(2), 10), second, millis * 1_000_000);
+    }
+
+    private static Optional<String> halfOfDay(Matcher clock, String text) {
+        if (clock.start(5) >= 0 || clock.start(1) - clock.start() <= 2) {
+            return Optional.ofNullable(clock.group(5));
+        }
+        Matcher before = HALF_BEFORE.matcher(text).region(clock.start(), clock.start(1));
+        return before.find() ? Optional.of(before.group()) : Optional.empty();
+    }
+
+    static boolean isAfternoon(String halfOfDay) {
+        return IS_AFTERNOON.matcher(halfOfDay).lookingAt();
     }
 
     /** Returns the end of the sentence "The time … ". */

@@ -60,8 +60,11 @@ final class ZoneSpellings {
     private static final String UTC = "(?:UTC|GMT)\\b|(?:utc|gmt)(?![\\w./-])";
     private static final String REGION =
             "(?:Africa|America|Antarctica|Asia|Atlantic|Australia|Europe|Indian|Pacific|Etc|US|Canada)/[A-Z][\\w/+-]*";
-    private static final String NAME = "(?:UTC|GMT|utc|gmt)(?:" + SIGN + "\\d{1,2}(?::?\\d\\d)?(?!\\d)| " + SIGN
-            + "\\d\\d:?(?:00|30|45)(?!\\d))|" + UTC + "|" + OFFSET_AFTER_SPACE + "|" + REGION + "|Z(?=$|[\\])])";
+
+    /** In syslog, gmt-1 before the name of a program is a host. */
+    private static final String NAME = "(?:UTC|GMT|(?:utc|gmt)(?!-\\d+ \\S+: ))(?:" + SIGN
+            + "\\d{1,2}(?::?\\d\\d)?(?!\\d)| " + SIGN + "\\d\\d:?(?:00|30|45)(?!\\d))|" + UTC + "|" + OFFSET_AFTER_SPACE
+            + "|" + REGION + "|Z(?=$|[\\])])";
 
     /** Some programs name the zone again after its offset. */
     private static final String REPETITION =
@@ -81,7 +84,7 @@ final class ZoneSpellings {
             + "|(?!" + LinePlaces.LEVEL
             + "|(?:POST|TEST|LIST|HOST|LAST|FAST|REST|COST|LOST|MUST|JUST|BEST|RST|DST"
             + "|MQTT|JWT|TXT|EVT|MGMT|STMT|FMT|CNT|ACCT|TGT|CRT|RTT|NFT)\\b)"
-            + "(?:[A-Z]{1,2}[SD]T\\b|[A-Z]?[A-Z&&[^AEIOU]]{2}T\\b|[A-Z]{2,3}T(?=])|[A-Za-z]{2,5}(?= \\[\\d+(?:-\\d+)?]:? .*?[A-Z]{3,}:  ?)"
+            + "(?:[A-Z]{1,2}[SD]T\\b|[A-Z]?[A-Z&&[^AEIOU]]{2}T\\b|[A-Z]{2,3}T(?=])|\\p{L}{2,9}(?= \\[\\d+(?:-\\d+)?]:? .*?[A-Z]{3,}:  ?)"
             + "|[A-Z]{2,5}(?= \\[\\d+] )|[ECMP]T\\b|Z(?= ))"
             + "|\\(?(?<words>(?:[A-Z][\\w.-]++ ){1,4}?Time)\\b)");
 

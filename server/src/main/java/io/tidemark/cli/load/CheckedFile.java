@@ -4,6 +4,7 @@ import io.tidemark.cli.input.InputFile;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -11,8 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * @param bytes how much of the file that is
  * @param growth how its last record can still change
+ * @param startOption the --date or --year of the load
  */
-record CheckedFile(SourceFile source, InputFile content, long bytes, LastValue.Growth growth) {
+record CheckedFile(
+        SourceFile source, InputFile content, long bytes, LastValue.Growth growth, Optional<String> startOption) {
     /** Takes the records of a file. The first one has the number 1. */
     interface RecordSink {
         void accept(long number, InputRecord record);

@@ -15,6 +15,7 @@ final class Comparison {
     private final List<Part> candidates;
     private final Map<String, Part.Producer> wholeFiles;
     private final Optional<Part> namesake;
+    private final Optional<TimeSpan> timesOfNamesake;
     private final boolean isNameKnown;
     private final RecordHashes hashes = new RecordHashes();
     private Optional<Part> loaded = Optional.empty();
@@ -30,6 +31,7 @@ final class Comparison {
         this.candidates = candidates();
         this.wholeFiles = Map.copyOf(history.wholeFiles());
         this.namesake = history.lastLoad(file.name()).flatMap(LoadHistory.LastLoad::part);
+        this.timesOfNamesake = history.lastLoad(file.name()).flatMap(LoadHistory.LastLoad::times);
         this.isNameKnown = history.lastLoad(file.name()).isPresent();
         if (!candidates.isEmpty() || !wholeFiles.isEmpty() || namesake.isPresent()) {
             Map<Long, List<Part>> byRecords = candidates.stream()
@@ -57,7 +59,7 @@ final class Comparison {
                 beginsWith(part);
             }
         }
-        namesake.ifPresent(part -> overlapsNamesake |= isEndOf(part.to(), record));
+        namesake.ifPresent(part -> overlapsNamesake |= isEndOf(part.to(), record) || hasTimesOf(part.to()));
     }
 
     private void beginsWith(Part part) {
@@ -77,6 +79,14 @@ final class Comparison {
         return ((isAtSamePlace || timestampMs != firstTimestampMs)
                         && other.last().isValueOf(record))
                 || (isAtSamePlace && hashes.count() > 2 && hashes.beforeLast().equals(other.hashBeforeLast()));
+    }
+
+    /** An export with one more column has other values, but the same times at the same places. */
+    private boolean hasTimesOf(Prefix other) {
+        return hashes.count() == other.records()
+                && timesOfNamesake
+                        .filter(times -> !times.first().equals(times.last()) && times.equals(TimeSpan.of(hashes)))
+                        .isPresent();
     }
 
     /** Returns whether a note that was read since may change the result. */
@@ -101,6 +111,19 @@ final class Comparison {
         return history.childrenOf(loaded.map(Part::to)).stream()
                 .filter(part -> part.mayContainEndOf(file.hashes()))
                 .toList();
+    }
+
+    /** Returns whether the file is a loaded one, or its continuation. Other files can have a few equal first lines. */
+    boolean isKnownLog() {
+        return loaded.filter(part -> part.sharesBeginningWith(file.hashes())
+                                || history.childCount(Optional.of(part.to())) == 0
+                                || newRecords().records() == 0)
+                        .isPresent()
+                || candidates.stream().anyMatch(part -> part.sharesBeginningWith(file.hashes()));
+    }
+
+    boolean isNamesakeOfOlderRelease() {
+        return namesake.isEmpty() && isNameKnown;
     }
 
     /**

@@ -9,13 +9,15 @@ import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.LineEnds;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Checks a file. A last line without an end belongs to a finished file, but not to one whose writer is in the middle
  * of that line. Only the signs of a writer tell the two apart.
  */
-record FirstPass(InputOptions options, Pace pace, Report report) {
+record FirstPass(InputOptions options, boolean again, LoadHistory history, Pace pace, Report report) {
     /** A file that has not changed for so long has no writer in the middle of a line. */
     static final Duration AT_REST = Duration.ofMinutes(1);
 
@@ -27,23 +29,35 @@ record FirstPass(InputOptions options, Pace pace, Report report) {
     /** A request to the API can have 4.5 MB of binary data. */
     private static final long MAX_RECORD_BYTES = 4_400_000;
 
+    FirstPass with(LoadHistory ofTopic) {
+        return new FirstPass(options, again, ofTopic, pace, report);
+    }
+
     /** Checks the file as it is now. Leaves out a last line that is probably being written, and says so. */
-    CheckedFile check(SourceFile file, LoadHistory history) {
+    CheckedFile check(SourceFile file) {
         long size = file.size();
         boolean isFresh = !pace.hasPassed(AT_REST, file.modified());
-        if (isFresh
-                && (history.hasGrown(file.name(), size)
-                        || (sizeOfWholeLines(file, size) < size && grows(file, size)))) {
-            CheckedFile checked = checkWholeLines(file);
-            if (checked.bytes() < size) {
-                report.warn(
-                        file.path(),
-                        "the last line has no end yet. A later load writes it, when it has one or the file has not"
-                                + " changed for a minute.");
-            }
-            return checked;
+        boolean isOpenLine = sizeOfWholeLines(file, size) < size;
+        if (isOpenLine && !file.isPipe() && OpenFiles.hasWriter(file.path())) {
+            return withoutOpenLine(file, size, "its writer has closed the file");
         }
-        return checkAll(file, size, isFresh || history.knows(file.name()));
+        if (!isFresh || !(history.hasGrown(file.name(), size) || (isOpenLine && grows(file, size)))) {
+            CheckedFile checked = checkAll(file, size, isFresh || history.knows(file.name()));
+            if (!isFresh || !isOpenLine || !checked.content().endsInsideTime()) {
+                return checked;
+            }
+        }
+        return withoutOpenLine(file, size, "the file has not changed for a minute");
+    }
+
+    private CheckedFile withoutOpenLine(SourceFile file, long size, String until) {
+        CheckedFile checked = checkWholeLines(file);
+        if (checked.bytes() < size) {
+            report.warn(
+                    file.path(),
+                    "the last line has no end yet. A later load writes it, when it has one or " + until + ".");
+        }
+        return checked;
     }
 
     /** Checks a file that nobody will complete. A last line that was cut off and cannot be read is left out. */
@@ -95,18 +109,45 @@ record FirstPass(InputOptions options, Pace pace, Report report) {
         }
     }
 
+    /** If the times have no year or no date, a file that was loaded before must get the same ones again. */
     private CheckedFile check(SourceFile file, long size, boolean isLineEnd) {
+        UndatedLogs undated = history.undated();
+        CheckedFile asNew =
+                read(file, size, isLineEnd, options.start().flatMap(option -> undated.endOfLog(file, option)));
+        List<Instant> otherStarts = undated.startsOf(asNew).stream()
+                .filter(this::outweighsOption)
+                .map(UndatedLogs.Start::time)
+                .filter(start -> !start.equals(TimeSpan.of(asNew.hashes()).first()))
+                .toList();
+        if (otherStarts.isEmpty() || new Comparison(asNew, history).isKnownLog()) {
+            return asNew;
+        }
+        return otherStarts.stream()
+                .map(start -> read(file, size, isLineEnd, Optional.of(start)))
+                .filter(known -> new Comparison(known, history).isKnownLog())
+                .findFirst()
+                .orElse(asNew);
+    }
+
+    /** A later option means that time has passed, as with --year $(date +%Y). An earlier one corrects a mistake. */
+    private boolean outweighsOption(UndatedLogs.Start start) {
+        int order = options.start().orElseThrow().compareTo(start.option());
+        return order == 0 || (order > 0 && !again);
+    }
+
+    private CheckedFile read(SourceFile file, long size, boolean isLineEnd, Optional<Instant> above) {
         InputFile content;
         try (Progress progress = report.progress()) {
             content = InputFile.check(
                     file.firstBytes(size),
                     options,
                     pace.clock(),
+                    above,
                     record -> progress.show(() -> "checking line " + record.line()));
         }
         requireFitsRequest(content.summary());
         return new CheckedFile(
-                file, content, size, LastValue.Growth.of(content.summary().format(), isLineEnd));
+                file, content, size, LastValue.Growth.of(content.summary().format(), isLineEnd), options.start());
     }
 
     static void requireFitsRequest(InputSummary summary) {

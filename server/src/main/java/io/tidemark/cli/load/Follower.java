@@ -26,9 +26,6 @@ final class Follower {
     private static final Duration LOOK_FOR_ROTATED = Duration.ofSeconds(5);
     private static final Duration AFTER_OUTAGE = Duration.ofSeconds(5);
 
-    /** A file up to this size may have only its banner or header so far. */
-    private static final long YOUNG_FILE_BYTES = 16 << 10;
-
     private final Path path;
     private final FirstPass firstPass;
     private final Loader loader;
@@ -48,7 +45,7 @@ final class Follower {
 
     Follower(Path path, FirstPass firstPass, Loader loader) {
         this.path = path;
-        this.firstPass = firstPass;
+        this.firstPass = firstPass.with(loader.notes().history());
         this.loader = loader;
         this.history = loader.notes().history();
         this.pace = firstPass.pace();
@@ -129,7 +126,7 @@ final class Follower {
         } catch (InputException.NoRecords e) {
             return Optional.empty();
         } catch (InputException e) {
-            if (file.size() > YOUNG_FILE_BYTES) {
+            if (!file.isYoung()) {
                 throw e;
             }
             warnOnce(e.getMessage() + " Waiting for more lines.");

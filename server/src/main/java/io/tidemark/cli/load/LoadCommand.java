@@ -90,11 +90,11 @@ public final class LoadCommand implements Callable<Integer> {
         }
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
-        FirstPass firstPass = new FirstPass(input, pace, report);
+        FirstPass firstPass = new FirstPass(input, again, new LoadHistory(), pace, report);
         List<SourceFile> opened = new ArrayList<>();
         try {
             if (dryRun) {
-                checkAll(opened, firstPass, new LoadHistory());
+                checkAll(opened, firstPass);
             } else if (follow) {
                 follow(connection.connect(), opened, firstPass);
             } else {
@@ -106,11 +106,13 @@ public final class LoadCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private void load(ApiClient api, List<SourceFile> opened, FirstPass firstPass) {
-        Report report = firstPass.report();
+    private void load(ApiClient api, List<SourceFile> opened, FirstPass withoutHistory) {
+        Report report = withoutHistory.report();
         Optional<Loader> existing = TargetTopic.find(api, topicName).map(topic -> loader(api, topic, report));
-        LoadHistory history = existing.map(loader -> loader.notes().history()).orElseGet(LoadHistory::new);
-        List<CheckedFile> checked = checkAll(opened, firstPass, history);
+        FirstPass firstPass = existing.map(
+                        loader -> withoutHistory.with(loader.notes().history()))
+                .orElse(withoutHistory);
+        List<CheckedFile> checked = checkAll(opened, firstPass);
         Loader loader = existing.orElseGet(() -> loader(api, create(api, checked, report), report));
         List<Optional<Comparison>> plans = checked.stream()
                 .map(file -> Report.about(file.source().path(), () -> loader.plan(file)))
@@ -147,25 +149,23 @@ public final class LoadCommand implements Callable<Integer> {
     }
 
     /** Opens all files before it reads one, so that a rotation meanwhile does not change what the names mean. */
-    private List<CheckedFile> checkAll(List<SourceFile> opened, FirstPass firstPass, LoadHistory history) {
+    private List<CheckedFile> checkAll(List<SourceFile> opened, FirstPass firstPass) {
         files.forEach(path -> opened.add(Report.about(path, () -> SourceFile.open(path))));
         List<CheckedFile> checked = new ArrayList<>();
         for (SourceFile file : opened) {
             // A log is empty after its rotation. Any other load without a record is a mistake.
             boolean mayBeEmpty = !checked.isEmpty()
                     || !file.equals(opened.get(opened.size() - 1))
-                    || opened.stream().anyMatch(any -> history.knows(any.name()));
-            Report.about(file.path(), () -> check(file, mayBeEmpty, firstPass, history))
-                    .ifPresent(checked::add);
+                    || opened.stream().anyMatch(any -> firstPass.history().knows(any.name()));
+            Report.about(file.path(), () -> check(file, mayBeEmpty, firstPass)).ifPresent(checked::add);
         }
         return checked;
     }
 
-    private static Optional<CheckedFile> check(
-            SourceFile file, boolean mayBeEmpty, FirstPass firstPass, LoadHistory history) {
+    private static Optional<CheckedFile> check(SourceFile file, boolean mayBeEmpty, FirstPass firstPass) {
         file.awaitCopy();
         try {
-            CheckedFile checked = firstPass.check(file, history);
+            CheckedFile checked = firstPass.check(file);
             firstPass.report().content(checked);
             return Optional.of(checked);
         } catch (InputException.NoRecords e) {
@@ -173,6 +173,14 @@ public final class LoadCommand implements Callable<Integer> {
                 throw e;
             }
             firstPass.report().print(SourceFile.label(file.path()) + ": no records");
+            return Optional.empty();
+        } catch (InputException.NoTime e) {
+            if (!file.isYoung() || file.isPipe() || !firstPass.history().knows(file.name())) {
+                throw e;
+            }
+            firstPass
+                    .report()
+                    .warn(file.path(), e.getMessage() + " If this log has just begun, a later load writes it.");
             return Optional.empty();
         }
     }

@@ -39,14 +39,16 @@ final class LoadHistory {
     private final Deque<String> continued = new ArrayDeque<>();
     private final Map<String, LastLoad> lastLoads = new HashMap<>();
     private final Map<String, Instant> firstSeen = new HashMap<>();
+    private final UndatedLogs undated = new UndatedLogs();
 
     /**
      * The newest part of a file name.
      *
      * @param part empty for a note of release 7f21046a
      * @param fileBytes how much of the file was read for it
+     * @param times empty for a note of release 7f21046a
      */
-    record LastLoad(Optional<Part> part, long fileBytes) {}
+    record LastLoad(Optional<Part> part, long fileBytes, Optional<TimeSpan> times) {}
 
     /** Returns the note that a file with this name exists. Files that were changed later may be its rotations. */
     static ObjectNode seenNote(String file, Instant modified) {
@@ -90,8 +92,15 @@ final class LoadHistory {
             return;
         }
         parts.put(part.to().hash(), part);
+        Optional<TimeSpan> times = Optional.ofNullable(note.get("times")).map(TimeSpan::decode);
         lastLoads.put(
-                file, new LastLoad(Optional.of(part), note.path("file_bytes").asLong()));
+                file, new LastLoad(Optional.of(part), note.path("file_bytes").asLong(), times));
+        if (note.has("undated")) {
+            undated.take(
+                    note.path("undated"),
+                    times.orElseThrow(),
+                    Instant.parse(note.path("modified").asText()));
+        }
         if (children.merge(parent, 1, Integer::sum) == 1 && part.from().isPresent()) {
             // A run begins a part only after the one before it is stored.
             finished.add(parent);
@@ -106,7 +115,7 @@ final class LoadHistory {
         String hash = note.path("records_sha256").asText();
         if (!isKnown(hash)) {
             wholeFiles.put(hash, Part.Producer.decode(note));
-            lastLoads.put(file, new LastLoad(Optional.empty(), 0));
+            lastLoads.put(file, new LastLoad(Optional.empty(), 0, Optional.empty()));
         }
     }
 
@@ -151,6 +160,10 @@ final class LoadHistory {
 
     boolean isFinished(String hash) {
         return finished.contains(hash);
+    }
+
+    UndatedLogs undated() {
+        return undated;
     }
 
     Optional<LastLoad> lastLoad(String file) {

@@ -2,6 +2,7 @@ package io.tidemark.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
@@ -66,9 +67,12 @@ final class Loader {
         }
         Comparison comparison = new Comparison(file, history);
         if (!again && comparison.repeatsNamesake() && !isOlderCopy(file, comparison)) {
-            throw new CommandFailure("A file with this name was loaded into " + topic.name() + " with other content or"
-                    + " options. Nothing was written. With --again, all its records are added, also those that are"
-                    + " there.");
+            String cause = comparison.isNamesakeOfOlderRelease()
+                    ? " by an older release. That file had other content or options, or that release has misread its"
+                            + " times. In the last case, load it into a new topic."
+                    : " with other content or options.";
+            throw new CommandFailure("A file with this name was loaded into " + topic.name() + cause
+                    + " Nothing was written. With --again, all its records are added, also those that are there.");
         }
         requireKept(comparison.newRecords());
         return Optional.of(comparison);
@@ -130,8 +134,11 @@ final class Loader {
     Optional<Part> begin(
             CheckedFile file, long fileBytes, Optional<Prefix> from, RecordHashes hashes, LastValue.Growth growth) {
         Part part = Part.of(from, hashes, growth, nextProducer());
-        notes.write(
-                history.beginNote(part, file.name(), fileBytes, file.source().modified()));
+        ObjectNode note =
+                history.beginNote(part, file.name(), fileBytes, file.source().modified());
+        note.set("times", TimeSpan.of(hashes).encode());
+        UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));
+        notes.write(note);
         return history.part(part.to().hash()).filter(part::equals);
     }
 

@@ -21,6 +21,12 @@ final class RotatedFiles {
     /** Before the extension, only a date shows a rotation: worker-2.log is not an older worker.log. */
     private static final String DATE = "[._-]\\d{4}-?\\d\\d-?\\d\\d[\\d._T-]*";
 
+    /** Some of these cannot be unpacked. They are found all the same, so that the user learns what is missing. */
+    private static final String PACKED = "(\\.(gz|zst|xz|bz2|lz4|zip))?";
+
+    private static final Pattern SIGNS_OF_ROTATION =
+            Pattern.compile(DATE + "(?=\\.[a-z])|(\\.\\d+|" + DATE + "|\\.old)?" + PACKED + "$");
+
     private final Path directory;
     private final Pattern names;
 
@@ -41,7 +47,15 @@ final class RotatedFiles {
         int dot = name.lastIndexOf('.') > 0 ? name.lastIndexOf('.') : name.length();
         this.directory = log.toAbsolutePath().resolveSibling("");
         this.names = Pattern.compile("(" + Pattern.quote(name) + NUMBER + "|" + Pattern.quote(name.substring(0, dot))
-                + DATE + Pattern.quote(name.substring(dot)) + ")(\\.gz|\\.zst)?");
+                + DATE + Pattern.quote(name.substring(dot)) + ")" + PACKED);
+    }
+
+    /** Returns the absolute path that a file had before its rotation. */
+    static Path logOf(Path file) {
+        String name = SourceFile.name(file);
+        return file.toAbsolutePath()
+                .normalize()
+                .resolveSibling(SIGNS_OF_ROTATION.matcher(name).replaceAll(""));
     }
 
     /** Returns the files that were changed at this time or later, the oldest first. */

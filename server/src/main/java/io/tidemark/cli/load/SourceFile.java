@@ -36,6 +36,8 @@ final class SourceFile implements AutoCloseable {
         thread.start();
     };
 
+    private static final long YOUNG_FILE_BYTES = 16 << 10;
+
     private final Path path;
     private final FileChannel channel;
     private final Optional<BasicFileAttributes> attributes;
@@ -145,6 +147,11 @@ final class SourceFile implements AutoCloseable {
         } catch (IOException e) {
             throw unreadable(e);
         }
+    }
+
+    /** Returns whether the file is so small that it may have only its banner or header so far. */
+    boolean isYoung() {
+        return size() <= YOUNG_FILE_BYTES;
     }
 
     FileBytes firstBytes(long count) {

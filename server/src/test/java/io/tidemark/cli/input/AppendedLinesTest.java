@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,7 @@ class AppendedLinesTest {
                     new FileBytes("a.csv", channel, channel.size()),
                     Samples.options(List.of(option)),
                     Clock.fixed(Samples.NOW, ZoneId.of("Europe/Berlin")),
+                    Optional.empty(),
                     record -> {});
             AtomicBoolean hasGrown = new AtomicBoolean();
             assertThatThrownBy(() -> file.follow(this::add, skipped::add, open -> {

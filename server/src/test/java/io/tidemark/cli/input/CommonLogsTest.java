@@ -40,7 +40,7 @@ class CommonLogsTest {
             List<Line> lines = text.lines()
                     .skip(1)
                     .filter(line -> !line.isEmpty())
-                    .map(line -> line.replace('→', '\t').split(" \\| ", 2))
+                    .map(line -> line.replace('→', '\t').replace('␀', '\0').split(" \\| ", 2))
                     .map(parts -> new Line(parts[0], parts[1]))
                     .toList();
             List<String> options = head.stream()

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,6 +50,7 @@ record Samples(Path directory, ZoneId machineZone) {
                     new FileBytes(name, channel, channel.size()),
                     options(arguments),
                     Clock.fixed(now, machineZone),
+                    Optional.empty(),
                     record -> {});
             List<InputRecord> records = new ArrayList<>();
             file.read(records::add);

@@ -103,6 +103,8 @@ class TimesInContextTest {
             a.log ^ 09.03.2024 08:15 IST a                           ^ --time-format=d.M.y H:m z  ^ several zones
             a.log ^ 2024-03-09 08:15:02 a~08:15:03 b                 ^                            ^ line 2: "08:15:03 b" seems to have a time
             a.log ^ Mar  9 08:15:02 a~Okt  9 08:15:03 b              ^ --year=2024                ^ line 2
+            a.log ^ Jan  5 08:15:02 a~Dec 20 08:15:03 b              ^ --year=2024                ^ its year is not clear
+            a.json ^ {"generated_at":"2024-03-09T09:00Z","rows":[["2024-03-09T08:15Z",1]]} ^      ^ "rows"
             a.log ^ x y 2024-03-09 08:15:02~x y 2024-03-09 08:15:03~2024-03-09 08:15:04 ^        ^ --time-regex
             a.log ^ level=info ts=2024-03-09T08:15:02Z~level=info ts=soon ^                       ^ line 2
             a.csv ^ t,tz~2024-03-09 11:15:02,+03:00                  ^                            ^ --time "t,tz"

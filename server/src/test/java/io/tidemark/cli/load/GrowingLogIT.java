@@ -15,8 +15,11 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +32,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -156,10 +161,68 @@ class GrowingLogIT {
             rig.append(LOG, whole.substring(cut));
             assertThat(rig.load(LOG).status()).isZero();
 
-            // The digits of a time that was cut off can look like a further line of the record before.
-            String stored = String.join("", rig.values()).replaceAll("here\n[-\\d]{1,9}(?=2024)", "here");
+            String stored = String.join("", rig.values());
             assertThat(stored.replaceAll("\\s", "")).as("cut at %d", cut).isEqualTo(whole.replaceAll("\\s", ""));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2024-", "2024-03-09T11:15:03"})
+    void firstLoadLeavesOutALineThatEndsInsideItsTime(String half) {
+        String line = "2024-03-09T11:15:03+03:00 b";
+        rig.append(LOG, "2024-03-09T11:15:02+03:00 a\n" + half);
+
+        assertThat(rig.load(LOG).err()).contains("the last line has no end yet");
+        rig.append(LOG, line.substring(half.length()) + "\n");
+        rig.load(LOG);
+        assertThat(rig.values()).containsExactly("2024-03-09T11:15:02+03:00 a", line);
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux lists the open files of processes")
+    void halfLineWaitsAsLongAsItsWriterHasTheFileOpen() throws IOException {
+        rig.append(LOG, text(1, 1) + TIME + "li");
+        rig.pass(Duration.ofHours(1));
+
+        try (OutputStream writer = Files.newOutputStream(rig.path(LOG), StandardOpenOption.APPEND)) {
+            assertThat(rig.load(LOG).err()).contains("the last line has no end yet");
+            writer.write("ne 2".getBytes(UTF_8));
+        }
+        Files.setLastModifiedTime(rig.path(LOG), FileTime.fromMillis(0));
+
+        assertThat(rig.load(LOG).err()).isEmpty();
+        assertThat(rig.values()).isEqualTo(lines(1, 2));
+    }
+
+    @Test
+    void rotatedLogThatHasOnlyItsBannerDoesNotStopTheOtherFiles() {
+        rig.append(LOG, text(1, 1));
+        rig.load(LOG);
+        rig.append(LOG, text(2, 2));
+        rig.rename(LOG, "app.log.1");
+        rig.append(LOG, ":: Banner ::\n");
+
+        assertThat(rig.load(LOG, "app.log.1").status()).isZero();
+        assertThat(rig.values()).isEqualTo(lines(1, 2));
+    }
+
+    @Test
+    void exportWithAnotherColumnNeedsAgain() {
+        rig.overwrite("a.csv", "t,v\n2024-03-09,1\n2024-03-10,2\n");
+        rig.load("a.csv");
+        rig.overwrite("a.csv", "t,v,w\n2024-03-09,1,a\n2024-03-10,2,b\n");
+
+        assertThat(rig.load("a.csv").err()).contains("Nothing was written", "--again");
+    }
+
+    @Test
+    void followerNamesARotatedFileThatItCannotUnpack() {
+        rig.append(LOG, text(1, 1));
+        rig.follow(pause -> false, LOG);
+        rig.append("app.log.1.xz", new byte[] {(byte) 0xfd, '7', 'z', 'X', 'Z', 0, 0, 4});
+        rig.pass(Duration.ofMinutes(1));
+
+        assertThat(rig.follow(pause -> false, LOG).err()).contains("app.log.1.xz", "is left out");
     }
 
     @Test
@@ -407,7 +470,7 @@ class GrowingLogIT {
         loadAsRelease7f21046a(3);
         rig.append(LOG, text(2, 4));
 
-        assertThat(rig.load(LOG).err()).contains("--again");
+        assertThat(rig.load(LOG).err()).contains("older release", "new topic", "--again");
     }
 
     @Test

@@ -135,8 +135,11 @@ final class LoadRig {
     }
 
     /** Follows a file. At each pause, the test gets its number, from 1 on, and returns false to kill the command. */
-    CommandResult follow(IntPredicate pauses, String name) {
-        return run(server.toString(), pauses, name, "--follow");
+    CommandResult follow(IntPredicate pauses, String... arguments) {
+        return run(
+                server.toString(),
+                pauses,
+                Stream.concat(Stream.of(arguments), Stream.of("--follow")).toArray(String[]::new));
     }
 
     CommandResult follow(IntFunction<Fate> fates, IntPredicate pauses, String name) {
