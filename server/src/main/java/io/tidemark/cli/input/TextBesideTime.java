@@ -28,7 +28,8 @@ final class TextBesideTime {
     private static final Pattern STATED_ZONE = Pattern.compile(
             "(?i:\\btime ?zone(?: is)?|\\btz|\\b(?:times|timestamps) (?:are in|are|in))[:= ]+\"?([\\w/:+-]+)");
     private static final Pattern CLOCK_NEXT = Pattern.compile(
-            "(?:T|[^\\p{L}\\d]{1,5})(?:\\d{1,2}:\\d{1,2}|\\d\\d([.-])\\d\\d\\1\\d\\d(?!\\d|\\.\\d\\d?\\b))\\S*");
+            "(?:T|[^\\p{L}\\d]{1,5})(?:\\d{1,2}:\\d{1,2}|\\d\\d([.-])\\d\\d\\1\\d\\d(?!\\d|\\.\\d\\d?\\b))\\S*"
+                    + "|([.-])\\d\\d\\2\\d\\d\\S*");
     private static final Pattern CLOCK_ANYWHERE = Pattern.compile(
             "(?<![\\d:.])(?:\\d{1,2}[:h時时]\\d\\S*|\\d{1,2} ?[AP]M\\b)"
                     + "|\\G\\D{1,6}(?:[01]\\d|2[0-3])(?:[0-5]\\d(?:[0-5]\\d)?|([.-])[0-5]\\d\\1[0-5]\\d)(?!\\d|\\.\\d\\d?\\b)");

@@ -58,10 +58,11 @@ final class TimeSpellings {
             + "(\\.\\d+|,(?:\\d{9}|\\d{6}|\\d{3})(?!\\.?\\d)|,\\d{1,9}(?![\\d,]|\\.\\d))?)?"
             + "(?:\\h?(" + HALF_OF_DAY + "))?";
 
+    private static final String BEFORE_CLOCK = "(?:[Tt]|,? +at +| time=|[\\h,;|@/:_-]++|]\\h?\\[|\"[,;\\t]\")"
+            + "(?:(?:[AP]M|" + MORNING + "|" + AFTERNOON + ")\\h?)?";
+
     /** After a bare hyphen, 05:00 is more often an offset than a time of day. */
-    private static final Pattern CLOCK_AFTER_DATE =
-            Pattern.compile("(?!-\\d\\d:\\d\\d(?!:))(?:[Tt]|,? +at +| time=|[\\h,;|@/:_-]++|]\\h?\\[|\"[,;\\t]\")"
-                    + "(?:(?:[AP]M|" + MORNING + "|" + AFTERNOON + ")\\h?)?" + CLOCK);
+    private static final Pattern CLOCK_AFTER_DATE = Pattern.compile("(?!-\\d\\d:\\d\\d(?!:))" + BEFORE_CLOCK + CLOCK);
 
     private static final Pattern HALF_BEFORE = Pattern.compile("[AP]M|" + MORNING + "|" + AFTERNOON);
 
@@ -72,7 +73,7 @@ final class TimeSpellings {
 
     /** A date that goes on like this was only understood in part. */
     private static final Pattern MORE_THAN_A_DATE =
-            Pattern.compile("[:.]?\\d| \\d{1,2}\\.\\d|[\\h,;|@/:_-]{1,5}\\d{1,2}:\\d|T\\d");
+            Pattern.compile("[:.]?\\d| \\d{1,2}\\.\\d|T\\d|" + BEFORE_CLOCK + "\\d{1,2}:\\d");
 
     private static final Pattern NUMBER = Pattern.compile("\\d{9,19}(?:\\.\\d{1,9})?(?![\\w.])");
     private static final Pattern DOT_NET_DATE = Pattern.compile("/Date\\((\\d{9,13})(?:[-+]\\d{4})?\\)/");
