@@ -4,6 +4,7 @@ import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.audit.AuditReport;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.cli.input.DurationConverter;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.ItemAndObjectStores;
 import io.tidemark.server.LogLevel;
@@ -14,6 +15,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.DataDirectoryException;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,8 +57,9 @@ final class AuditCommand implements Callable<Integer> {
             names = "--garbage-days",
             paramLabel = "N",
             converter = Days.class,
-            description = "report orphan objects older than N days if no sweep has started in that time (default 2)")
-    Optional<Integer> garbageDays = Optional.empty();
+            description =
+                    "report orphan objects older than N days, or a time such as 36h, if no sweep has started in that time (default 2)")
+    Optional<Duration> garbageAge = Optional.empty();
 
     /**
      * Checks the data, prints the report and returns the exit status. If the check cannot be completed, prints one line
@@ -85,7 +88,7 @@ final class AuditCommand implements Callable<Integer> {
         try {
             return new AuditScope(
                     deep,
-                    garbageDays.map(Duration::ofDays).orElse(AuditScope.DEFAULT_MAX_ORPHAN_AGE),
+                    garbageAge.orElse(AuditScope.DEFAULT_MAX_ORPHAN_AGE),
                     topics.stream().map(TopicName::new).collect(Collectors.toSet()));
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
@@ -107,9 +110,13 @@ final class AuditCommand implements Callable<Integer> {
         }
     }
 
-    static final class Days extends NumberInRange {
+    static final class Days extends DurationConverter {
         Days() {
-            super(1, 365);
+            super(
+                    Optional.of(ChronoUnit.DAYS),
+                    Duration.ofDays(1),
+                    Duration.ofDays(365),
+                    "is not a time from 1d to 365d");
         }
     }
 }

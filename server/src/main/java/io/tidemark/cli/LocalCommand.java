@@ -1,5 +1,6 @@
 package io.tidemark.cli;
 
+import io.tidemark.cli.input.DurationConverter;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.LocalServer;
 import io.tidemark.server.LogFormat;
@@ -12,13 +13,12 @@ import io.tidemark.server.http.HttpAccessSettings;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -111,8 +111,9 @@ final class LocalCommand implements Callable<Integer> {
             names = "--maintenance-interval",
             paramLabel = "SECONDS",
             converter = IntervalOrOff.class,
-            description = "time between two maintenance runs, or off (default 30; off for a deployment on AWS, which"
-                    + " runs its own)")
+            description =
+                    "time between two maintenance runs, such as 30 or 5m, or off (default 30; off for a deployment"
+                            + " on AWS, which runs its own)")
     Optional<Duration> maintenanceInterval = Optional.empty();
 
     @Option(
@@ -127,9 +128,9 @@ final class LocalCommand implements Callable<Integer> {
     @Option(
             names = "--max-transaction-timeout",
             paramLabel = "SECONDS",
-            converter = TransactionSeconds.class,
-            description = "longest timeout that a producer can request (default 900)")
-    Optional<Integer> maxTransactionSeconds = Optional.empty();
+            converter = TransactionTimeout.class,
+            description = "longest timeout that a producer can request, such as 900 or 15m (default 900)")
+    Optional<Duration> maxTransactionTimeout = Optional.empty();
 
     @Mixin
     TopicOptions topics;
@@ -205,10 +206,7 @@ final class LocalCommand implements Callable<Integer> {
         options = bootstrapAddress.map(options::withBootstrapAddress).orElse(options);
         options = commitInterval.map(options::withCommitInterval).orElse(options);
         options = logLevel.map(options::withLogLevel).orElse(options);
-        options = maxTransactionSeconds
-                .map(Duration::ofSeconds)
-                .map(options::withMaxTransactionTimeout)
-                .orElse(options);
+        options = maxTransactionTimeout.map(options::withMaxTransactionTimeout).orElse(options);
         // A deployment on AWS runs maintenance itself. So this server does it only if the user sets an interval.
         if (maintenanceInterval.isPresent() || options.location() instanceof StorageBackend.Aws) {
             options = options.withMaintenanceInterval(maintenanceInterval.filter(interval -> !interval.isZero()));
@@ -244,9 +242,13 @@ final class LocalCommand implements Callable<Integer> {
         }
     }
 
-    static final class TransactionSeconds extends NumberInRange {
-        TransactionSeconds() {
-            super(1, 2_000_000);
+    static final class TransactionTimeout extends DurationConverter {
+        TransactionTimeout() {
+            super(
+                    Optional.of(ChronoUnit.SECONDS),
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(2_000_000),
+                    "is not a time from 1s to 2000000s, such as 15m");
         }
     }
 
@@ -266,41 +268,32 @@ final class LocalCommand implements Callable<Integer> {
         }
     }
 
-    /** Reads a number of seconds. Returns zero for {@code off}. */
-    static final class IntervalOrOff implements ITypeConverter<Duration> {
+    /** Returns zero for {@code off}. */
+    static final class IntervalOrOff extends DurationConverter {
+        IntervalOrOff() {
+            super(
+                    Optional.of(ChronoUnit.SECONDS),
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(Integer.MAX_VALUE),
+                    "is neither off nor a time of 1s or more, such as 30s or 5m");
+        }
+
         @Override
         public Duration convert(String text) {
-            if (text.equals("off")) {
-                return Duration.ZERO;
-            }
-            try {
-                int seconds = Integer.parseInt(text);
-                if (seconds >= 1) {
-                    return Duration.ofSeconds(seconds);
-                }
-            } catch (NumberFormatException e) {
-                // The value is not a number. The exception below tells the user.
-            }
-            throw new TypeConversionException(text + " is neither off nor a number of seconds of 1 or more");
+            return text.equals("off") ? Duration.ZERO : super.convert(text);
         }
     }
 
-    /** Reads a time such as {@code 250ms} or {@code 1s}. A number without a unit means milliseconds. */
-    static final class CommitInterval implements ITypeConverter<Duration> {
+    static final class CommitInterval extends DurationConverter {
         /** A request can wait for two intervals, and clients give up after 30 seconds. */
         private static final Duration MAX = Duration.ofSeconds(10);
 
-        @Override
-        public Duration convert(String text) {
-            Matcher time = Pattern.compile("(\\d{1,9})(ms|s)?").matcher(text);
-            if (time.matches()) {
-                long number = Long.parseLong(time.group(1));
-                Duration interval = "s".equals(time.group(2)) ? Duration.ofSeconds(number) : Duration.ofMillis(number);
-                if (interval.compareTo(MAX) <= 0) {
-                    return interval;
-                }
-            }
-            throw new TypeConversionException(text + " is not a time from 0 to 10s, such as 250ms or 1s");
+        CommitInterval() {
+            super(
+                    Optional.of(ChronoUnit.MILLIS),
+                    Duration.ZERO,
+                    MAX,
+                    "is not a time from 0 to 10s, such as 250ms or 1s");
         }
     }
 

@@ -55,8 +55,8 @@ class AuditCommandTest {
         assertRejected("unknown option orders", "orders");
         assertRejected("--data needs a value", "--data");
         assertRejected("--topic needs a value", "--topic", " ");
-        assertRejected("--garbage-days 0 is not a number from 1 to 365", "--garbage-days", "0");
-        assertRejected("--garbage-days x is not a number from 1 to 365", "--garbage-days", "x");
+        assertRejected("--garbage-days 0 is not a time from 1d to 365d", "--garbage-days", "0");
+        assertRejected("--garbage-days x is not a time from 1d to 365d", "--garbage-days", "x");
         assertRejected("invalid topic name: a/b", "--topic", "a/b");
         assertRejected(
                 "--data cannot be combined with --bucket, --table", "--data", "x", "--table", "t", "--bucket", "b");

@@ -152,7 +152,7 @@ class LocalCommandTest {
                 .isEqualTo(ServerOptions.DEFAULT.withMaintenanceInterval(Optional.of(Duration.ofSeconds(1))));
         assertThat(parse("--maintenance-interval", "off"))
                 .isEqualTo(ServerOptions.DEFAULT.withMaintenanceInterval(Optional.empty()));
-        String expected = " is neither off nor a number of seconds of 1 or more";
+        String expected = " is neither off nor a time of 1s or more, such as 30s or 5m";
         assertRejected("--maintenance-interval 0" + expected, "--maintenance-interval", "0");
         assertRejected("--maintenance-interval soon" + expected, "--maintenance-interval", "soon");
     }
@@ -163,7 +163,9 @@ class LocalCommandTest {
         assertThat(parse("--max-transaction-timeout", "3600").brokerSettings())
                 .isEqualTo(new BrokerSettings(true, Duration.ofHours(1), Map.of()));
         assertRejected(
-                "--max-transaction-timeout 0 is not a number from 1 to 2000000", "--max-transaction-timeout", "0");
+                "--max-transaction-timeout 0 is not a time from 1s to 2000000s, such as 15m",
+                "--max-transaction-timeout",
+                "0");
     }
 
     @Test

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public final class TypedTimes {
     public static final String EXAMPLES = "2026-05-20, '2026-05-20 16:00', 16:30, yesterday, -1h or now";
 
-    private static final Map<ChronoUnit, String> UNITS = new EnumMap<>(Map.of(
+    static final Map<ChronoUnit, String> UNITS = new EnumMap<>(Map.of(
             ChronoUnit.MILLIS, "ms|milliseconds?",
             ChronoUnit.SECONDS, "s|secs?|seconds?",
             ChronoUnit.MINUTES, "m|mins?|minutes?",

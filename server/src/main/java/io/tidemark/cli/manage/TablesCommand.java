@@ -8,9 +8,11 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
+import io.tidemark.cli.input.DurationConverter;
 import io.tidemark.topic.TopicConfig;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -99,11 +101,12 @@ public final class TablesCommand implements Runnable {
                             names = "--timeout",
                             paramLabel = "SECONDS",
                             defaultValue = "900",
-                            description = "fail after this time (default 900)")
-                    int seconds)
+                            converter = Timeout.class,
+                            description = "fail after this time, such as 90 or 5m (default 900)")
+                    Duration timeout)
             throws InterruptedException {
         ApiClient api = connection.connect();
-        Instant end = Instant.now().plusSeconds(seconds);
+        Instant end = Instant.now().plus(timeout);
         JsonNode table = api.json(ApiCall.get(path(topic)));
         while (!exists(table) || !table.path("lag").asText().equals("0")) {
             String state = table.path("state").asText();
@@ -112,7 +115,7 @@ public final class TablesCommand implements Runnable {
                         ("Nothing is copied, because the table is " + state + ". " + error(table)).strip());
             }
             if (Instant.now().isAfter(end)) {
-                throw new CommandFailure("The table is still behind after " + seconds + " s. "
+                throw new CommandFailure("The table is still behind after " + timeout.toSeconds() + " s. "
                         + (error(table).isEmpty() ? WHO_COPIES : "Last error: " + error(table)));
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
@@ -156,5 +159,12 @@ public final class TablesCommand implements Runnable {
 
     private static String howToOpen(JsonNode table) {
         return "Open it with: " + table.path("duckdb_command").asText();
+    }
+
+    /** A negative time has passed already. */
+    static final class Timeout extends DurationConverter {
+        Timeout() {
+            super(Optional.of(ChronoUnit.SECONDS), LONGEST.negated(), LONGEST, "is not a time such as 90s or 5m");
+        }
     }
 }

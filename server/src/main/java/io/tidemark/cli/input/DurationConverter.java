@@ -1,0 +1,73 @@
+package io.tidemark.cli.input;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Reads the value of an option that is a duration, such as {@code 250ms} or {@code 1h30m}. A subclass sets the limits. */
+public abstract class DurationConverter implements ITypeConverter<Duration> {
+    /** The longest duration whose milliseconds fit into a long. */
+    protected static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
+
+    private static final Pattern NUMBER = Pattern.compile("[+-]?\\d{1,11}");
+    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,11}) *([a-z]+) *");
+
+    private final Optional<ChronoUnit> plainUnit;
+    private final Duration min;
+    private final Duration max;
+    private final String problem;
+
+    /**
+     * @param plainUnit what a number without a unit means; empty if it is refused
+     * @param problem follows a wrong value in the error message
+     */
+    protected DurationConverter(Optional<ChronoUnit> plainUnit, Duration min, Duration max, String problem) {
+        this.plainUnit = plainUnit;
+        this.min = min;
+        this.max = max;
+        this.problem = problem;
+    }
+
+    @Override
+    public Duration convert(String text) {
+        Optional<Duration> read =
+                NUMBER.matcher(text).matches() ? plainUnit.map(unit -> times(text, unit)) : sumOfAmounts(text);
+        return read.filter(duration -> duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0)
+                .orElseThrow(() -> new TypeConversionException(text + " " + problem));
+    }
+
+    private static Optional<Duration> sumOfAmounts(String text) {
+        Matcher amount = AMOUNT.matcher(text);
+        Duration sum = Duration.ZERO;
+        while (amount.lookingAt() && sum.compareTo(LONGEST) <= 0) {
+            Optional<ChronoUnit> unit = unit(amount.group(2));
+            if (unit.isEmpty()) {
+                return Optional.empty();
+            }
+            sum = sum.plus(times(amount.group(1), unit.get()));
+            if (amount.end() == text.length()) {
+                return Optional.of(sum);
+            }
+            amount.region(amount.end(), text.length());
+        }
+        return Optional.empty();
+    }
+
+    /** Returns a unit of times such as {@code -1h}. Months and years are left out, because their length varies. */
+    private static Optional<ChronoUnit> unit(String name) {
+        return TypedTimes.UNITS.entrySet().stream()
+                .filter(names -> name.matches(names.getValue()))
+                .map(Map.Entry::getKey)
+                .filter(unit -> unit.compareTo(ChronoUnit.WEEKS) <= 0)
+                .findFirst();
+    }
+
+    private static Duration times(String number, ChronoUnit unit) {
+        return unit.getDuration().multipliedBy(Long.parseLong(number));
+    }
+}
