@@ -8,6 +8,7 @@ import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
@@ -45,6 +46,7 @@ final class LogCopier {
     private final List<Gap> gaps = new ArrayList<>();
     private long batchBytes;
     private long rowBytes;
+    private boolean hasStoreFailed;
 
     /** Offsets that were deleted from the log before they were copied. {@code to} is not one of them. */
     record Gap(int partition, long from, long to) {}
@@ -99,7 +101,7 @@ final class LogCopier {
     }
 
     private boolean mayGoOn() {
-        return rowBytes < maxBytes && hasTime.getAsBoolean();
+        return !hasStoreFailed && rowBytes < maxBytes && hasTime.getAsBoolean();
     }
 
     private List<Integer> mostBehind(List<PartitionOffsets> ends) {
@@ -127,7 +129,7 @@ final class LogCopier {
         for (int i = 0; i < results.size() && (next.equals(before) || mayGoOn()); i++) {
             take(partitions.get(i), results.get(i), file);
         }
-        if (next.equals(before)) {
+        if (next.equals(before) && !hasStoreFailed) {
             throw new TableException("Cannot read partition " + partitions.get(0) + " of the topic: it has nothing at"
                     + " offset " + next.get(partitions.get(0)) + ", which is before its end.");
         }
@@ -144,7 +146,12 @@ final class LogCopier {
             gaps.add(new Gap(partition, from, range.logStartOffset()));
             next.set(partition, range.logStartOffset());
         } else {
-            throw unreadable(partition, ((FetchResult.FailedFetch) result).details());
+            KafkaErrorDetails failure = ((FetchResult.FailedFetch) result).details();
+            if (failure.error() != KafkaError.KAFKA_STORAGE_ERROR || batchBytes == 0) {
+                throw unreadable(partition, failure);
+            }
+            // Keep the rows so far. Otherwise a table that throttles each run at some point would never let one commit.
+            hasStoreFailed = true;
         }
     }
 

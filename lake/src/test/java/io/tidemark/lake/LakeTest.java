@@ -5,12 +5,16 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Tidemark;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
+import io.tidemark.simulation.InterceptedObjectStore;
+import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.simulation.YoungTable;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
@@ -414,6 +418,29 @@ class LakeTest {
         assertThat(lake.copied()).containsExactly("0 0 a");
         assertThat(lake.run().hasMore()).isFalse();
         lake.assertExact("after the next run");
+    }
+
+    /** The clock of the table stands still during a run, so each run has the units of one second. */
+    @Test
+    void runThatIsThrottledCommitsWhatItHasRead() {
+        lake.create(ORDERS, 1, "");
+        for (int i = 0; i < 2_500; i++) {
+            lake.append(0, "r" + i);
+        }
+        YoungTable table = new YoungTable(lake.world.items(), lake.world.clock());
+        table.shareWithOthers(0.8);
+        Tidemark log = new Tidemark(
+                new InterceptedObjectStore(lake.world.objects(), StoreInterceptor.NONE),
+                table,
+                lake.world.environment());
+
+        for (int run = 0; run < 3; run++) {
+            new Lake(log, lake.catalog(), lake.clock).run(() -> true);
+            lake.world.passes(Duration.ofMinutes(1));
+        }
+
+        assertThat(table.throttled()).isPositive();
+        assertThat(lake.copied()).isEqualTo(lake.expected);
     }
 
     @Test

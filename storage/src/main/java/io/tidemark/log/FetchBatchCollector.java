@@ -19,7 +19,11 @@ import java.util.stream.Collectors;
  *
  * @param buffers allocates a buffer of the given size for the batches
  */
-record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, IntFunction<ByteBuffer> buffers) {
+record FetchBatchCollector(
+        FetchRequest request,
+        PartitionSnapshot snapshot,
+        IntFunction<ByteBuffer> buffers,
+        SmallObjectBudget smallObjects) {
 
     /** Consecutive batches, and the part of a buffer that contains them. */
     private record SelectedBatches(List<StoredBatch> batches, ByteBuffer bytes) {
@@ -123,6 +127,8 @@ record FetchBatchCollector(FetchRequest request, PartitionSnapshot snapshot, Int
                 // not count it toward the size limit, or the response could be far too small.
                 boolean isPartlyDropped = range.isBlock() || (range.isRun() && range.baseOffset() < from);
                 left -= isPartlyDropped ? 0 : range.sizeBytes();
+            } else if (snapshot.needsTable(range) && !smallObjects.tryTake()) {
+                return chosen;
             } else if (range.isBlock() || range.isRun() || range.sizeBytes() <= left) {
                 chosen.add(range.cutTo(left));
                 left -= range.sizeBytes();

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,25 +79,30 @@ public final class FetchPrefetcher {
         return hasLocalStores;
     }
 
-    /** Starts to read the batches for this request on the executor. */
-    public void start(FetchRequest request, Executor executor) {
+    /** Starts to read the batches for the partitions of one fetch on the executor. */
+    public void start(List<FetchRequest> requests, Executor executor) {
+        SmallObjectBudget smallObjects = new SmallObjectBudget();
+        requests.forEach(request -> start(request, smallObjects, executor));
+    }
+
+    private void start(FetchRequest request, SmallObjectBudget smallObjects, Executor executor) {
         Prefetch prefetch = new Prefetch(
                 environment.clock().instant().plus(MAX_AGE), new AtomicBoolean(), new CompletableFuture<>());
         if (request.maxSizeBytes() > MAX_ANSWER_BYTES || !add(request, prefetch)) {
             return;
         }
         try {
-            executor.execute(() -> run(request, prefetch));
+            executor.execute(() -> run(request, prefetch, smallObjects));
         } catch (RejectedExecutionException | OutOfMemoryError e) {
             // The server is stopping, or cannot start a thread. Skip the prefetch: the fetch also works without it.
             remove(request, prefetch);
         }
     }
 
-    private void run(FetchRequest request, Prefetch prefetch) {
+    private void run(FetchRequest request, Prefetch prefetch, SmallObjectBudget smallObjects) {
         try {
             if (!prefetch.claimed().getAndSet(true)) {
-                prefetch.result().complete(find(request).flatMap(partition -> read(request, partition)));
+                prefetch.result().complete(find(request).flatMap(partition -> read(request, partition, smallObjects)));
             }
         } catch (RuntimeException e) {
             LOG.debug("prefetch failed, partition={}", request.partition(), e);
@@ -108,9 +114,10 @@ public final class FetchPrefetcher {
         }
     }
 
-    private Optional<Prefetched> read(FetchRequest request, ResolvedPartition partition) {
+    private Optional<Prefetched> read(
+            FetchRequest request, ResolvedPartition partition, SmallObjectBudget smallObjects) {
         if (partition.topic().config().isCompacted()
-                || !(fetch.fetch(request, partition) instanceof FetchedBatches answer)) {
+                || !(fetch.fetch(request, partition, smallObjects) instanceof FetchedBatches answer)) {
             return Optional.empty();
         }
         // Discard a response that reaches the end of the log, because the next append would make it stale. Also discard
@@ -122,15 +129,15 @@ public final class FetchPrefetcher {
     }
 
     /**
-     * Answers a request like {@link PartitionFetcher#fetch(FetchRequest, RecentHeads, IntFunction)}. Uses the prefetched batches if
-     * they are still valid.
+     * Answers a request like {@link PartitionFetcher}. Uses the prefetched batches if they are still valid.
      */
-    FetchResult fetch(FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
+    FetchResult fetch(
+            FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers, SmallObjectBudget smallObjects) {
         return PartitionErrorConverter.guard(
                 request.partition(),
                 () -> take(request)
                         .flatMap(prefetch -> answer(request, recent, prefetch))
-                        .orElseGet(() -> fetch.fetch(request, recent, buffers)),
+                        .orElseGet(() -> fetch.fetch(request, recent, buffers, smallObjects)),
                 FetchResult.FailedFetch::new);
     }
 

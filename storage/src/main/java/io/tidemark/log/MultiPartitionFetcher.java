@@ -36,6 +36,7 @@ public final class MultiPartitionFetcher {
             List<FetchRequest> requests, int maxSizeBytes, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
         List<FetchResult> answers = new ArrayList<>(requests.size());
         long left = Math.min(maxSizeBytes, PartitionFetcher.MAX_SIZE_BYTES);
+        SmallObjectBudget smallObjects = new SmallObjectBudget();
         boolean isFirst = true;
         while (answers.size() < requests.size()) {
             List<FetchRequest> rest = requests.subList(answers.size(), requests.size());
@@ -46,7 +47,9 @@ public final class MultiPartitionFetcher {
             List<FetchRequest> group = rest.subList(0, countFitting(rest, left));
             int limit = (int) Math.max(left, 0);
             List<FetchResult> read = ParallelTaskRunner.map(
-                    executor, group, request -> prefetcher.fetch(limited(request, limit), recent, buffers));
+                    executor,
+                    group,
+                    request -> prefetcher.fetch(limited(request, limit), recent, buffers, smallObjects));
             for (int i = 0; i < group.size(); i++) {
                 long allowed = Math.min(left, group.get(i).maxSizeBytes());
                 FetchResult answer = isFirst ? read.get(i) : withoutLargeBatch(group.get(i), read.get(i), allowed);

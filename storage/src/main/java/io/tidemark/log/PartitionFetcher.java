@@ -51,7 +51,7 @@ public final class PartitionFetcher {
         long endMs = environment.clock().millis() + wait.toMillis();
         long leftMs = wait.toMillis();
         while (true) {
-            FetchResult answer = fetch(request, RecentHeads.NONE, ByteBuffer::allocate);
+            FetchResult answer = fetch(request, RecentHeads.NONE, ByteBuffer::allocate, new SmallObjectBudget());
             leftMs = Math.min(leftMs, endMs - environment.clock().millis());
             if (leftMs <= 0
                     || !(answer instanceof FetchedBatches fetched)
@@ -69,41 +69,57 @@ public final class PartitionFetcher {
     }
 
     /** Reads batches into a buffer from {@code buffers}. Does not wait for new records. */
-    FetchResult fetch(FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
+    FetchResult fetch(
+            FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers, SmallObjectBudget smallObjects) {
         return PartitionErrorConverter.guard(
-                request.partition(), () -> answer(request, recent, buffers), FetchResult.FailedFetch::new);
+                request.partition(),
+                () -> answer(request, recent, buffers, smallObjects),
+                FetchResult.FailedFetch::new);
     }
 
     /** Reads batches from a partition that the caller has already looked up. Does not wait for new records. */
     public FetchResult fetch(FetchRequest request, ResolvedPartition found) {
+        return fetch(request, found, new SmallObjectBudget());
+    }
+
+    FetchResult fetch(FetchRequest request, ResolvedPartition found, SmallObjectBudget smallObjects) {
         return PartitionErrorConverter.guard(
                 request.partition(),
-                () -> read(request, found, RecentHeads.NONE, ByteBuffer::allocate),
+                () -> read(request, found, RecentHeads.NONE, ByteBuffer::allocate, smallObjects),
                 FetchResult.FailedFetch::new);
     }
 
-    private FetchResult answer(FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
+    private FetchResult answer(
+            FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers, SmallObjectBudget smallObjects) {
         ResultOrError<ResolvedPartition> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
                 .then(current -> partitions.find(request.partition()));
         return found instanceof ResultOrError.Success<ResolvedPartition> success
-                ? read(request, success.value(), recent, buffers)
+                ? read(request, success.value(), recent, buffers, smallObjects)
                 : new FetchResult.FailedFetch(((ResultOrError.Failure<ResolvedPartition>) found).details());
     }
 
     private FetchResult read(
-            FetchRequest request, ResolvedPartition found, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
-        Function<PartitionSnapshot, FetchResult> query = snapshot -> read(request, snapshot, buffers);
+            FetchRequest request,
+            ResolvedPartition found,
+            RecentHeads recent,
+            IntFunction<ByteBuffer> buffers,
+            SmallObjectBudget smallObjects) {
+        Function<PartitionSnapshot, FetchResult> query = snapshot -> read(request, snapshot, buffers, smallObjects);
         return recent.find(found.id(), request)
                 .map(cached -> reader.read(found.id(), cached, query))
                 .orElseGet(() -> reader.read(found.id(), query))
                 .orElseGet(() -> new FetchResult.FailedFetch(partitions.missingHead(found.topic())));
     }
 
-    private static FetchResult read(FetchRequest request, PartitionSnapshot snapshot, IntFunction<ByteBuffer> buffers) {
+    private static FetchResult read(
+            FetchRequest request,
+            PartitionSnapshot snapshot,
+            IntFunction<ByteBuffer> buffers,
+            SmallObjectBudget smallObjects) {
         long low = snapshot.logStartOffset();
         long high = snapshot.highWatermark();
         if (request.offset() >= low && request.offset() <= high) {
-            return new FetchBatchCollector(request, snapshot, buffers).read();
+            return new FetchBatchCollector(request, snapshot, buffers, smallObjects).read();
         }
         KafkaErrorDetails refusal = new KafkaErrorDetails(
                 KafkaError.OFFSET_OUT_OF_RANGE,

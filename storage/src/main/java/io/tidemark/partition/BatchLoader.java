@@ -1,6 +1,7 @@
 package io.tidemark.partition;
 
 import io.tidemark.layout.SegmentOrPage;
+import io.tidemark.layout.SmallObjectItem;
 import io.tidemark.partition.BatchByteRange.BatchSource;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
@@ -91,6 +92,13 @@ public final class BatchLoader {
             addBatches(batches, group, part.flip());
         }
         return batches;
+    }
+
+    /** Returns whether the range is in a small object, and reading it therefore uses capacity of a remote table. */
+    boolean needsTable(BatchByteRange range) {
+        return !objects.isLocal()
+                && range.source() instanceof BatchSource.Stored stored
+                && SmallObjectItem.key(stored.objectKey()).isPresent();
     }
 
     private Iterator<Optional<Bytes>> download(List<List<BatchByteRange>> groups) {

@@ -130,6 +130,11 @@ public final class PartitionSnapshot {
         };
     }
 
+    /** Returns whether {@link #load} reads this range from a remote table. */
+    public boolean needsTable(BatchByteRange range) {
+        return loader.needsTable(range);
+    }
+
     /** Reads all batches of one {@link BatchByteRange}, and checks their checksums and offsets. */
     public List<StoredBatch> load(BatchByteRange range) {
         return loader.load(List.of(range));

@@ -143,7 +143,7 @@ final class FetchPrefetcherTest {
     void fetchCancelsPrefetchThatHasNotStarted() {
         append(PARTITION, 2);
         List<Runnable> queued = new ArrayList<>();
-        server.prefetcher().start(oneBatch(0), queued::add);
+        server.prefetcher().start(List.of(oneBatch(0)), queued::add);
 
         assertThat(fetch(oneBatch(0))).isInstanceOf(FetchedBatches.class);
         queued.get(0).run();
@@ -192,7 +192,7 @@ final class FetchPrefetcherTest {
     }
 
     private void prefetch(FetchRequest request) {
-        server.prefetcher().start(request, Runnable::run);
+        server.prefetcher().start(List.of(request), Runnable::run);
     }
 
     private void append(TopicPartition partition, int batches) {

@@ -53,10 +53,10 @@ final class DynamoItemStore implements ItemStore {
     private static final ReturnValuesOnConditionCheckFailure RETURN_CURRENT_ITEM =
             ReturnValuesOnConditionCheckFailure.ALL_OLD;
 
-    /** Maximum number of BatchGetItem requests for one call of {@link #getAll}, including retries. */
-    private static final int MAX_BATCH_READS = 10;
+    /** {@link #getAll} gives up after this many replies in a row that have processed no key. */
+    private static final int MAX_READS_WITHOUT_PROGRESS = 10;
 
-    /** The pauses before unprocessed keys are read again. Together they last 2.4 seconds at most. */
+    /** The pauses before unprocessed keys are read again. */
     private static final Backoff UNPROCESSED_KEYS = new Backoff(Duration.ofMillis(25), Duration.ofMillis(400));
 
     private static final ItemKey CLOCK = new ItemKey("N", "clock");
@@ -113,8 +113,9 @@ final class DynamoItemStore implements ItemStore {
         Map<ItemKey, Item> found = new HashMap<>();
         List<Map<String, AttributeValue>> left =
                 keys.stream().map(DynamoItemConverter::of).toList();
+        int withoutProgress = 0;
         for (int reads = 0; !left.isEmpty(); reads++) {
-            if (reads == MAX_BATCH_READS) {
+            if (withoutProgress == MAX_READS_WITHOUT_PROGRESS) {
                 throw new StoreUnavailableException(
                         Effect.NONE, Kind.THROTTLED, "table " + table + " did not return " + left.size() + " items");
             }
@@ -126,7 +127,9 @@ final class DynamoItemStore implements ItemStore {
                 found.put(DynamoItemConverter.key(item), DynamoItemConverter.item(item));
             }
             KeysAndAttributes unprocessed = response.unprocessedKeys().get(table);
+            int asked = left.size();
             left = unprocessed == null ? List.of() : unprocessed.keys();
+            withoutProgress = left.size() < asked ? 0 : withoutProgress + 1;
         }
         return found;
     }

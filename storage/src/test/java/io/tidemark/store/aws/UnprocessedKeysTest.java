@@ -28,6 +28,7 @@ final class UnprocessedKeysTest {
 
     private final List<Integer> keysAsked = new ArrayList<>();
     private final List<Long> pausesMs = new ArrayList<>();
+    private int keysPerReply = KEYS_PER_REPLY;
 
     @Test
     void onlyUnprocessedKeysAreReadAgainAfterGrowingPauses() {
@@ -56,7 +57,14 @@ final class UnprocessedKeysTest {
     }
 
     @Test
+    void readGoesOnWhileEachReplyHasAnItem() {
+        assertThat(read(100, 1)).hasSize(100);
+    }
+
+    @Test
     void readThatStaysIncompleteIsThrottled() {
+        keysPerReply = 0;
+
         LossyAwsConnection.assertUnavailable(() -> read(100, 1), Effect.NONE, Kind.THROTTLED);
 
         assertThat(keysAsked).hasSize(10);
@@ -81,7 +89,7 @@ final class UnprocessedKeysTest {
                     .getOrDefault(TABLE, KeysAndAttributes.builder().build())
                     .keys();
             keysAsked.add(keys.size());
-            int processed = Math.min(KEYS_PER_REPLY, keys.size());
+            int processed = Math.min(keysPerReply, keys.size());
             KeysAndAttributes rest = KeysAndAttributes.builder()
                     .keys(keys.subList(processed, keys.size()))
                     .build();

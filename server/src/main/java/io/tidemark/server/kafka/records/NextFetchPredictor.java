@@ -73,7 +73,7 @@ final class NextFetchPredictor {
         if (totalLimit > maxBytes) {
             return () -> {};
         }
-        return () -> expensive.forEach(read -> prefetcher.start(read, workers));
+        return () -> prefetcher.start(expensive, workers);
     }
 
     /** Returns whether the consumer is behind: this response covers some offsets, but even more remain to be read. */
