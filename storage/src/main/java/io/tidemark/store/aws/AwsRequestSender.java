@@ -3,6 +3,7 @@ package io.tidemark.store.aws;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -81,6 +82,11 @@ final class AwsRequestSender {
             return send.get();
         } catch (SdkException e) {
             throw AwsErrorConverter.translate(e, awsCall, transmissions.count());
+        } catch (IllegalStateException | UncheckedIOException e) {
+            // A timeout aborts the request in whatever step it is. The SDK does not wrap what its HTTP client throws
+            // then, such as the CancellationException of a wait for a connection.
+            throw new StoreUnavailableException(
+                    awsCall.writes() ? Effect.UNKNOWN : Effect.NONE, awsCall + " failed, " + e, e);
         } finally {
             permits.release();
         }
