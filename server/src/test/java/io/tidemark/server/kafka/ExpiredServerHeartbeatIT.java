@@ -73,7 +73,7 @@ final class ExpiredServerHeartbeatIT {
 
     private static boolean isHeartbeatOverdue(RawClient client) {
         AbstractRequest request = new ListGroupsRequest.Builder(new ListGroupsRequestData()).build();
-        return errors(client, request).contains(Errors.NOT_COORDINATOR);
+        return errors(client, request).contains(Errors.COORDINATOR_LOAD_IN_PROGRESS);
     }
 
     private static Set<Errors> errors(RawClient client, AbstractRequest request) {

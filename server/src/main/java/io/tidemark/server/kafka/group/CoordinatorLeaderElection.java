@@ -9,6 +9,7 @@ import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,6 +133,7 @@ final class CoordinatorLeaderElection {
         if (servers.sharesStores()) {
             leaders = leaders(topic);
         }
+        List<Integer> won = new ArrayList<>();
         for (int partition = 0; partition < topic.partitionCount(); partition++) {
             Optional<LeaderToken> token = servers.sharesStores() ? leaders.get(partition) : Optional.empty();
             Optional<LeaderToken> other = liveOther(token);
@@ -141,8 +143,14 @@ final class CoordinatorLeaderElection {
             if (other.isPresent() && elected.contains(partition)) {
                 resign(partition(partition));
             } else if (other.isEmpty() && isChosen && !elected.contains(partition)) {
-                elect(partition);
+                won.add(partition);
             }
+        }
+        if (!won.isEmpty() && !isRetired) {
+            // Each load reads the topics. If the coordinator learned of a deleted topic only then, it would try to
+            // delete offsets in the partitions that are loading, and log an error for each.
+            topicUpdater.orElseThrow().refresh();
+            won.forEach(this::elect);
         }
     }
 

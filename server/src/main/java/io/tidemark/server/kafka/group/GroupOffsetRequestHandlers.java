@@ -8,6 +8,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.network.KafkaExceptionConverter;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -180,8 +181,10 @@ final class GroupOffsetRequestHandlers {
         List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
         for (OffsetFetchRequestGroup group : withoutRepeats(request.groups())) {
             answers.add(fetch(coordinator, request, group, source)
-                    .exceptionally(failure ->
-                            OffsetFetchResponse.groupError(group, Errors.forException(failure), request.version())));
+                    .exceptionally(failure -> OffsetFetchResponse.groupError(
+                            group,
+                            Errors.forException(KafkaExceptionConverter.toKafka(failure, source.context())),
+                            request.version())));
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(done -> new OffsetFetchResponse.Builder(

@@ -6,12 +6,12 @@ import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinato
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
+import io.tidemark.server.kafka.network.RetriedErrors;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -76,7 +76,7 @@ public final class GroupRequestForwarder {
 
     private KafkaReply reply(AbstractResponse response) {
         if (groups.isHeartbeatOverdue()) {
-            throw new NotCoordinatorException("Another server may coordinate this group now.");
+            throw RetriedErrors.of(response.apiKey()).exception("Another server may coordinate this group now.");
         }
         return KafkaReply.of(response);
     }

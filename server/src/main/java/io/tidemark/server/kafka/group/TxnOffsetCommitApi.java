@@ -10,6 +10,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.CoordinatorLogWriter.Transaction;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.network.RetriedErrors;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
@@ -146,7 +147,7 @@ final class TxnOffsetCommitApi {
         }
         return error == KafkaError.INVALID_TXN_STATE && request.version() == VERSION_WITH_ABORTABLE
                 ? Errors.TRANSACTION_ABORTABLE
-                : Errors.forCode(error.code());
+                : RetriedErrors.replacingStorageError(request.apiKey(), error.code());
     }
 
     private static AbstractResponse withKnownErrors(short version, TxnOffsetCommitResponse response) {

@@ -5,9 +5,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.KafkaStorageException;
-import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnknownServerException;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,14 +13,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Converts the exception of a failed request into a Kafka exception, which decides the error code that the client gets.
  */
-final class KafkaExceptionConverter {
+public final class KafkaExceptionConverter {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaExceptionConverter.class);
 
     private KafkaExceptionConverter() {}
 
-    static ApiException toKafka(Throwable failure, RequestContext context) {
+    public static ApiException toKafka(Throwable failure, RequestContext context) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof KafkaStorageException storage) {
+            return retriable(context, String.valueOf(storage.getMessage()));
+        }
         if (cause instanceof ApiException refused) {
             return refused;
         }
@@ -40,9 +41,6 @@ final class KafkaExceptionConverter {
     }
 
     private static ApiException retriable(RequestContext context, String message) {
-        // After any other error in Metadata, librdkafka fails all records that it holds for the topic.
-        return context.header.apiKey() == ApiKeys.METADATA
-                ? new LeaderNotAvailableException(message)
-                : new KafkaStorageException(message);
+        return RetriedErrors.of(context.header.apiKey()).exception(message);
     }
 }

@@ -5,6 +5,7 @@ import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.network.RetriedErrors;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeProducersResponse;
@@ -55,7 +57,10 @@ public final class DescribeProducersApi {
                     success.value().stream().map(DescribeProducersApi::state).toList());
         }
         KafkaErrorDetails refusal = ((ResultOrError.Failure<List<ActiveProducer>>) producers).details();
-        return response.setErrorCode(refusal.error().code()).setErrorMessage(refusal.message());
+        return response.setErrorCode(RetriedErrors.replacingStorageError(
+                                ApiKeys.DESCRIBE_PRODUCERS, refusal.error().code())
+                        .code())
+                .setErrorMessage(refusal.message());
     }
 
     private static ProducerState state(ActiveProducer active) {

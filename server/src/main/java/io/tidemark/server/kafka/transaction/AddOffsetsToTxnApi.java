@@ -44,7 +44,7 @@ public final class AddOffsetsToTxnApi {
                         source.transactionDeadline());
         boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
         short error = added instanceof ResultOrError.Failure<ProducerAndTransactionNumber> refused
-                ? FencedProducerErrorCodeChooser.code(refused.details(), knowsFenced)
+                ? TransactionErrorCodes.code(request.apiKey(), refused.details(), knowsFenced)
                 : Errors.NONE.code();
         return new AddOffsetsToTxnResponse(new AddOffsetsToTxnResponseData().setErrorCode(error));
     }

@@ -49,8 +49,8 @@ public final class EndTxnApi {
         EndTxnResponseData response = new EndTxnResponseData();
         if (ended instanceof ResultOrError.Failure<EndTransactionResult> refused) {
             boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
-            return new EndTxnResponse(
-                    response.setErrorCode(FencedProducerErrorCodeChooser.code(refused.details(), knowsFenced)));
+            return new EndTxnResponse(response.setErrorCode(
+                    TransactionErrorCodes.code(request.apiKey(), refused.details(), knowsFenced)));
         }
         if (request.version() >= FIRST_VERSION_WITH_EPOCH) {
             EndTransactionResult done = ((ResultOrError.Success<EndTransactionResult>) ended).value();

@@ -38,7 +38,8 @@ public final class InitProducerIdApi {
         } else {
             response.setProducerId(-1)
                     .setProducerEpoch((short) -1)
-                    .setErrorCode(FencedProducerErrorCodeChooser.code(
+                    .setErrorCode(TransactionErrorCodes.code(
+                            request.apiKey(),
                             ((ResultOrError.Failure<ProducerEpoch>) answer).details(),
                             request.version() >= FIRST_VERSION_WITH_FENCED));
         }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.TransactionResult;
@@ -78,7 +79,7 @@ public final class WriteTxnMarkersApi {
 
     private static Errors error(ResultOrError<?> result) {
         return result instanceof ResultOrError.Failure<?> refused
-                ? Errors.forCode(FencedProducerErrorCodeChooser.code(refused.details(), false))
+                ? Errors.forCode(TransactionErrorCodes.code(ApiKeys.WRITE_TXN_MARKERS, refused.details(), false))
                 : Errors.NONE;
     }
 }
