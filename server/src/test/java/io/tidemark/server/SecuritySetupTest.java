@@ -12,6 +12,7 @@ import io.tidemark.server.access.SecurityOptions;
 import io.tidemark.server.access.TestCertificates;
 import io.tidemark.server.http.HttpAccessSettings;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TestEnvironment;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -58,6 +59,17 @@ final class SecuritySetupTest {
                 assertThat(stored.load().acls()).containsExactlyInAnyOrderElementsOf(Admins.aclsOf("admin"));
             }
         }
+    }
+
+    @Test
+    void startThatMakesTheAdminSurvivesALostReply() throws Exception {
+        FaultInjector faults = new FaultInjector().lose(StoreCall::isWrite, 1, FaultInjector.Loss.LOST_REPLY);
+        AccessStore lossy = new AccessStore(new TestEnvironment(1).items(faults));
+
+        start(withTls(TestCertificates.THIS_MACHINE), lossy).orElseThrow().close();
+
+        assertThat(faults.triggered()).isTrue();
+        assertThat(lossy.load().users()).containsOnlyKeys("admin");
     }
 
     @Test

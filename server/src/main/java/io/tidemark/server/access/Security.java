@@ -6,6 +6,7 @@ import io.tidemark.access.AccessStore;
 import io.tidemark.access.AccessValidation;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
+import io.tidemark.server.runtime.StartupRetry;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.UnacceptableCredentialException;
+import org.apache.kafka.common.security.scram.ScramCredential;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +42,10 @@ public final class Security implements AutoCloseable {
         if (options.adminPassword().isPresent() && !store.hasUsers()) {
             checkAdminPassword(options.adminPassword().get());
             // The user comes last: if the process stops in between, the next start does both again.
-            store.addAcls(Admins.aclsOf(FIRST_ADMIN));
-            store.addUserIfAbsent(
-                    FIRST_ADMIN, Scram.credentialOf(options.adminPassword().get()));
+            StartupRetry.run(environment, () -> store.addAcls(Admins.aclsOf(FIRST_ADMIN)));
+            ScramCredential credential =
+                    Scram.credentialOf(options.adminPassword().get());
+            StartupRetry.run(environment, () -> store.addUserIfAbsent(FIRST_ADMIN, credential));
         }
         this.log = new AccessLog(clock);
         this.rules = new AccessRules(store, clock, log);

@@ -5,6 +5,7 @@ import io.tidemark.cluster.ServerRegistry.Server;
 import io.tidemark.server.kafka.cluster.HeartbeatObserver.Verdict;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
+import io.tidemark.server.runtime.StartupRetry;
 import io.tidemark.store.Backoff;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.Topic;
@@ -100,15 +101,27 @@ public final class ClusterMembership implements AutoCloseable {
      */
     public void join() {
         membership.ifPresent(shared -> {
-            awaitHeartbeats(shared);
-            shared.own().join();
-            updateOthers();
+            StartupRetry.run(shared.environment(), () -> awaitHeartbeats(shared));
+            register(shared);
             hasJoined = true;
             onChange.run();
             repeat(shared, HEARTBEAT_INTERVAL, () -> heartbeat(shared), shared.nanoTime());
             repeat(shared, CHECK_INTERVAL, this::updateOthers, shared.nanoTime());
             LOG.debug("joined the cluster, nodeId={} host={} port={}", self().id(), address.host(), address.port());
         });
+    }
+
+    private void register(Membership shared) {
+        try {
+            StartupRetry.run(shared.environment(), shared.own()::join);
+            StartupRetry.run(shared.environment(), this::updateOthers);
+        } catch (StoreUnavailableException e) {
+            // The registration may be stored. The other servers would send clients to this one for 15 seconds.
+            guarded(() -> shared.registry().all().stream()
+                    .filter(server -> server.incarnationId().equals(incarnationId))
+                    .forEach(shared.registry()::remove));
+            throw e;
+        }
     }
 
     /** Returns whether this server has its node id and knows the other servers. */

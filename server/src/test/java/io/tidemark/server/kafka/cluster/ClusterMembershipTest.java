@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.cluster;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.server.runtime.VirtualEnvironment;
@@ -11,6 +12,7 @@ import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.store.SilencedLogger;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.Topic;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that share a table, in simulated time. Each sends a heartbeat every 3 s, and reads the list every second. */
@@ -164,6 +167,50 @@ final class ClusterMembershipTest {
                         .mapToObj(before::get))
                 .containsOnly("c");
         assertThat(a.list.mayBeAlive(c.list.incarnationId())).isFalse();
+    }
+
+    @Test
+    void twoServersThatLeaveAtOnceSendClientsToTheirSuccessorsWithinASecond() {
+        List<Server> old = List.of(join("a"), join("b"));
+        Server c = join("c");
+        join("d");
+
+        old.forEach(server -> assertThat(server.list.hasSuccessors()).isTrue());
+        old.forEach(server -> server.list.leave());
+        time.advance(ofSeconds(1));
+
+        assertThat(c.sees()).containsExactly("c", "d");
+        old.forEach(server -> assertThat(server.leaders()).isEqualTo(c.leaders()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(FaultInjector.Loss.class)
+    void startSurvivesTheLossOfEachCall(FaultInjector.Loss loss) {
+        // A start reads the list twice, registers, and reads the list again.
+        for (int call = 1; call <= 4; call++) {
+            Server a = new Server("a");
+            a.table.lose(call, loss);
+
+            a.list.join();
+            a.table.applyLateCalls();
+
+            assertThat(a.table.triggered()).isTrue();
+            assertThat(registry.all())
+                    .extracting(ServerRegistry.Server::incarnationId)
+                    .containsExactly(a.list.incarnationId());
+            assertThat(a.list.self().id()).isEqualTo(1);
+            a.list.close();
+        }
+    }
+
+    @Test
+    void startThatGivesUpLeavesNoRegistration() {
+        Server a = new Server("a");
+        a.table.loseIf(call -> Optional.of(FaultInjector.Loss.LOST_REPLY).filter(loss -> call.kind() == CallType.PUT));
+
+        assertThatThrownBy(a.list::join).isInstanceOf(StoreUnavailableException.class);
+
+        assertThat(registered()).isEmpty();
     }
 
     @Test
