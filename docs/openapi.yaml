@@ -63,7 +63,7 @@ paths:
       summary: Tell whether the server is ready
       responses:
         "200":
-          description: the server is ready
+          description: the server is ready. It opens this port only when all routes and the Kafka port serve.
           content:
             application/json:
               schema:

@@ -126,13 +126,17 @@ resource "aws_ecs_task_definition" "server" {
         COMMIT_INTERVAL       = "${var.server.commit_interval_ms}ms"
         TIDEMARK_RACK         = "ecs"
         TLS_CERTIFICATE       = var.server.certificate
+
+        # The server refuses the same subscriptions as the function admin. Without subscriber functions, it refuses all.
+        TIDEMARK_SUBSCRIBER_FUNCTIONS      = join(",", var.subscriber_functions)
+        TIDEMARK_MAX_SUBSCRIBED_PARTITIONS = tostring(var.max_subscribed_partitions)
       } : { name = name, value = value }]
       # ECS reads the key when it starts a task. Terraform knows only its name.
       secrets      = [{ name = "TLS_KEY", valueFrom = local.server_key_arn }]
       portMappings = [for port in [local.kafka_port, local.http_port] : { containerPort = port, hostPort = port, protocol = "tcp" }]
-      # An open port is enough: a server that does not answer on it exits by itself.
+      # A server opens its HTTP port last, when it has joined the others and serves. If it stops answering, it exits by itself.
       healthCheck = {
-        command     = ["CMD", "bash", "-c", ": </dev/tcp/127.0.0.1/$KAFKA_PORT"]
+        command     = ["CMD", "bash", "-c", ": </dev/tcp/127.0.0.1/$HTTP_PORT"]
         interval    = 10
         timeout     = 5
         retries     = 3

@@ -1,5 +1,6 @@
 package io.tidemark.functions;
 
+import io.tidemark.api.DeliveryVariables;
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.StoreLimitVariables;
@@ -53,14 +54,8 @@ record FunctionSettings(
     static final String MERGE_MAX_AGE_MINUTES = "TIDEMARK_MERGE_MAX_AGE_MINUTES";
     static final String SWEEP_GRACE_MINUTES = "TIDEMARK_SWEEP_GRACE_MINUTES";
 
-    static final String SUBSCRIBER_FUNCTIONS = "TIDEMARK_SUBSCRIBER_FUNCTIONS";
-    static final String MAX_SUBSCRIBED_PARTITIONS = "TIDEMARK_MAX_SUBSCRIBED_PARTITIONS";
-    static final String DELIVER_FUNCTION = "TIDEMARK_DELIVER_FUNCTION";
-
     /** Names of the handlers that call other Lambda functions. */
     static final List<String> DELIVERY_HANDLERS = List.of("wake", "deliver");
-
-    private static final int MAX_PARTITIONS = 100_000;
 
     /** Names of all handlers. The environment variable QUARKUS_LAMBDA_HANDLER must contain one of them. */
     private static final List<String> HANDLERS = Stream.concat(
@@ -113,18 +108,7 @@ record FunctionSettings(
                         DEFAULT_MAINTENANCE_MARGIN_MS)),
                 MetricSettings.of(variables),
                 maintenance(variables),
-                delivery(variables, clusterId));
-    }
-
-    private static DeliverySettings delivery(EnvironmentVariables variables, String clusterId) {
-        return new DeliverySettings(
-                variables
-                        .text(SUBSCRIBER_FUNCTIONS)
-                        .map(functions -> List.of(functions.split(",", -1)))
-                        .orElse(List.of()),
-                variables.number(MAX_SUBSCRIBED_PARTITIONS, 1, MAX_PARTITIONS, DeliverySettings.DEFAULT_MAX_PARTITIONS),
-                variables.text(DELIVER_FUNCTION).orElse(""),
-                clusterId);
+                DeliveryVariables.read(variables, clusterId));
     }
 
     private static MaintenanceSettings maintenance(EnvironmentVariables variables) {

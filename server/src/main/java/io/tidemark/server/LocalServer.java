@@ -3,6 +3,7 @@ package io.tidemark.server;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.access.AccessStore;
+import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
@@ -16,6 +17,7 @@ import io.tidemark.server.http.HttpRequestDispatcher;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.store.StoreUnavailableException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -77,17 +79,25 @@ public final class LocalServer implements AutoCloseable {
     }
 
     /**
-     * Opens the stores and starts the server.
+     * Opens the stores and starts the server. The HTTP port opens last, when all its routes and the Kafka port serve.
      *
      * @throws StartupException if the port or the stores cannot be used
      */
     public static LocalServer start(ServerOptions options) throws StartupException {
         ServerEnvironment system = SystemEnvironment.create();
         ItemAndObjectStores stores = ItemAndObjectStores.open(options.location(), system.storage());
+        LocalServer server;
         try {
-            return start(stores, system, options);
+            server = start(stores, system, options);
         } catch (StartupException e) {
             stores.close();
+            throw e;
+        }
+        try {
+            open("--port", options.port(), port -> server.listener.listen());
+            return server;
+        } catch (StartupException e) {
+            server.close();
             throw e;
         }
     }
@@ -125,7 +135,8 @@ public final class LocalServer implements AutoCloseable {
             Optional<Security> security)
             throws StartupException {
         BrokerSettings settings = SecuritySetup.brokerSettings(options, security);
-        LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(options.location(), system);
+        LocalSubscriptionDelivery delivery =
+                new LocalSubscriptionDelivery(options.location(), new EnvironmentVariables(System.getenv()), system);
         HandlerDependencies service =
                 new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());
         LocalTables maintain =
@@ -133,8 +144,8 @@ public final class LocalServer implements AutoCloseable {
         Job wake = new DeliveryTriggerJob(service);
         HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(service, List.of(maintain, wake), system);
         security.ifPresent(logins -> dispatcher.add(new AccessRoutes(CLUSTER_ID, logins.rules()).byId()));
-        HttpListener listener =
-                open("--port", options.port(), port -> HttpListener.open(port, options.access(), dispatcher, security));
+        HttpListener listener = open(
+                "--port", options.port(), port -> HttpListener.prepare(port, options.access(), dispatcher, security));
         try {
             KafkaServer kafka = openKafkaPort(
                     options,
@@ -176,6 +187,9 @@ public final class LocalServer implements AutoCloseable {
         } catch (StartupException e) {
             listener.stop(Duration.ZERO);
             throw e;
+        } catch (StoreUnavailableException e) {
+            listener.stop(Duration.ZERO);
+            throw new StartupException("cannot join the other servers: " + e.getMessage(), e);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.tidemark.server;
 
 import io.tidemark.Tidemark;
+import io.tidemark.api.DeliveryVariables;
+import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.delivery.HttpSubscriberInvoker;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
@@ -8,7 +10,9 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * partition changes, this class starts its delivery, as DynamoDB Streams does on AWS. Each delivery has its own thread,
  * so a function that hangs delays no other delivery while there is memory for its records. Thread-safe.
  *
- * <p>If the server uses the data of a deployment on AWS, this class does nothing: the Lambda functions of the
+ * <p>If the server uses the data of a deployment on AWS, this class delivers nothing: the Lambda functions of the
  * deployment deliver the records.
  */
 final class LocalSubscriptionDelivery implements AutoCloseable {
@@ -39,23 +43,39 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     private final boolean isActive;
     private final HttpSubscriberInvoker invoker =
             new HttpSubscriberInvoker(LocalServer.CLUSTER_ID, SubscriberInvoker.CALL_TIMEOUT);
+    private final SubscriberInvocationConfig access;
     private final ServerEnvironment environment;
     private final ExecutorService threads;
 
     private volatile Optional<SubscriptionService> subscriptions = Optional.empty();
     private volatile Optional<ScheduledFunctionInvoker> schedule = Optional.empty();
 
-    LocalSubscriptionDelivery(StorageBackend location, ServerEnvironment environment) {
+    /** @throws StartupException if a variable for subscribers is wrong */
+    LocalSubscriptionDelivery(StorageBackend location, EnvironmentVariables variables, ServerEnvironment environment)
+            throws StartupException {
         this.environment = environment;
         this.threads = Executors.newCachedThreadPool(environment.threads("tidemark-delivery"));
         this.isActive = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
+        this.access = isActive
+                ? new SubscriberInvocationConfig(
+                        SubscriberInvocationConfig::refuseUnlessUrl, MAX_PARTITIONS, invoker, this::deliver)
+                : rulesOfDeployment(variables);
+    }
+
+    /** A server that is not told which functions the deployment may call accepts every ARN. */
+    private static SubscriberInvocationConfig rulesOfDeployment(EnvironmentVariables variables)
+            throws StartupException {
+        try {
+            return DeliveryVariables.hasSubscriberRules(variables)
+                    ? SubscriberInvocationConfig.checkingOnly(DeliveryVariables.read(variables, LocalServer.CLUSTER_ID))
+                    : SubscriberInvocationConfig.NONE;
+        } catch (IllegalArgumentException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     SubscriberInvocationConfig access() {
-        return isActive
-                ? new SubscriberInvocationConfig(
-                        SubscriberInvocationConfig::refuseUnlessUrl, MAX_PARTITIONS, invoker, this::deliver)
-                : SubscriberInvocationConfig.NONE;
+        return access;
     }
 
     /**
@@ -67,10 +87,22 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     void start(Tidemark tidemark, Job wake, InvocationRunner invocations) {
         if (isActive) {
             SubscriptionService all = tidemark.subscriptions();
+            releaseLeases(all);
             subscriptions = Optional.of(all);
             tidemark.newRecords().onSubscribedChange(all.wakingOn(this::run, this::deliver));
             schedule = Optional.of(new ScheduledFunctionInvoker(wake, invocations, Optional.of(SCHEDULE), environment));
             run(() -> all.wakeAll(this::deliver));
+        }
+    }
+
+    /** This server has locked its directory, so each stored lease belongs to a process that has ended. */
+    private static void releaseLeases(SubscriptionService all) {
+        try {
+            all.releaseLeases();
+        } catch (StoreUnavailableException | UnreadableDataException e) {
+            LOG.warn(
+                    "cannot end the leases of an earlier process, so deliveries wait for them, reason={}",
+                    e.toString());
         }
     }
 

@@ -1,12 +1,25 @@
 package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.tidemark.Tidemark;
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.delivery.SubscriberInvoker;
+import io.tidemark.delivery.SubscriptionService;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ConditionWaiter;
+import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.SubscriptionAndPartition;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -132,6 +146,36 @@ class LocalSubscriptionDeliveryIT {
                         .path("lag")
                         .intValue())
                 .isEqualTo(1);
+    }
+
+    /** A lease lasts longer than the test waits. */
+    @Test
+    void serverThatWasKilledDuringACallDeliversAtOnceAfterItsRestart() throws Exception {
+        subscribe("orders", "/works");
+        server.close();
+        leaveLeaseBehind();
+
+        server = LocalServer.start(
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Directory(data)));
+
+        ConditionWaiter.holds("the record is delivered", () -> received.size() == 1);
+    }
+
+    /** Appends a record, and delivers it in a process that ends in the middle of the call. */
+    private void leaveLeaseBehind() {
+        try (EmbeddedStore store = EmbeddedStore.open(data)) {
+            Tidemark log = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+            NewRecord tea = new NewRecord(0, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
+            TestEnvironment.value(TopicEnvironment.produce(log, 0, BatchWriter.plain(List.of(tea), Optional.empty())));
+            SubscriptionService subscriptions = log.subscriptions();
+            SubscriberInvoker killed = (function, records) -> {
+                throw new IllegalStateException("killed");
+            };
+            List<SubscriptionAndPartition> due = new CopyOnWriteArrayList<>();
+            subscriptions.wakeAll(due::add);
+            assertThatThrownBy(() -> subscriptions.deliver(due.get(0), killed, RequestDeadline.NONE))
+                    .hasMessage("killed");
+        }
     }
 
     @Test

@@ -333,17 +333,30 @@ public final class SubscriptionService {
                 start);
     }
 
+    /**
+     * Ends all leases, so that no delivery waits for a process that has died. Only the one process of a store may call
+     * this, before it delivers. Otherwise a function could get two calls for one partition at the same time.
+     */
+    public void releaseLeases() {
+        for (Subscription subscription : store.list(Optional.empty())) {
+            partitionsOf(subscription).forEach(partition -> store.releaseLease(subscription, partition));
+        }
+    }
+
     /** Starts to deliver the undelivered records of all subscriptions. Call this at startup to catch up. */
     public void wakeAll(Consumer<SubscriptionAndPartition> start) {
         List<PartitionId> partitions = store.list(Optional.empty()).stream()
                 .filter(subscription -> !subscription.paused())
-                .flatMap(subscription -> topics.find(subscription.topic(), List.of())
-                                instanceof ResultOrError.Success<Topic> topic
-                        ? IntStream.range(0, topic.value().partitionCount()).mapToObj(topic.value()::partition)
-                        : Stream.<PartitionId>empty())
+                .flatMap(this::partitionsOf)
                 .distinct()
                 .toList();
         starter.check(partitions, start);
+    }
+
+    private Stream<PartitionId> partitionsOf(Subscription subscription) {
+        return topics.find(subscription.topic(), List.of()) instanceof ResultOrError.Success<Topic> topic
+                ? IntStream.range(0, topic.value().partitionCount()).mapToObj(topic.value()::partition)
+                : Stream.empty();
     }
 
     /**

@@ -143,6 +143,14 @@ public final class SubscriptionStore {
         }
     }
 
+    /** Ends the lease in one partition, whoever holds it. Writes nothing if there is none. */
+    public void releaseLease(Subscription subscription, PartitionId partition) {
+        SubscriptionAndPartition id = new SubscriptionAndPartition(partition, subscription.name());
+        if (cursor(id).flatMap(SubscriptionCursor::lease).isPresent()) {
+            changeCursor(subscription, partition, cursor -> cursor.with(Optional.empty()));
+        }
+    }
+
     /** Updates a subscription's cursor in one partition, retrying on conflicts. No-op if there is no cursor. */
     public void changeCursor(
             Subscription subscription, PartitionId partition, UnaryOperator<SubscriptionCursor> change) {

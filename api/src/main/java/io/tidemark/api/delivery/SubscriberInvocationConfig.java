@@ -35,6 +35,12 @@ public record SubscriberInvocationConfig(
             (function, records) -> new Answer.Unavailable("this process cannot call functions", false),
             partition -> {});
 
+    /** Returns the config for a process that checks new subscriptions by the rules of a deployment, and calls nothing. */
+    public static SubscriberInvocationConfig checkingOnly(DeliverySettings settings) {
+        return new SubscriberInvocationConfig(
+                onlyListed(settings.allowed()), settings.maxPartitions(), NONE.invoker(), NONE.start());
+    }
+
     /** Returns an error message if {@code function} is not an HTTP URL; empty if it is one. */
     public static Optional<String> refuseUnlessUrl(String function) {
         try {

@@ -11,7 +11,6 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -58,17 +57,12 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
      *     nothing; it is only used to validate subscriptions.
      */
     public static SubscriberInvocationConfig access(DeliverySettings settings, boolean needsLambdaClient) {
-        Function<String, Optional<String>> refusal = SubscriberInvocationConfig.onlyListed(settings.allowed());
         if (!needsLambdaClient) {
-            return new SubscriberInvocationConfig(
-                    refusal,
-                    settings.maxPartitions(),
-                    SubscriberInvocationConfig.NONE.invoker(),
-                    SubscriberInvocationConfig.NONE.start());
+            return SubscriberInvocationConfig.checkingOnly(settings);
         }
         LambdaSubscriberInvoker lambda = new LambdaSubscriberInvoker(settings.clusterId());
         return new SubscriberInvocationConfig(
-                refusal,
+                SubscriberInvocationConfig.onlyListed(settings.allowed()),
                 settings.maxPartitions(),
                 lambda,
                 partition -> lambda.start(settings.deliverFunction(), partition));

@@ -12,6 +12,9 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -93,21 +96,33 @@ public final class HttpListener {
     }
 
     /**
-     * Starts the HTTP server.
+     * Does all that the HTTP server needs before {@link #listen}, which then takes no time.
      *
      * @param port 0 for any free port
      * @param security present for TLS, logins and permissions
      * @throws IOException if the port cannot be used
      */
-    public static HttpListener open(
+    public static HttpListener prepare(
             int port, HttpAccessSettings access, HttpRequestDispatcher requests, Optional<Security> security)
             throws IOException {
-        HttpListener listener = new HttpListener(port, access, requests, security);
+        // This socket does not listen, so no health check can take it for the server.
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(InetAddress.getByName(access.host()), port));
+        }
+        return new HttpListener(port, access, requests, security);
+    }
+
+    /**
+     * Opens the port. Call this last: a health check takes the open port for a ready server.
+     *
+     * @throws IOException if the port cannot be used. The caller must still call {@link #stop}.
+     */
+    public HttpListener listen() throws IOException {
         try {
-            listener.server.listen().toCompletionStage().toCompletableFuture().join();
-            return listener;
+            server.listen().toCompletionStage().toCompletableFuture().join();
+            return this;
         } catch (CompletionException e) {
-            listener.stop(Duration.ZERO);
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         }
     }

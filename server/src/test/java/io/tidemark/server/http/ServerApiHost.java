@@ -64,7 +64,8 @@ public final class ServerApiHost implements ApiHost {
     public void start(HandlerDependencies service) {
         dispatcher = new HttpRequestDispatcher(service, jobs, capacity, SystemEnvironment.create());
         try {
-            listener = HttpListener.open(0, HttpAccessSettings.LOCAL, dispatcher, security);
+            listener = HttpListener.prepare(0, HttpAccessSettings.LOCAL, dispatcher, security)
+                    .listen();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -92,6 +94,69 @@ final class ServerReplacementIT {
                 awaitCoordinators(port, List.of(2));
                 awaitCoordinators(TestServer.port(staying), List.of(2));
             }
+        }
+    }
+
+    /** ECS does this as soon as both new servers pass their health check. Its servers have a bootstrap address. */
+    @Test
+    void clientsGoOnWhenBothOldServersStopAtOnce() throws Exception {
+        int newPort = FreePort.find();
+        BrokerSettings settings = TestServer.settingsWithBootstrapPort(newPort);
+        try (TestServer store = new TestServer()) {
+            createTopic(store);
+            List<KafkaServer> old = List.of(store.anotherAt(0, settings), store.anotherAt(0, settings));
+            Map<String, Object> address = Map.of("bootstrap.servers", old.get(0).bootstrapServers());
+            try (KafkaProducer<String, String> producer = store.producer(address);
+                    Admin admin = Admin.create(address)) {
+                writeAndCommit(producer, admin, 0);
+                try (KafkaServer third = store.anotherAt(newPort, settings);
+                        KafkaServer fourth = store.anotherAt(0, settings)) {
+                    List<Thread> stops = old.stream()
+                            .map(server -> new Thread(server::close))
+                            .toList();
+                    stops.forEach(Thread::start);
+
+                    long offset = 1;
+                    while (stops.stream().anyMatch(Thread::isAlive)) {
+                        writeAndCommit(producer, admin, offset++);
+                    }
+                    writeAndCommit(producer, admin, offset);
+
+                    awaitCoordinators(TestServer.port(third), List.of(3, 4));
+                    assertThat(leaders(metadata(TestServer.port(fourth)))).isSubsetOf(3, 4);
+                }
+            }
+        }
+    }
+
+    /** Appends one record to each of eight partitions, and commits its offset for a group of that partition. */
+    private static void writeAndCommit(KafkaProducer<String, String> producer, Admin admin, long offset)
+            throws Exception {
+        for (int number = 0; number < GROUPS.size(); number++) {
+            TopicPartition partition = new TopicPartition("orders", number);
+            assertThat(producer.send(new ProducerRecord<>("orders", number, "key", "value"))
+                            .get()
+                            .offset())
+                    .isEqualTo(offset);
+            admin.alterConsumerGroupOffsets(GROUPS.get(number), Map.of(partition, new OffsetAndMetadata(offset)))
+                    .all()
+                    .get();
+        }
+    }
+
+    @Test
+    void replicaAssignmentOfANewTopicIsAcceptedButChoosesNoLeader() throws Exception {
+        Map<Integer, List<Integer>> allOnTheFirst =
+                IntStream.range(0, 64).boxed().collect(Collectors.toMap(number -> number, number -> List.of(1)));
+        try (TestServer store = new TestServer();
+                KafkaServer first = store.anotherAt(0, MultiServerGroupsIT.SHARED);
+                KafkaServer second = store.anotherAt(0, MultiServerGroupsIT.SHARED);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", first.bootstrapServers()))) {
+            admin.createTopics(List.of(new NewTopic("orders", allOnTheFirst)))
+                    .all()
+                    .get();
+
+            assertThat(leaders(metadata(TestServer.port(second)))).hasSize(64).contains(1, 2);
         }
     }
 
