@@ -77,5 +77,22 @@ END
 terraform -chdir="$project" "${init[@]}" >/dev/null
 terraform -chdir="$project" test -no-color
 
+# docs/server.md removes the servers by deleting their block from the example.
+example=$project/tidemark/examples/server
+sed -i '/^  server = {$/,/^  }$/d' "$example/main.tf"
+sed -i '/^run /,$d' "$example/tests/plan.tftest.hcl"
+cat >>"$example/tests/plan.tftest.hcl" <<'END'
+run "example_without_servers" {
+  command = plan
+
+  assert {
+    condition     = output.java_settings == null
+    error_message = "The example must have no servers."
+  }
+}
+END
+terraform -chdir="$example" "${init[@]}" >/dev/null
+terraform -chdir="$example" test -no-color
+
 # The file now has the plan of examples/complete, which was tested last.
 PLAN="$plan" python3 -B policy/check_test.py

@@ -45,6 +45,8 @@ resource "aws_service_discovery_service" "server" {
 
   name = "kafka"
   tags = local.tags
+  # Cloud Map deletes no service that has instances, and ECS can remove those of stopped tasks late.
+  force_destroy = true
 
   dns_config {
     namespace_id   = aws_service_discovery_private_dns_namespace.server[0].id

@@ -53,6 +53,24 @@ run "defaults" {
   }
 
   assert {
+    condition     = endswith(jsondecode(aws_ecs_task_definition.server[0].container_definitions)[1].healthCheck.command[3], "/$HTTP_PORT")
+    error_message = "The health check must use the port that a server opens last."
+  }
+
+  assert {
+    condition = {
+      for each in jsondecode(aws_ecs_task_definition.server[0].container_definitions)[1].environment :
+      each.name => each.value if strcontains(each.name, "SUBSCRIBE")
+    } == { TIDEMARK_SUBSCRIBER_FUNCTIONS = "", TIDEMARK_MAX_SUBSCRIBED_PARTITIONS = "100" }
+    error_message = "A server must know that the deployment calls no subscriber functions."
+  }
+
+  assert {
+    condition     = aws_service_discovery_service.server[0].force_destroy == true
+    error_message = "A destroy must not fail because Cloud Map still lists a task."
+  }
+
+  assert {
     condition     = !can(regex("ssm:|s3:Delete", aws_iam_role_policy.server["server"].policy))
     error_message = "The server must not read parameters, and must not delete objects."
   }

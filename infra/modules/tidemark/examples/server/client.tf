@@ -52,7 +52,7 @@ resource "aws_instance" "client" {
     write_files = [
       for name, text in {
         "ca.pem"    = file("${var.certificate_folder}/ca.pem")
-        "kcat.conf" = module.tidemark.server_client_settings.librdkafka
+        "kcat.conf" = try(module.tidemark.server_client_settings.librdkafka, "")
       } : { path = "/home/ubuntu/${name}", content = text, owner = "ubuntu:ubuntu", permissions = "0600", defer = true }
     ]
   })}"

@@ -64,7 +64,7 @@ resource "aws_security_group" "clients" {
 }
 
 resource "aws_vpc_security_group_egress_rule" "clients" {
-  for_each = { kafka = 9092, http = 8080 }
+  for_each = module.tidemark.server_url == null ? {} : { kafka = 9092, http = 8080 }
 
   security_group_id            = aws_security_group.clients.id
   referenced_security_group_id = module.tidemark.server_security_group_id

@@ -10,12 +10,12 @@ output "server_url" {
 
 output "java_settings" {
   description = "Settings for Kafka's Java client and tools."
-  value       = module.tidemark.server_client_settings.java
+  value       = try(module.tidemark.server_client_settings.java, null)
 }
 
 output "librdkafka_settings" {
   description = "Settings for kcat and other clients that use librdkafka."
-  value       = module.tidemark.server_client_settings.librdkafka
+  value       = try(module.tidemark.server_client_settings.librdkafka, null)
 }
 
 output "client_security_group_id" {
