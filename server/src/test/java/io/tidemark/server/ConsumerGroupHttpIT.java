@@ -86,6 +86,9 @@ final class ConsumerGroupHttpIT {
             assertThat(api.post("/consumer-groups/shop/offsets:reset", future.formatted(99))
                             .status())
                     .isEqualTo(404);
+            assertThat(api.post("/consumer-groups/shop/offsets:reset", "{\"topic_name\":\"%\",\"timestamp\":0}")
+                            .status())
+                    .isEqualTo(400);
             assertThat(api.get("/consumer-groups/none").status()).isEqualTo(404);
             String entry = "{\"partition_id\":0,\"offset\":1}";
             String listed = "{\"topic_name\":\"orders\",%s\"partitions\":[%s]}";

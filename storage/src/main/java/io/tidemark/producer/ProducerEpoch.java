@@ -1,5 +1,7 @@
 package io.tidemark.producer;
 
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,6 +18,14 @@ public record ProducerEpoch(long producerId, short epoch) {
         if (producerId < 0 || epoch < 0) {
             throw new IllegalArgumentException("invalid producer id " + producerId + " or epoch " + epoch);
         }
+    }
+
+    /** Returns the producer that a request names, or an error if no producer can have these numbers. */
+    public static ResultOrError<ProducerEpoch> of(long producerId, short epoch) {
+        return producerId < 0 || epoch < 0
+                ? ResultOrError.failure(
+                        KafkaError.INVALID_PRODUCER_ID_MAPPING, "The producer id or its epoch is negative.")
+                : ResultOrError.of(new ProducerEpoch(producerId, epoch));
     }
 
     /**

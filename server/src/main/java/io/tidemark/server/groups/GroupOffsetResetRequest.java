@@ -78,10 +78,11 @@ record GroupOffsetResetRequest(
     /** Moves the committed offsets of the group, and returns the new offsets. Fails if the group has members. */
     Map<TopicPartition, Long> apply(Admin admin, Tidemark tidemark, String groupId)
             throws ExecutionException, InterruptedException {
+        TopicName name = HttpErrorConverter.valueOf(TopicName.parse(topic));
         Map<TopicPartition, Long> targets = new HashMap<>();
         offsets.forEach((number, next) -> targets.put(new TopicPartition(topic, number), next));
         if (timestampMs.isPresent()) {
-            targets.putAll(offsetsAt(tidemark, partitions(admin), timestampMs.get()));
+            targets.putAll(offsetsAt(tidemark, name, partitions(admin), timestampMs.get()));
         }
         Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
         targets.forEach((each, next) -> committed.put(each, new OffsetAndMetadata(next)));
@@ -102,8 +103,8 @@ record GroupOffsetResetRequest(
     }
 
     /** Returns the offset of the first record at or after the time, or the end of a partition that has none. */
-    private Map<TopicPartition, Long> offsetsAt(Tidemark tidemark, List<TopicPartition> partitions, long timeMs) {
-        TopicName name = HttpErrorConverter.valueOf(TopicName.parse(topic));
+    private static Map<TopicPartition, Long> offsetsAt(
+            Tidemark tidemark, TopicName name, List<TopicPartition> partitions, long timeMs) {
         List<OffsetQuery> queries = partitions.stream()
                 .map(each -> new OffsetQuery(
                         new io.tidemark.topic.TopicPartition(name, each.partition()), timeMs, Optional.empty()))

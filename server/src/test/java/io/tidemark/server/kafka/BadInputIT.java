@@ -16,15 +16,23 @@ import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -41,6 +49,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -128,6 +137,42 @@ final class BadInputIT {
                 client.send(RawClient.withSize(ByteBuffer.wrap(bytes)));
                 // Ignore the result: a damaged request can still be valid, and then the connection stays open.
                 boolean unused = client.isClosedByServer();
+            }
+        }
+    }
+
+    /** It would stay reserved for ever, and all later fetches would wait. */
+    @ParameterizedTest
+    @CsvSource({"-2147483648, 1000", "1000, -2147483648"})
+    void fetchWithANegativeSizeLimitLeavesNoMemoryReserved(int maxBytes, int partitionMaxBytes) throws IOException {
+        FetchRequestData fetch = new FetchRequestData()
+                .setMaxBytes(maxBytes)
+                .setTopics(List.of(new FetchTopic()
+                        .setTopic("any")
+                        .setPartitions(List.of(new FetchPartition().setPartitionMaxBytes(partitionMaxBytes)))));
+        try (RawClient client = client()) {
+            client.call(RawClient.request(fetch, 12));
+            assertServed(client);
+        }
+
+        assertThat(server.usedBytes("kafka_fetched_records")).isZero();
+    }
+
+    @Test
+    void offsetsForANegativeProducerIdAreRefused() throws IOException {
+        try (RawClient client = client()) {
+            client.call(RawClient.request(ProtectedResources.create("offsets")));
+            TxnOffsetCommitRequestTopic offset = new TxnOffsetCommitRequestTopic()
+                    .setName("offsets")
+                    .setPartitions(List.of(new TxnOffsetCommitRequestPartition()));
+            for (ApiMessage request : List.of(
+                    new AddOffsetsToTxnRequestData().setTransactionalId("t").setProducerId(-1),
+                    new TxnOffsetCommitRequestData()
+                            .setTransactionalId("t")
+                            .setProducerEpoch((short) -1)
+                            .setTopics(List.of(offset)))) {
+                assertThat(client.call(RawClient.request(request)).errorCounts())
+                        .containsOnlyKeys(Errors.INVALID_PRODUCER_ID_MAPPING);
             }
         }
     }

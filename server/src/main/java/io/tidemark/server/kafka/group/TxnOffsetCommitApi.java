@@ -68,13 +68,10 @@ final class TxnOffsetCommitApi {
         }
         TopicPartition partition = groups.partition(data.groupId());
         boolean adds = request.version() >= FIRST_VERSION_THAT_ADDS;
-        ResultOrError<ProducerAndTransactionNumber> joined = tidemark.internalTopicWriter()
-                .addToTransaction(
-                        partition,
-                        data.transactionalId(),
-                        new ProducerEpoch(data.producerId(), data.producerEpoch()),
-                        adds,
-                        source.transactionDeadline());
+        ResultOrError<ProducerAndTransactionNumber> joined = ProducerEpoch.of(data.producerId(), data.producerEpoch())
+                .then(producer -> tidemark.internalTopicWriter()
+                        .addToTransaction(
+                                partition, data.transactionalId(), producer, adds, source.transactionDeadline()));
         if (joined instanceof ResultOrError.Failure<ProducerAndTransactionNumber> refused) {
             Errors error = error(request, refused.details().error());
             return CompletableFuture.completedFuture(request.getErrorResponse(error.exception()));

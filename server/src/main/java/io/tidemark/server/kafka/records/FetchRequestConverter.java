@@ -54,7 +54,7 @@ final class FetchRequestConverter {
         return new io.tidemark.log.FetchRequest(
                 new TopicPartition(topic, partition.partition()),
                 partition.fetchOffset(),
-                partition.partitionMaxBytes(),
+                Math.max(0, partition.partitionMaxBytes()),
                 isolation,
                 Duration.ZERO,
                 IsolationAndEpochParser.leaderEpoch(partition.currentLeaderEpoch()));
@@ -71,8 +71,9 @@ final class FetchRequestConverter {
         return reads.stream().anyMatch(read -> read instanceof ResultOrError.Failure);
     }
 
+    /** A negative limit counts as 0, here and for a partition, because a fetch reserves memory by its limits. */
     int maxBytes() {
-        return Math.min(request.maxBytes(), FetchApi.MAX_ANSWER_BYTES);
+        return Math.max(0, Math.min(request.maxBytes(), FetchApi.MAX_ANSWER_BYTES));
     }
 
     int minBytes() {

@@ -35,13 +35,14 @@ public final class AddOffsetsToTxnApi {
 
     public AbstractResponse answer(AddOffsetsToTxnRequest request, ClientRequestContext source) {
         AddOffsetsToTxnRequestData asked = request.data();
-        ResultOrError<ProducerAndTransactionNumber> added = tidemark.internalTopicWriter()
-                .addToTransaction(
-                        partitions.apply(asked.groupId()),
-                        asked.transactionalId(),
-                        new ProducerEpoch(asked.producerId(), asked.producerEpoch()),
-                        true,
-                        source.transactionDeadline());
+        ResultOrError<ProducerAndTransactionNumber> added = ProducerEpoch.of(asked.producerId(), asked.producerEpoch())
+                .then(producer -> tidemark.internalTopicWriter()
+                        .addToTransaction(
+                                partitions.apply(asked.groupId()),
+                                asked.transactionalId(),
+                                producer,
+                                true,
+                                source.transactionDeadline()));
         boolean knowsFenced = request.version() >= FIRST_VERSION_WITH_FENCED;
         short error = added instanceof ResultOrError.Failure<ProducerAndTransactionNumber> refused
                 ? TransactionErrorCodes.code(request.apiKey(), refused.details(), knowsFenced)

@@ -8,6 +8,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,11 +55,9 @@ public final class AddPartitionsToTxnApi {
             AddPartitionsToTxnRequestData asked,
             List<org.apache.kafka.common.TopicPartition> partitions,
             ClientRequestContext source) {
-        if (asked.v3AndBelowProducerId() < 0 || asked.v3AndBelowProducerEpoch() < 0) {
-            return partitions.stream()
-                    .map(partition -> ResultOrError.<TopicPartition>failure(
-                            KafkaError.INVALID_PRODUCER_ID_MAPPING, "The producer id or its epoch is negative."))
-                    .toList();
+        if (ProducerEpoch.of(asked.v3AndBelowProducerId(), asked.v3AndBelowProducerEpoch())
+                instanceof ResultOrError.Failure<ProducerEpoch> invalid) {
+            return Collections.nCopies(partitions.size(), ResultOrError.failure(invalid.details()));
         }
         List<ResultOrError<TopicPartition>> checked = partitions.stream()
                 .map(partition -> source.entries()
