@@ -145,6 +145,12 @@ locals {
     } : {},
     { for namespace in compact([var.metrics_namespace]) : "TIDEMARK_METRICS_NAMESPACE" => namespace },
   )
+
+  # Only maintenance gets these, so a change of the capacity publishes no new version of the other functions.
+  capacity_environment = var.table_capacity == null ? {} : {
+    TIDEMARK_TABLE_WRITE_UNITS = tostring(var.table_capacity.write_units)
+    TIDEMARK_TABLE_READ_UNITS  = tostring(var.table_capacity.read_units)
+  }
 }
 
 resource "aws_lambda_function" "this" {
@@ -168,7 +174,7 @@ resource "aws_lambda_function" "this" {
   tags                           = local.tags
 
   environment {
-    variables = merge(local.environment, { QUARKUS_LAMBDA_HANDLER = each.key })
+    variables = merge(local.environment, { QUARKUS_LAMBDA_HANDLER = each.key }, each.key == "maintenance" ? local.capacity_environment : {})
   }
 
   dynamic "snap_start" {

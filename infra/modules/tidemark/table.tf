@@ -1,7 +1,9 @@
 # The state of every partition: head, batch references and time index.
 resource "aws_dynamodb_table" "log" {
   name                        = local.table_name
-  billing_mode                = "PAY_PER_REQUEST"
+  billing_mode                = var.table_capacity == null ? "PAY_PER_REQUEST" : "PROVISIONED"
+  write_capacity              = var.table_capacity == null ? null : var.table_capacity.write_units
+  read_capacity               = var.table_capacity == null ? null : var.table_capacity.read_units
   hash_key                    = "pk"
   range_key                   = "sk"
   deletion_protection_enabled = var.table_deletion_protection

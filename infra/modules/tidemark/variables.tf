@@ -298,6 +298,22 @@ variable "table_name" {
   }
 }
 
+variable "table_capacity" {
+  description = "Fixed capacity of the table in units a second, which is cheaper for steady traffic. The command tidemark cost prints the values. Without it, the table is on demand."
+  type = object({
+    write_units = number
+    read_units  = number
+  })
+  default = null
+
+  validation {
+    condition = var.table_capacity == null ? true : alltrue([
+      for units in values(var.table_capacity) : try(units >= 5 && units <= 10000000 && floor(units) == units, false)
+    ])
+    error_message = "table_capacity must have whole numbers from 5 to 10000000."
+  }
+}
+
 variable "table_deletion_protection" {
   description = "Protect the table from deletion. To destroy it, set this to false and apply first."
   type        = bool

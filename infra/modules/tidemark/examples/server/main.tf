@@ -12,11 +12,15 @@ module "tidemark" {
   table_deletion_protection = var.deletion_protection
   bucket_force_destroy      = !var.deletion_protection
   alarm_topic_arns          = var.alarm_topic_arns
+  table_capacity            = var.table_capacity
 
   server = {
     archive_file = var.archive_file
     count        = var.server_count
     spot         = var.spot
+
+    # Twice the default: it about halves the bill of steady traffic, and producers get their answers later.
+    commit_interval_ms = 500
 
     vpc_id = aws_vpc.this.id
     # These ids exist only when the subnets have their routes, which the servers need to start.

@@ -43,6 +43,12 @@ variable "spot" {
   default     = false
 }
 
+variable "table_capacity" {
+  description = "Fixed capacity of the table, as tidemark cost prints it. Without it, the table is on demand."
+  type        = object({ write_units = number, read_units = number })
+  default     = null
+}
+
 variable "ssh_from" {
   description = "Your public IPv4 address. With it, the example adds a machine with kcat that accepts SSH from there."
   type        = string

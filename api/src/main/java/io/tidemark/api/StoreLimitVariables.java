@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.store.aws.AwsSettings.AwsCallLimits;
 import java.time.Duration;
 
@@ -8,11 +9,14 @@ public final class StoreLimitVariables {
     private static final String ATTEMPT_MS = "TIDEMARK_STORE_ATTEMPT_MS";
     private static final String CALL_MS = "TIDEMARK_STORE_CALL_MS";
     private static final String ATTEMPTS = "TIDEMARK_STORE_ATTEMPTS";
+    private static final String WRITE_UNITS = "TIDEMARK_TABLE_WRITE_UNITS";
+    private static final String READ_UNITS = "TIDEMARK_TABLE_READ_UNITS";
 
     private static final int MIN_TIME_MS = 100;
     private static final int MAX_ATTEMPT_MS = 20_000;
     private static final int MAX_CALL_MS = 60_000;
     private static final int MAX_ATTEMPTS = 10;
+    private static final int MAX_UNITS = 10_000_000;
 
     private StoreLimitVariables() {}
 
@@ -30,5 +34,11 @@ public final class StoreLimitVariables {
                 Duration.ofMillis(call),
                 variables.number(ATTEMPTS, 1, MAX_ATTEMPTS, defaults.attempts()),
                 defaults.calls());
+    }
+
+    /** Returns the settings with the table's fixed capacity, if the variables name one. Throws like {@link #read}. */
+    public static MaintenanceSettings withCapacity(MaintenanceSettings settings, EnvironmentVariables variables) {
+        return settings.withCapacity(
+                variables.number(WRITE_UNITS, 1, MAX_UNITS, 0), variables.number(READ_UNITS, 1, MAX_UNITS, 0));
     }
 }

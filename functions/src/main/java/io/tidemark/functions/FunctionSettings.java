@@ -107,7 +107,7 @@ record FunctionSettings(
                         MAX_MAINTENANCE_MARGIN_MS,
                         DEFAULT_MAINTENANCE_MARGIN_MS)),
                 MetricSettings.of(variables),
-                maintenance(variables),
+                StoreLimitVariables.withCapacity(maintenance(variables), variables),
                 DeliveryVariables.read(variables, clusterId));
     }
 

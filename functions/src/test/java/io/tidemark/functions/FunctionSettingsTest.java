@@ -58,6 +58,8 @@ class FunctionSettingsTest {
         variables.put("TIDEMARK_MERGE_MAX_AGE_MINUTES", "1");
         variables.put("TIDEMARK_MAINTENANCE_PARALLEL", "16");
         variables.put("TIDEMARK_SWEEP_GRACE_MINUTES", "60");
+        variables.put("TIDEMARK_TABLE_WRITE_UNITS", "80");
+        variables.put("TIDEMARK_TABLE_READ_UNITS", "40");
         variables.put("TIDEMARK_SUBSCRIBER_FUNCTIONS", "arn:a,arn:b");
         variables.put("TIDEMARK_MAX_SUBSCRIBED_PARTITIONS", "7");
         variables.put("TIDEMARK_DELIVER_FUNCTION", "prod-deliver:live");
@@ -80,7 +82,7 @@ class FunctionSettingsTest {
                         Duration.ofSeconds(30),
                         Optional.of(new MetricLogLine(
                                 "Logs/Tidemark", "prod-fetch", Map.of("Stage", "prod", "Team", "data platform"))),
-                        new MaintenanceSettings(Duration.ofMinutes(1), Duration.ofHours(1), 16),
+                        new MaintenanceSettings(Duration.ofMinutes(1), Duration.ofHours(1), 16, false, 80, 40),
                         new DeliverySettings(List.of("arn:a", "arn:b"), 7, "prod-deliver:live", "prod_1")));
     }
 
@@ -143,6 +145,7 @@ class FunctionSettingsTest {
                 "TIDEMARK_STORE_ATTEMPTS | 99999999999 | a whole number from 1 to 10",
                 "TIDEMARK_MAINTENANCE_MARGIN_MS | 999 | a whole number from 1000 to 300000",
                 "TIDEMARK_MAINTENANCE_MARGIN_MS | 300001 | a whole number from 1000 to 300000",
+                "TIDEMARK_TABLE_WRITE_UNITS | 0 | a whole number from 1 to 10000000",
                 "TIDEMARK_MAINTENANCE_PARALLEL | 0 | a whole number from 1 to 16",
                 "TIDEMARK_MAINTENANCE_PARALLEL | 17 | a whole number from 1 to 16",
                 "TIDEMARK_MERGE_MAX_AGE_MINUTES | 0 | a whole number from 1 to 43200",

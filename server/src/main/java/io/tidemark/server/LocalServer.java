@@ -110,7 +110,7 @@ public final class LocalServer implements AutoCloseable {
                 storeMetrics.metered(stores.items()),
                 system.storage(),
                 new TidemarkSettings(
-                                options.maintenanceSettings(),
+                                options.maintenanceSettings(System.getenv()),
                                 options.maxTransactionTimeout(),
                                 CACHE_BYTES,
                                 /* sealsInBackground= */ true)

@@ -1,6 +1,8 @@
 package io.tidemark.server;
 
 import io.tidemark.TidemarkSettings;
+import io.tidemark.api.EnvironmentVariables;
+import io.tidemark.api.StoreLimitVariables;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.server.access.SecurityOptions;
 import io.tidemark.server.http.HttpAccessSettings;
@@ -70,12 +72,11 @@ public record ServerOptions(
      * misspelled name cannot add a topic to a shared deployment.
      */
     public BrokerSettings brokerSettings() {
-        boolean isAlone = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
         return new BrokerSettings(
                 createsTopics && !(location instanceof StorageBackend.Aws),
                 maxTransactionTimeout,
                 Map.of(),
-                isAlone,
+                hasLocalStores(),
                 advertised,
                 bootstrapAddress,
                 rack);
@@ -100,16 +101,26 @@ public record ServerOptions(
     /**
      * Returns the settings for maintenance. With a local directory or in-memory stores, unused data is deleted sooner
      * than on AWS, because no other process can be reading it.
+     *
+     * @throws StartupException if a variable for the table's capacity is wrong
      */
-    MaintenanceSettings maintenanceSettings() {
-        boolean isLocal = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
-        return isLocal ? MaintenanceSettings.ONLY_PROCESS : MaintenanceSettings.USUAL;
+    MaintenanceSettings maintenanceSettings(Map<String, String> variables) throws StartupException {
+        try {
+            return hasLocalStores()
+                    ? MaintenanceSettings.ONLY_PROCESS
+                    : StoreLimitVariables.withCapacity(MaintenanceSettings.USUAL, new EnvironmentVariables(variables));
+        } catch (IllegalArgumentException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    boolean hasLocalStores() {
+        return location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
     }
 
     /** Returns the chosen commit interval, or the default. Writes to a local store cost nothing, so they do not wait. */
     public Duration commitIntervalOrDefault() {
-        boolean isLocal = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
-        return commitInterval.orElse(isLocal ? Duration.ZERO : COMMIT_INTERVAL_ON_AWS);
+        return commitInterval.orElse(hasLocalStores() ? Duration.ZERO : COMMIT_INTERVAL_ON_AWS);
     }
 
     public ServerOptions withPort(int value) {

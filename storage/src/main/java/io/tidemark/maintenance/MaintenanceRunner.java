@@ -80,7 +80,7 @@ public final class MaintenanceRunner {
         this.environment = environment;
         this.settings = settings;
         this.mergeLimits = mergeLimits;
-        this.budget = new PacedItemStore.Budget(environment.clock());
+        this.budget = new PacedItemStore.Budget(environment.clock(), settings);
         // The queue must also be updated when the time of a run is over.
         ItemStore paced = paced(items, () -> false).items();
         this.heads = new PartitionHeadStore(paced);

@@ -14,8 +14,16 @@ import java.time.Duration;
  * @param isOnlyProcess true if no other process uses the stores. The grace period is then only a few seconds, instead
  *     of {@code sweepGrace}. So maintenance runs execute one at a time. Otherwise a sweep could delete a segment that a
  *     merge has uploaded but not yet committed.
+ * @param writeCapacity the table's fixed write units a second, or 0 if it is on demand. Maintenance starts at a quarter.
+ * @param readCapacity the same for read units
  */
-public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int parallel, boolean isOnlyProcess) {
+public record MaintenanceSettings(
+        Duration mergeMaxAge,
+        Duration sweepGrace,
+        int parallel,
+        boolean isOnlyProcess,
+        int writeCapacity,
+        int readCapacity) {
     public static final Duration MIN_MERGE_MAX_AGE = Duration.ofMinutes(1);
     public static final Duration MIN_SWEEP_GRACE = OrphanObjectSweep.MIN_GRACE;
 
@@ -35,13 +43,26 @@ public record MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int
         this(mergeMaxAge, sweepGrace, parallel, false);
     }
 
+    /** Creates settings for a table without fixed capacity. */
+    public MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int parallel, boolean isOnlyProcess) {
+        this(mergeMaxAge, sweepGrace, parallel, isOnlyProcess, 0, 0);
+    }
+
     public MaintenanceSettings {
+        if (writeCapacity < 0 || readCapacity < 0) {
+            throw new IllegalArgumentException("the capacity of a table cannot be negative");
+        }
         check("merge.max.age", mergeMaxAge, MIN_MERGE_MAX_AGE);
         check("sweep grace", sweepGrace, MIN_SWEEP_GRACE);
         if (parallel < 1 || parallel > MAX_PARALLEL) {
             throw new IllegalArgumentException(
                     "the number of parallel partitions is " + parallel + ", but must be from 1 to " + MAX_PARALLEL);
         }
+    }
+
+    /** Returns these settings for a table with this fixed capacity, in units a second. */
+    public MaintenanceSettings withCapacity(int writeUnits, int readUnits) {
+        return new MaintenanceSettings(mergeMaxAge, sweepGrace, parallel, isOnlyProcess, writeUnits, readUnits);
     }
 
     private static void check(String name, Duration value, Duration min) {

@@ -57,9 +57,9 @@ final class PacedItemStore extends ForwardingItemStore {
         /** The write units of the large items that queries have returned. A delete costs as much as the item. */
         private final LruCache<ItemKey, Long> largeItems = new LruCache<>(MAX_REMEMBERED);
 
-        Budget(Clock clock) {
-            this.writes = new Pace(clock, WRITE_UNITS_PER_SECOND);
-            this.reads = new Pace(clock, READ_UNITS_PER_SECOND);
+        Budget(Clock clock, MaintenanceSettings settings) {
+            this.writes = new Pace(clock, WRITE_UNITS_PER_SECOND, settings.writeCapacity());
+            this.reads = new Pace(clock, READ_UNITS_PER_SECOND, settings.readCapacity());
         }
     }
 

@@ -36,6 +36,10 @@ final class MaintenanceOfYoungTableTest {
         private final MaintenanceRunner runner;
 
         Installation(int valueBytes, int writes) {
+            this(valueBytes, writes, MaintenanceSettings.USUAL);
+        }
+
+        Installation(int valueBytes, int writes, MaintenanceSettings settings) {
             env = new SharedObjectEnvironment(1, valueBytes);
             env.write(writes);
             env.passes(OLD);
@@ -47,7 +51,8 @@ final class MaintenanceOfYoungTableTest {
             runner = new MaintenanceRunner(
                     env.objects(StoreInterceptor.NONE),
                     new InterceptedItemStore(table, calls),
-                    new RuntimeEnvironment(env.clock(), env.environment().random(), sleeper, Runnable::run));
+                    new RuntimeEnvironment(env.clock(), env.environment().random(), sleeper, Runnable::run),
+                    settings);
         }
 
         MaintenanceReport run() {
@@ -85,6 +90,22 @@ final class MaintenanceOfYoungTableTest {
         assertThat(day.table.readUnits()).isBetween((long) DAY_OF_WRITES, DAY_OF_WRITES * 11L / 10);
         assertThat(day.table.writeUnits()).isLessThan(DAY_OF_WRITES + 2 * DAY_OF_WRITES / PAGE + 144 + 50);
         day.assertMergedAndSwept(DAY_OF_WRITES);
+    }
+
+    @Test
+    void runOnATableWithFixedCapacityKeepsToItsShareAndFinishes() {
+        int capacity = 8;
+        Installation small = new Installation(SMALL, 40 * PAGE, MaintenanceSettings.USUAL.withCapacity(capacity, 400));
+
+        small.run();
+
+        // The share of 2 units a second has saved 600 units. It rises by less than a half in the time that it needs for
+        // the rest.
+        long waitedFor = small.table.writeUnits() - 600;
+        Duration paused = small.pauses.stream().reduce(Duration.ZERO, Duration::plus);
+        assertThat(waitedFor).isGreaterThan(100);
+        assertThat(paused.toSeconds()).isBetween(waitedFor / 3, waitedFor / 2 + 2);
+        small.assertMergedAndSwept(40 * PAGE);
     }
 
     @Test

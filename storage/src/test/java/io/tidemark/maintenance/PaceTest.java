@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class PaceTest {
     private final ManualClock clock = new ManualClock(Duration.ofDays(1).toMillis());
-    private final Pace pace = new Pace(clock, 400);
+    private Pace pace = new Pace(clock, 400, 0);
 
     /** Uses units as fast as the pace allows, and returns how many that were. */
     private int unitsIn(Duration time) {
@@ -39,6 +39,46 @@ final class PaceTest {
         pace.slowDown();
 
         assertThat(unitsIn(Duration.ofSeconds(10))).isBetween(2_000, 2_100);
+    }
+
+    @Test
+    void fixedCapacityGivesAQuarterAndWhatThatHasSavedInFiveMinutes() {
+        pace = new Pace(clock, 400, 80);
+
+        assertThat(unitsIn(Duration.ofSeconds(10)))
+                .as("no faster than on demand")
+                .isBetween(4_000, 4_200);
+        assertThat(unitsIn(Duration.ofSeconds(10)))
+                .as("the rest of 20 units for 320 seconds")
+                .isBetween(2_200, 2_400);
+        assertThat(unitsIn(Duration.ofSeconds(10))).isBetween(200, 215);
+
+        clock.advance(Duration.ofMinutes(1));
+
+        assertThat(unitsIn(Duration.ofSeconds(10)))
+                .as("a short break saves little")
+                .isBetween(1_400, 1_550);
+    }
+
+    @Test
+    void backlogRaisesTheRateUpToTheFixedCapacityUntilALongBreak() {
+        pace = new Pace(clock, 400, 80);
+        unitsIn(Duration.ofMinutes(15));
+        assertThat(unitsIn(Duration.ofSeconds(10))).isBetween(795, 805);
+
+        clock.advance(Duration.ofMinutes(6));
+
+        assertThat(unitsIn(Duration.ofSeconds(30))).isBetween(6_600, 6_700);
+    }
+
+    @Test
+    void refusalEndsTheUseOfSavedCapacity() {
+        pace = new Pace(clock, 400, 80);
+        unitsIn(Duration.ofSeconds(1));
+
+        pace.slowDown();
+
+        assertThat(unitsIn(Duration.ofSeconds(10))).isBetween(100, 110);
     }
 
     @Test
