@@ -1404,6 +1404,27 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/cost:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+    get:
+      operationId: getCost
+      tags: [server]
+      summary: Get the bill of all servers, the capacity to buy, and the clients that cause early flushes
+      description: >-
+        Prices the servers' requests to the table and the bucket at AWS's list prices on demand, in US dollars. The
+        requests of Lambda functions are not included. The figures of other servers are up to three minutes old.
+      responses:
+        "200":
+          description: the bill
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Cost"
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/users:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -1696,6 +1717,67 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
   schemas:
+    Cost:
+      type: object
+      required: [kind, metadata, is_billed, dollars_per_month, recent_dollars_per_month, causes, servers, missing_servers, capacity, clients]
+      properties:
+        kind: {const: Cost}
+        metadata: {type: object}
+        is_billed: {type: boolean, description: false if the data is on the server's own machine. The prices are then no forecast.}
+        dollars_per_month: {type: number, description: "at each server's mean rate since its start, or in the last week"}
+        recent_dollars_per_month: {type: number, description: at the rate of each server's last whole minute}
+        causes:
+          type: array
+          description: the most expensive first
+          items:
+            type: object
+            required: [cause, description, dollars_per_month, recent_dollars_per_month]
+            properties:
+              cause: {type: string, description: "a name that stays, such as uploads or appends. Later releases can add names."}
+              description: {type: string}
+              dollars_per_month: {type: number}
+              recent_dollars_per_month: {type: number}
+        servers:
+          type: array
+          items:
+            type: object
+            required: [address, seconds, dollars_per_month, recent_dollars_per_month]
+            properties:
+              address: {type: string, description: where Kafka clients reach the server}
+              seconds: {type: integer, format: int64, description: the time that its mean and its peak cover}
+              dollars_per_month: {type: number}
+              recent_dollars_per_month: {type: number}
+              peak_write_units: {type: number, description: units a second in the busiest minute; absent in the first minute}
+              peak_read_units: {type: number}
+        missing_servers:
+          type: array
+          description: the addresses of live servers that have just started, or run an earlier release
+          items: {type: string}
+        capacity:
+          type: [object, "null"]
+          description: the fixed capacity to buy; null if the data is not billed, or if the peak of a server is not known
+          required: [peak_write_units, peak_read_units, write_units, read_units, on_demand_dollars_per_month, fixed_dollars_per_month, saved_dollars_per_month]
+          properties:
+            peak_write_units: {type: number, description: the sum of the servers' peaks}
+            peak_read_units: {type: number}
+            write_units: {type: integer, format: int64}
+            read_units: {type: integer, format: int64}
+            on_demand_dollars_per_month: {type: number, description: the table's part of the bill}
+            fixed_dollars_per_month: {type: number}
+            saved_dollars_per_month: {type: number, description: negative if on demand is cheaper}
+        clients:
+          type: array
+          description: the Kafka clients with the most requests that did not wait for the commit interval
+          maxItems: 10
+          items:
+            type: object
+            required: [client_id, address, cause, requests, last_request]
+            properties:
+              client_id: {type: string, maxLength: 100, description: the start of any text that the client has chosen. Escape it before you show it.}
+              address: {type: string}
+              cause: {type: string, description: "prompt, bulk, narrow, probe or immediate. Later releases can add names."}
+              requests: {type: integer, format: int64}
+              last_request: {type: string, format: date-time}
     UserList:
       type: object
       required: [kind, metadata, data]

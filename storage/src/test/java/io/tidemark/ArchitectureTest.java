@@ -44,6 +44,7 @@ class ArchitectureTest {
                     "log",
                     "range",
                     "cluster",
+                    "cost",
                     "access",
                     "subscription",
                     "admin",

@@ -7,6 +7,7 @@ import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.input.TypedTimes;
 import io.tidemark.cli.load.LoadCommand;
+import io.tidemark.cli.manage.CostCommand;
 import io.tidemark.cli.manage.GroupsCommand;
 import io.tidemark.cli.manage.SubscriptionsCommand;
 import io.tidemark.cli.manage.TablesCommand;
@@ -70,6 +71,7 @@ public final class Main {
             GroupsCommand.class,
             SubscriptionsCommand.class,
             TablesCommand.class,
+            CostCommand.class,
             UsersCommand.class,
             AclsCommand.class,
             AuditCommand.class,

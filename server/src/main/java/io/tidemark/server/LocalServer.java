@@ -9,8 +9,10 @@ import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.concurrent.HeapShare;
+import io.tidemark.cost.SharedUsage;
 import io.tidemark.server.access.AccessRoutes;
 import io.tidemark.server.access.Security;
+import io.tidemark.server.cost.CostRoute;
 import io.tidemark.server.groups.GroupHttpApiAndLagMetric;
 import io.tidemark.server.http.HttpListener;
 import io.tidemark.server.http.HttpRequestDispatcher;
@@ -25,6 +27,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +66,7 @@ public final class LocalServer implements AutoCloseable {
             LocalTables tables,
             LocalSubscriptionDelivery delivery,
             StoreMetrics storeMetrics,
+            CostRoute cost,
             Optional<Security> security,
             Executor storeCalls) {}
 
@@ -171,6 +175,8 @@ public final class LocalServer implements AutoCloseable {
             groups.ifPresent(endpoints -> dispatcher.add(endpoints.handlers()));
             maintain.addMetricsTo(dispatcher.registry());
             storeMetrics.start(dispatcher.registry());
+            CostRoute cost = startCost(stores, system, options, storeMetrics, kafka);
+            dispatcher.add(cost.byId(CLUSTER_ID));
             delivery.start(tidemark, wake, service.invocations());
             return new LocalServer(
                     stores,
@@ -182,6 +188,7 @@ public final class LocalServer implements AutoCloseable {
                             maintain,
                             delivery,
                             storeMetrics,
+                            cost,
                             security,
                             system.storage().executor()));
         } catch (StartupException e) {
@@ -191,6 +198,21 @@ public final class LocalServer implements AutoCloseable {
             listener.stop(Duration.ZERO);
             throw new StartupException("cannot join the other servers: " + e.getMessage(), e);
         }
+    }
+
+    private static CostRoute startCost(
+            ItemAndObjectStores stores,
+            ServerEnvironment system,
+            ServerOptions options,
+            StoreMetrics metrics,
+            KafkaServer kafka) {
+        Optional<SharedUsage> shared = options.hasLocalStores()
+                ? Optional.empty()
+                : Optional.of(new SharedUsage(
+                        metrics.metered(stores.items()),
+                        system.clock(),
+                        UUID.randomUUID().toString()));
+        return new CostRoute(metrics.meter(), kafka, shared, system);
     }
 
     /** Opens a port. */
@@ -277,6 +299,7 @@ public final class LocalServer implements AutoCloseable {
         background.maintenance().close();
         background.delivery().close();
         background.storeMetrics().close();
+        background.cost().close();
         background.security().ifPresent(Security::close);
         if (background.storeCalls() instanceof ExecutorService threads) {
             awaitStoreCalls(threads);

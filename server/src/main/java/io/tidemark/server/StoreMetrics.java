@@ -3,12 +3,12 @@ package io.tidemark.server;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.tidemark.server.cost.CauseMeter;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.metered.StoreUsage;
-import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,7 @@ final class StoreMetrics implements AutoCloseable {
     /** The oldest of these samples is between 60 and 70 seconds old. The price is that of the requests since then. */
     private static final int SAMPLES = 7;
 
-    private final StoreUsageCounter meter = new StoreUsageCounter();
+    private final CauseMeter meter = new CauseMeter();
     private final Clock clock;
     private final Deque<Sample> samples = new ArrayDeque<>();
     private final ServerScheduler timer;
@@ -39,7 +39,11 @@ final class StoreMetrics implements AutoCloseable {
     }
 
     ObjectStore metered(ObjectStore objects) {
-        return meter.meteredKeepingLocality(objects);
+        return meter.metered(objects);
+    }
+
+    CauseMeter meter() {
+        return meter;
     }
 
     /** Registers the metrics. The price leaves out the requests before this call, which the start has made. */

@@ -31,6 +31,7 @@ final class ServerArchitectureTest {
                     "server.runtime",
                     "server.access",
                     "server.http",
+                    "server.cost",
                     "server.kafka.cluster",
                     "server.kafka.permission",
                     "server.kafka.network",

@@ -71,6 +71,11 @@ public final class LruCache<K, V> {
         put(key, get(key).map(old -> merge.apply(old, value)).orElse(value));
     }
 
+    /** Returns a copy of all entries. This does not count as a use. */
+    public synchronized Map<K, V> snapshot() {
+        return new LinkedHashMap<>(entries);
+    }
+
     public synchronized void remove(K key) {
         Optional.ofNullable(entries.remove(key)).ifPresent(this::subtractSize);
     }

@@ -24,7 +24,7 @@ import java.util.Optional;
  * A transactional producer that behaves like Kafka's client: it numbers its batches, and uses the newest epoch that it
  * has received.
  */
-final class TestTransactionalProducer {
+public final class TestTransactionalProducer {
     static final String ID = "payments";
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -42,7 +42,7 @@ final class TestTransactionalProducer {
         this.epoch = Optional.of(epoch);
     }
 
-    static TestTransactionalProducer started(Tidemark process) {
+    public static TestTransactionalProducer started(Tidemark process) {
         TestTransactionalProducer client = new TestTransactionalProducer(process);
         TopicEnvironment.value(client.init());
         return client;
@@ -74,7 +74,7 @@ final class TestTransactionalProducer {
     }
 
     /** Sends one record. If Tidemark rejects it, the next call uses the same sequence number again, like a retry. */
-    ResultOrError<BatchAppendResult> send(int partition, String value) {
+    public ResultOrError<BatchAppendResult> send(int partition, String value) {
         return sendAll(Map.of(partition, value)).get(0);
     }
 
@@ -108,7 +108,7 @@ final class TestTransactionalProducer {
         return end(false);
     }
 
-    ResultOrError<EndTransactionResult> end(boolean committed) {
+    public ResultOrError<EndTransactionResult> end(boolean committed) {
         ResultOrError<EndTransactionResult> answer = process.endTransaction(request(committed));
         if (answer instanceof ResultOrError.Success<EndTransactionResult> success) {
             learned(ResultOrError.of(success.value().next()));

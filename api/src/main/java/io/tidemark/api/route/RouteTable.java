@@ -160,6 +160,7 @@ public final class RouteTable {
             serverOnly("POST", GROUP + "/offsets:reset", "resetConsumerGroupOffsets", READ_GROUP)
                     .body(JSON)
                     .with(LENIENT),
+            serverOnly("GET", CLUSTER + "/cost", "getCost", DESCRIBE_CLUSTER),
             serverOnly("GET", CLUSTER + "/users", "listUsers", DESCRIBE_CLUSTER),
             serverOnly("PUT", CLUSTER + "/users/{user_name}", "putUser", ALTER_CLUSTER)
                     .body(JSON),

@@ -10,6 +10,8 @@ import io.tidemark.produce.EarlyFlushCause;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.access.AccessRules;
 import io.tidemark.server.access.Security;
+import io.tidemark.server.cost.CostRoute;
+import io.tidemark.server.cost.EarlyClients;
 import io.tidemark.server.kafka.admin.ApiVersionsApi;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.cluster.Broker;
@@ -43,7 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Server for Kafka clients. Serves the log of a {@link Tidemark} object. */
-public final class KafkaServer implements AutoCloseable {
+public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaServer.class);
 
     private static final int BROKER_ID = 1;
@@ -73,6 +75,7 @@ public final class KafkaServer implements AutoCloseable {
     private final ThreadPoolExecutor workers;
     private final ThreadPoolExecutor appenders;
     private final IntervalWriter writer;
+    private final EarlyClients earlyClients;
     private final ServerScheduler timer;
     private final EmbeddedGroupCoordinator groups;
     private final List<Thread> threads;
@@ -97,12 +100,13 @@ public final class KafkaServer implements AutoCloseable {
         this.workers = new WorkerPool(MAX_WORKERS, environment.threads("kafka-worker"));
         this.appenders = new WorkerPool(MAX_APPENDS, environment.threads("kafka-append"));
         this.writer = tidemark.newIntervalWriter(environment.schedulerOn(appenders));
+        this.earlyClients = new EarlyClients(environment.clock());
         this.timer = environment.newScheduler("kafka-timer", 1);
         this.groups = new EmbeddedGroupCoordinator(
                 tidemark, servers, settings, workers, timer, offsetMemory, rules.map(AccessRules::plugin), environment);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(
                         tidemark, servers, settings, limits, groups, rules, workers, environment)
-                .served(timer, writer, fetchMemory);
+                .served(timer, writer, earlyClients, fetchMemory);
         this.connections = new NetworkThread(
                 served,
                 limits,
@@ -227,8 +231,23 @@ public final class KafkaServer implements AutoCloseable {
     }
 
     /** Returns the address for the client option {@code bootstrap.servers}. */
+    @Override
     public String bootstrapServers() {
-        return servers.self().host() + ":" + servers.self().port();
+        return address(servers.self());
+    }
+
+    @Override
+    public List<String> addresses() {
+        return servers.all().stream().map(KafkaServer::address).toList();
+    }
+
+    private static String address(Broker server) {
+        return server.host() + ":" + server.port();
+    }
+
+    @Override
+    public EarlyClients earlyClients() {
+        return earlyClients;
     }
 
     /** Returns the settings for a Kafka client inside this process. With TLS, it logs in as the super user. */

@@ -6,6 +6,7 @@ import io.tidemark.api.invocation.Permissions;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.access.AccessRules;
+import io.tidemark.server.cost.EarlyClients;
 import io.tidemark.server.kafka.admin.AbsentFeaturesApi;
 import io.tidemark.server.kafka.admin.AclsApi;
 import io.tidemark.server.kafka.admin.AlterConfigsApi;
@@ -111,12 +112,13 @@ record RequestHandlerRegistryFactory(
      *
      * @param timer polls for records that other processes have appended, and wakes waiting fetches
      */
-    RequestHandlerRegistry served(ServerScheduler timer, IntervalWriter writer, MemoryBudget fetchMemory) {
+    RequestHandlerRegistry served(
+            ServerScheduler timer, IntervalWriter writer, EarlyClients earlyClients, MemoryBudget fetchMemory) {
         RequestHandlerRegistry served =
                 new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue, this::permissionsOf);
         FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory, environment);
         served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
-        served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, writer)::handle);
+        served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, writer, earlyClients)::handle);
         served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);
         addRecords(served);
         addTopics(served);

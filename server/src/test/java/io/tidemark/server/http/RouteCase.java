@@ -143,6 +143,7 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             of("HEAD /metrics", "", cluster(DESCRIBE)),
             get("/"),
             of("HEAD /", ""),
+            get("cost", cluster(DESCRIBE)),
             get("users", cluster(DESCRIBE)),
             of("PUT users/new$user", "{'password':'secret'}", cluster(ALTER)),
             of("DELETE users/$user", "", cluster(ALTER)),

@@ -33,11 +33,21 @@ public final class MeteredItemStore implements ItemStore {
 
     private final ItemStore items;
     private final StoreUsageCounter meter;
-    private final LruCache<ItemKey, Long> sizes = new LruCache<>(MAX_REMEMBERED_SIZES);
+    private final LruCache<ItemKey, Long> sizes;
 
     public MeteredItemStore(ItemStore items, StoreUsageCounter meter) {
+        this(items, meter, new LruCache<>(MAX_REMEMBERED_SIZES));
+    }
+
+    private MeteredItemStore(ItemStore items, StoreUsageCounter meter, LruCache<ItemKey, Long> sizes) {
         this.items = items;
         this.meter = meter;
+        this.sizes = sizes;
+    }
+
+    /** Returns a store for the same items that counts in another counter. Both share the cache of sizes. */
+    public ItemStore countingIn(StoreUsageCounter other) {
+        return new MeteredItemStore(items, other, sizes);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.tidemark.store.ObjectStore;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts store requests, and the data that they read and write. Thread-safe. */
@@ -31,11 +32,22 @@ public final class StoreUsageCounter {
     }
 
     private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
+    private final Optional<StoreUsageCounter> whole;
 
     public StoreUsageCounter() {
+        this(Optional.empty());
+    }
+
+    private StoreUsageCounter(Optional<StoreUsageCounter> whole) {
+        this.whole = whole;
         for (Count count : Count.values()) {
             counts.put(count, new LongAdder());
         }
+    }
+
+    /** Returns a new counter. All that it counts is also counted here. */
+    public StoreUsageCounter newPart() {
+        return new StoreUsageCounter(Optional.of(this));
     }
 
     /** Returns a store that passes all calls on to this one, and counts them here. */
@@ -76,6 +88,9 @@ public final class StoreUsageCounter {
 
     void add(Count count, long amount) {
         adder(count).add(amount);
+        if (whole.isPresent()) {
+            whole.get().add(count, amount);
+        }
     }
 
     private long sum(Count count) {

@@ -10,6 +10,7 @@ import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RecordError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.cost.EarlyClients;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.permission.EntryPermissions;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.InvalidRecordException;
@@ -44,10 +46,12 @@ public final class ProduceApi {
 
     private final TopicNameResolver topics;
     private final IntervalWriter writer;
+    private final EarlyClients earlyClients;
 
-    public ProduceApi(Tidemark tidemark, IntervalWriter writer) {
+    public ProduceApi(Tidemark tidemark, IntervalWriter writer, EarlyClients earlyClients) {
         this.topics = new TopicNameResolver(tidemark.topics());
         this.writer = writer;
+        this.earlyClients = earlyClients;
     }
 
     public CompletableFuture<KafkaReply> handle(ProduceRequest request, ClientRequestContext source) {
@@ -56,7 +60,13 @@ public final class ProduceApi {
         }
         List<ResultOrError<PartitionBatch>> checked = new ArrayList<>();
         IntervalWriter.Sender sender = new IntervalWriter.Sender(
-                source.connectionId(), Optional.ofNullable(request.transactionalId()), request.acks() != ACKS_NONE);
+                source.connectionId(),
+                Optional.ofNullable(request.transactionalId()),
+                request.acks() != ACKS_NONE,
+                cause -> earlyClients.add(
+                        Objects.requireNonNullElse(source.context().clientId(), ""),
+                        source.context().clientAddress(),
+                        cause));
         return writer.produce(sender, sizeBytes(request), () -> {
                     checked.addAll(check(request, source.entries()));
                     return toLog(request, checked, source);

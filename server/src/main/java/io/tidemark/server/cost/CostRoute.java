@@ -1,0 +1,116 @@
+package io.tidemark.server.cost;
+
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.json.RestResourcePathAndName;
+import io.tidemark.cost.SharedUsage;
+import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerScheduler;
+import io.tidemark.store.StoreUnavailableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the bill of all servers. For that, it samples this server's usage once a minute, and publishes it to the others.
+ * Thread-safe.
+ */
+public final class CostRoute implements AutoCloseable {
+    private static final int SAMPLES_BETWEEN_CLEANUPS = 60;
+
+    private static final Logger LOG = LoggerFactory.getLogger(CostRoute.class);
+
+    private final Cluster cluster;
+    private final Optional<SharedUsage> shared;
+    private final UsageHistory history;
+    private final ServerScheduler timer;
+
+    // Guarded by this.
+    private long published;
+    private boolean isClosed;
+
+    /** What the Kafka port knows. */
+    public interface Cluster {
+        /** Returns the address of this server. */
+        String bootstrapServers();
+
+        /** Returns the addresses of the live servers. */
+        List<String> addresses();
+
+        EarlyClients earlyClients();
+    }
+
+    /**
+     * Starts to sample.
+     *
+     * @param shared empty if the data is on this machine
+     */
+    public CostRoute(CauseMeter meter, Cluster cluster, Optional<SharedUsage> shared, ServerEnvironment environment) {
+        this.cluster = cluster;
+        this.shared = shared;
+        this.history = new UsageHistory(meter::byCause, environment::nanoTime);
+        this.timer = environment.newScheduler("cost", 1);
+        timer.repeat(UsageHistory.SAMPLE_INTERVAL, () -> {
+            history.sample();
+            shared.ifPresent(this::publish);
+        });
+    }
+
+    /** Returns the handler of the route, by operation id. */
+    public Map<String, RouteHandler> byId(String clusterId) {
+        RestResourcePathAndName resource =
+                RestResourcePathAndName.cluster(clusterId).part("cost");
+        return Map.of("getCost", request -> ApiReply.json(200, report().writeTo(resource.describe("Cost"))));
+    }
+
+    CostReport report() {
+        List<ServerUsage> servers = new ArrayList<>(List.of(ownUsage()));
+        shared.ifPresent(table -> table.ofOthers().forEach(usage -> servers.add(ServerUsage.decode(usage))));
+        List<String> missing = new ArrayList<>(cluster.addresses());
+        servers.forEach(server -> missing.remove(server.address()));
+        return new CostReport(shared.isPresent(), servers, missing);
+    }
+
+    private ServerUsage ownUsage() {
+        return history.usage(cluster.bootstrapServers(), cluster.earlyClients().top());
+    }
+
+    private synchronized void publish(SharedUsage table) {
+        if (isClosed) {
+            return;
+        }
+        boolean cleansUp = published++ % SAMPLES_BETWEEN_CLEANUPS == 0;
+        guarded(() -> {
+            table.publish(ownUsage().encode());
+            if (cleansUp) {
+                table.deleteOutdated();
+            }
+        });
+    }
+
+    /** A failure must neither end the samples, nor the stop of the server. */
+    private static void guarded(Runnable action) {
+        try {
+            action.run();
+        } catch (StoreUnavailableException e) {
+            LOG.info("cannot update this server's usage in the table, reason={}", e.toString());
+        } catch (RuntimeException e) {
+            LOG.error("cannot update this server's usage in the table", e);
+        }
+    }
+
+    /** Stops the samples, and takes this server out of the bill of the others. */
+    @Override
+    public void close() {
+        timer.stopNow();
+        synchronized (this) {
+            isClosed = true;
+            if (published > 0) {
+                shared.ifPresent(table -> guarded(table::withdraw));
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.tidemark.server.cost;
+
+import io.tidemark.cost.CostCause;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The requests of each cause. */
+record RequestsByCause(Map<CostCause, Requests> requests) {
+    static final RequestsByCause NONE = new RequestsByCause(Map.of());
+
+    static RequestsByCause from(Function<CostCause, Requests> requestsOf) {
+        Map<CostCause, Requests> all = new EnumMap<>(CostCause.class);
+        for (CostCause cause : CostCause.values()) {
+            all.put(cause, requestsOf.apply(cause));
+        }
+        return new RequestsByCause(all);
+    }
+
+    Requests of(CostCause cause) {
+        return requests.getOrDefault(cause, Requests.NONE);
+    }
+
+    Requests sum() {
+        return requests.values().stream().reduce(Requests.NONE, Requests::plus);
+    }
+
+    RequestsByCause plus(RequestsByCause other) {
+        return from(cause -> of(cause).plus(other.of(cause)));
+    }
+
+    /** Returns the rates a second between earlier totals and these. */
+    RequestsByCause ratesSince(RequestsByCause earlier, double seconds) {
+        return from(cause -> of(cause).plus(earlier.of(cause).times(-1)).times(1 / seconds));
+    }
+}
