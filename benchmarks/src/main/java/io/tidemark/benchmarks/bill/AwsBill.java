@@ -1,6 +1,7 @@
 package io.tidemark.benchmarks.bill;
 
 import io.tidemark.benchmarks.bill.Trial.Result;
+import io.tidemark.store.metered.ListPrices;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,12 +91,17 @@ public final class AwsBill implements Callable<Integer> {
                 "%nworkload %s, interval %d ms: $%,.0f a month%n",
                 workload.name(),
                 intervalMs,
-                result.dollars());
+                result.dollars().onDemand());
         result.bill().forEach((cause, dollars) -> {
-            if (dollars >= SMALLEST_LINE) {
-                System.out.printf(Locale.ROOT, "  %,9.2f  %s%n", dollars, cause.text());
+            if (dollars.onDemand() >= SMALLEST_LINE) {
+                System.out.printf(Locale.ROOT, "  %,9.2f  %s%n", dollars.onDemand(), cause.text());
             }
         });
+        System.out.printf(
+                Locale.ROOT,
+                "  $%,.0f a month with a fixed capacity that is used to %.0f %% (counted)%n",
+                result.dollars().fixedCapacity(),
+                100 * ListPrices.ADVISED_USE);
         System.out.printf(
                 Locale.ROOT,
                 "  %,.0f records/s, median acknowledgement %,.0f ms, %.1f prompt requests/s%n",

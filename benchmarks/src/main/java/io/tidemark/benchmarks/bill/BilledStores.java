@@ -1,6 +1,6 @@
 package io.tidemark.benchmarks.bill;
 
-import io.tidemark.layout.BatchReference;
+import io.tidemark.cost.ItemsByCause;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
@@ -10,12 +10,10 @@ import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
-import io.tidemark.store.ItemUpdateAction;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.EmbeddedStore;
-import io.tidemark.store.metered.ListPrices;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
 import io.tidemark.store.metered.StoreUsage;
@@ -44,7 +42,7 @@ final class BilledStores implements AutoCloseable {
     /** The other puts of a segment: the start of the upload, a last small part, and the completion. */
     private static final int PUTS_PER_SEGMENT = 3;
 
-    private static final double PUT_DOLLARS = ListPrices.dollars(new StoreUsage(
+    private static final Price PUT_DOLLARS = Price.of(new StoreUsage(
             new StoreUsage.ItemReads(0, 0, 0, 0),
             new StoreUsage.ItemWrites(0, 0, 0, 0, 0),
             new StoreUsage.ObjectReads(0, 0, 0),
@@ -55,7 +53,7 @@ final class BilledStores implements AutoCloseable {
     private final StoreUsageCounter meter = new StoreUsageCounter();
     private final ItemStore meteredItems = new MeteredItemStore(store.items(), meter);
     private final ObjectStore meteredObjects = new MeteredObjectStore(store.objects(), meter);
-    private final Map<Cause, Double> dollars = new EnumMap<>(Cause.class);
+    private final Map<Cause, Price> dollars = new EnumMap<>(Cause.class);
     private final Semaphore uploadsBegun = new Semaphore(0);
     private volatile Phase phase = Phase.TRAFFIC;
 
@@ -82,8 +80,8 @@ final class BilledStores implements AutoCloseable {
     }
 
     /** Returns the dollars of each cause since the last call. */
-    synchronized Map<Cause, Double> takeDollars() {
-        Map<Cause, Double> taken = new EnumMap<>(dollars);
+    synchronized Map<Cause, Price> takeDollars() {
+        Map<Cause, Price> taken = new EnumMap<>(dollars);
         dollars.clear();
         return taken;
     }
@@ -101,13 +99,13 @@ final class BilledStores implements AutoCloseable {
         synchronized (this) {
             StoreUsage before = meter.reading();
             T result = request.get();
-            add(cause, ListPrices.dollars(meter.reading().minus(before)));
+            add(cause, Price.of(meter.reading().minus(before)));
             return result;
         }
     }
 
-    private synchronized void add(Cause cause, double amount) {
-        dollars.merge(cause, amount, Double::sum);
+    private synchronized void add(Cause cause, Price amount) {
+        dollars.merge(cause, amount, Price::plus);
     }
 
     /** @param growsWithData whether maintenance makes this request for some batches, and not for each visit */
@@ -144,13 +142,12 @@ final class BilledStores implements AutoCloseable {
         if (!key.sortKey().equals("H")) {
             return cause(key, true);
         }
-        for (ItemUpdateAction action : update.actions()) {
-            if (action instanceof ItemUpdateAction.AppendToList tail) {
-                boolean isMarker = BatchReference.unpack(tail.elements().get(0)) instanceof BatchReference.Marker;
-                return cause(isMarker ? Cause.MARKERS : Cause.APPENDS, false);
-            }
-        }
-        return cause(Cause.SEALS, false);
+        Cause ofTraffic = switch (ItemsByCause.causeOfHeadUpdate(update)) {
+            case APPENDS -> Cause.APPENDS;
+            case MARKERS -> Cause.MARKERS;
+            default -> Cause.SEALS;
+        };
+        return cause(ofTraffic, false);
     }
 
     @Override
@@ -216,12 +213,12 @@ final class BilledStores implements AutoCloseable {
         /** The segments of a short run are small. They are priced as the start of a segment of the usual size. */
         @Override
         public ObjectWriter write(String key) {
-            add(cause(Cause.UPLOADS, false), PUTS_PER_SEGMENT * PUT_DOLLARS);
+            add(cause(Cause.UPLOADS, false), PUT_DOLLARS.times(PUTS_PER_SEGMENT));
             ObjectWriter writer = store.objects().write(key);
             return new ObjectWriter() {
                 @Override
                 public void append(Bytes part) {
-                    add(cause(Cause.UPLOADS, true), part.size() / PART_BYTES * PUT_DOLLARS);
+                    add(cause(Cause.UPLOADS, true), PUT_DOLLARS.times(part.size() / PART_BYTES));
                     writer.append(part);
                 }
 
@@ -247,7 +244,7 @@ final class BilledStores implements AutoCloseable {
             List<StoredObject> listed =
                     call(cause(Cause.READS, false), OBJECT_GET, () -> meteredObjects.list(prefix, after, limit));
             // A day has many more objects than this run, and each thousand of them needs another list request.
-            add(cause(Cause.READS, true), PUT_DOLLARS * listed.size() / ObjectStore.MAX_LISTED);
+            add(cause(Cause.READS, true), PUT_DOLLARS.times((double) listed.size() / ObjectStore.MAX_LISTED));
             return listed;
         }
 

@@ -68,7 +68,7 @@ final class Trial implements AutoCloseable {
     private final BilledStores stores;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Tally tally = new Tally();
-    private final Map<Cause, Double> bill = new EnumMap<>(Cause.class);
+    private final Map<Cause, Price> bill = new EnumMap<>(Cause.class);
     private final List<String> doubts = new ArrayList<>();
 
     /**
@@ -77,14 +77,14 @@ final class Trial implements AutoCloseable {
      * @param doubts why the figures cannot be trusted; empty if they can
      */
     record Result(
-            Map<Cause, Double> bill,
+            Map<Cause, Price> bill,
             double recordsPerSecond,
             double medianAckMs,
             double promptRequests,
             double latenessMs,
             List<String> doubts) {
-        double dollars() {
-            return bill.values().stream().mapToDouble(Double::doubleValue).sum();
+        Price dollars() {
+            return bill.values().stream().reduce(Price.ZERO, Price::plus);
         }
     }
 
@@ -234,8 +234,8 @@ final class Trial implements AutoCloseable {
         }
     }
 
-    private void add(Cause cause, double dollars, Duration period) {
-        bill.merge(cause, ListPrices.perMonth(dollars, period), Double::sum);
+    private void add(Cause cause, Price dollars, Duration period) {
+        bill.merge(cause, dollars.times(ListPrices.perMonth(1, period)), Price::plus);
     }
 
     /** The server measures the lag each minute, so a short run would miss it. The first pass fills its cache. */
@@ -246,7 +246,7 @@ final class Trial implements AutoCloseable {
             monitor.run();
             stores.takeDollars();
             monitor.run();
-            add(Cause.SCHEDULE, stores.takeDollars().getOrDefault(Cause.READS, 0.0), Duration.ofMinutes(1));
+            add(Cause.SCHEDULE, stores.takeDollars().getOrDefault(Cause.READS, Price.ZERO), Duration.ofMinutes(1));
         }
     }
 
