@@ -30,6 +30,9 @@ import picocli.CommandLine.Mixin;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class CostCommand implements Runnable {
+    /** A smaller saving in a month is not worth a table that throttles at the first larger load. */
+    private static final double MIN_SAVED_DOLLARS = 5;
+
     private static final Map<String, String> EARLY_CAUSES = Map.of(
             "prompt", "the client waits for each answer before it sends again",
             "bulk", "the client's batches are full. A larger batch.size helps",
@@ -126,8 +129,8 @@ public final class CostCommand implements Runnable {
         }
         String onDemand = dollars(capacity, "on_demand_dollars_per_month");
         String fixed = dollars(capacity, "fixed_dollars_per_month");
-        if (capacity.path("saved_dollars_per_month").asDouble() <= 0) {
-            listing.note("On demand is cheaper: the table's requests cost $" + onDemand
+        if (capacity.path("saved_dollars_per_month").asDouble() < MIN_SAVED_DOLLARS) {
+            listing.note("Stay on demand: the table's requests cost $" + onDemand
                     + " a month, and a fixed capacity for the peak $" + fixed + ".");
         } else {
             listing.note("A fixed capacity saves $" + dollars(capacity, "saved_dollars_per_month")

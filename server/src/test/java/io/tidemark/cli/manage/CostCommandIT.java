@@ -89,12 +89,12 @@ final class CostCommandIT {
     }
 
     @Test
-    void capacityThatSavesNothingIsNotAdvised() throws IOException {
+    void capacityThatSavesLittleIsNotAdvised() throws IOException {
         ObjectNode cost = twoServers();
-        cost.withObject("/capacity").put("saved_dollars_per_month", -1.5);
+        cost.withObject("/capacity").put("saved_dollars_per_month", 4.99);
 
         assertThat(answered(200, cost.toString()).out())
-                .contains("On demand is cheaper")
+                .contains("Stay on demand")
                 .doesNotContain("table_capacity");
     }
 
