@@ -38,5 +38,14 @@ public final class HttpLimits {
     /** Maximum depth of nested objects and arrays in a JSON body. */
     public static final int MAX_JSON_DEPTH = 100;
 
+    /**
+     * Maximum number of values in a JSON body, where the data of a record's key or value counts as one. A value of two
+     * bytes, such as an empty object, can need 200 bytes of memory.
+     */
+    public static final int MAX_JSON_VALUES = 400_000;
+
+    /** Maximum number of JSON tokens in the event of a function, or in the answer of a subscriber. */
+    public static final int MAX_EVENT_TOKENS = 500_000;
+
     private HttpLimits() {}
 }

@@ -143,7 +143,15 @@ public final class StrictJsonMapper {
      * @throws HttpErrorException 400 if the body is anything else
      */
     public static JsonNode read(String text) {
-        List<JsonNode> values = readSeveral(text, 1);
+        return only(read(text, 1, /* hasRecords= */ false));
+    }
+
+    /** Works like {@link #read} for a body with records. The data of each key and value becomes one node with its text. */
+    public static JsonNode readWithRecords(String text) {
+        return only(readSeveral(text, 1));
+    }
+
+    private static JsonNode only(List<JsonNode> values) {
         if (values.isEmpty()) {
             throw HttpErrorException.badRequest("The body is empty: send a JSON object.");
         }
@@ -151,19 +159,25 @@ public final class StrictJsonMapper {
     }
 
     /**
-     * Reads a request body with several JSON values, one after the other. Ignores a byte order mark.
+     * Reads a request body with several JSON values, one after the other, like {@link #readWithRecords}. Ignores a byte
+     * order mark.
      *
      * @throws HttpErrorException 400 if the text is not valid or has more than {@code max} values
      */
     public static List<JsonNode> readSeveral(String text, int max) {
+        return read(text, max, /* hasRecords= */ true);
+    }
+
+    private static List<JsonNode> read(String text, int max, boolean hasRecords) {
         List<JsonNode> values = new ArrayList<>();
         try (JsonParser parser = MAPPER.createParser(text.startsWith("\ufeff") ? text.substring(1) : text)) {
+            JsonTreeReader trees = new JsonTreeReader(new SignedZeroParser(parser), MAPPER.getFactory(), hasRecords);
             while (parser.nextToken() != null) {
                 if (values.size() == max) {
                     throw HttpErrorException.badRequest("The body has more than " + max
                             + (max == 1 ? " JSON value." : " JSON values: send the rest in another request."));
                 }
-                values.add(MAPPER.readTree(new SignedZeroParser(parser)));
+                values.add(trees.read());
             }
             return values;
         } catch (JsonProcessingException e) {

@@ -70,7 +70,7 @@ public record ProduceRequestJson(
     public static ProduceRequestJson readBatch(ApiRequest request, long nowMs) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
-                StrictJsonMapper.read(request.text()),
+                StrictJsonMapper.readWithRecords(request.text()),
                 join(List.of("entries"), IdempotenceAndTransactionFields.FIELDS));
         List<JsonNode> entries = body.list("entries", HttpLimits.MAX_BATCH_ENTRIES);
         if (entries.isEmpty()) {

@@ -106,4 +106,28 @@ class StrictJsonMapperTest {
         long counted = JsonStringSizeEstimator.sizeOf(text.getBytes(StandardCharsets.UTF_8));
         assertThat(counted).isBetween(escaped.length - frame, escaped.length - frame + 4);
     }
+
+    @Test
+    void bodyWithTooManyValuesIsRefused() {
+        String body = "[" + "{},".repeat(HttpLimits.MAX_JSON_VALUES) + "{}]";
+
+        assertThatThrownBy(() -> StrictJsonMapper.read(body))
+                .isInstanceOfSatisfying(
+                        HttpErrorException.class,
+                        refused -> assertThat(refused.problem().toJson().toString())
+                                .contains("more than 400000"));
+    }
+
+    @Test
+    void dataOfARecordCountsAsOneValueAndHasTheTextOfItsTree() {
+        String value = "{ \"a\": [1.50, -0.0, 1e3, 12345678901234567890, \"\\u00e9\\n\", null, true] }";
+        String list = "[" + "0,".repeat(HttpLimits.MAX_JSON_VALUES) + "0]";
+
+        JsonNode record = StrictJsonMapper.readWithRecords(
+                "{\"key\": {\"data\": " + list + "}, \"value\": {\"data\": " + value + "}}");
+
+        assertThat(StrictJsonMapper.text(record.at("/key/data"))).isEqualTo(list);
+        assertThat(StrictJsonMapper.text(record.at("/value/data")))
+                .isEqualTo(StrictJsonMapper.text(StrictJsonMapper.read(value)));
+    }
 }
