@@ -302,7 +302,8 @@ public final class Tidemark {
      * @param maxSizeBytes maximum size of all batches together. Only the first partition that has records may exceed
      *     this size.
      * @param buffers allocates a buffer of the given size, for example {@code ByteBuffer::allocate}. Several threads
-     *     may call it. The returned batches are valid until the caller reuses these buffers.
+     *     may call it. The returned batches are valid until the caller reuses these buffers. If it returns an empty
+     *     buffer, that partition gets a result without batches.
      * @return one result for each request, in the order of the requests
      */
     public List<FetchResult> fetch(List<FetchRequest> requests, int maxSizeBytes, IntFunction<ByteBuffer> buffers) {

@@ -1,5 +1,6 @@
 package io.tidemark.lake;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns each record into exactly one row. What does not fit becomes NULL and a note in {@code kafka_error}. */
 final class RowConverter {
-    /** A record needs about ten times its size in the heap on its way into a file. */
-    static final int MAX_RECORD_BYTES = 16 << 20;
+    /** A record needs about ten times its size in the heap on its way into a file. The limit is in whole MiB. */
+    static final int MAX_RECORD_BYTES = Math.min(16 << 20, HeapShare.LARGEST_PIECE_BYTES / 2) >> 20 << 20;
 
     private static final long MAX_TIMESTAMP_MS = Long.MAX_VALUE / 1000;
 
@@ -40,10 +41,10 @@ final class RowConverter {
         return fill(partition, record);
     }
 
-    /** Returns the row for a record above {@link #MAX_RECORD_BYTES}, of which only the offset and time were read. */
+    /** Returns the row for a record that is too large, of which only the offset and time were read. */
     StructLike rowOfTooLarge(int partition, StoredRecord record) {
         notes.clear();
-        notes.add("the record is larger than " + (MAX_RECORD_BYTES >> 20) + " MiB");
+        notes.add("the record is larger than " + (MAX_RECORD_BYTES >> 20) + " MiB, or has more than 100,000 headers");
         return fill(partition, record);
     }
 

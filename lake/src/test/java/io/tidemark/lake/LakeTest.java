@@ -9,6 +9,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.ExpandingBatches;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.simulation.InterceptedObjectStore;
@@ -107,8 +108,22 @@ class LakeTest {
 
         assertThat(lake.rows().stream().map(LakeTest::shown))
                 .containsExactly(
-                        "0|0|1970-01-01T00:00Z|null|null|null|[]|the record is larger than 16 MiB",
+                        "0|0|1970-01-01T00:00Z|null|null|null|[]|the record is larger than 16 MiB, or has more than 100,000 headers",
                         "0|1|1970-01-01T00:00Z|null|small|null|[]|null");
+    }
+
+    @Test
+    void recordWithTooManyHeadersIsARowWithoutContent() {
+        lake.create(ORDERS, 1, "");
+        value(TestEnvironment.produce(
+                lake.log, LakeFixture.partition(ORDERS, 0), ExpandingBatches.withHeaders(100_001)));
+
+        assertThat(lake.run().rowsWithError()).isEqualTo(1);
+
+        assertThat(lake.rows().stream().map(LakeTest::shown))
+                .singleElement()
+                .asString()
+                .contains("|[]|", "100,000 headers");
     }
 
     @Test

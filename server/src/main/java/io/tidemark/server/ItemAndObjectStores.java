@@ -4,6 +4,7 @@ import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.StoreLimitVariables;
 import io.tidemark.migration.Migration;
 import io.tidemark.record.UnreadableDataException;
+import io.tidemark.server.runtime.ServerHeap;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -104,7 +105,8 @@ public record ItemAndObjectStores(
         try {
             EmbeddedStore store = location instanceof StorageBackend.Directory directory
                     ? openDirectory.apply(directory.path())
-                    : EmbeddedStore.inMemory();
+                    : EmbeddedStore.inMemory(ServerHeap.ofThisProcess(ServerHeap.Stores.MEMORY, false)
+                            .dataBytes());
             return new ItemAndObjectStores(store.objects(), store.items(), Optional.of(store), store::close);
         } catch (DataDirectoryException | UnreadableDataException e) {
             throw new StartupException(Optional.ofNullable(e.getMessage()).orElse("no data directory"), e);

@@ -8,7 +8,7 @@ import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
-import io.tidemark.concurrent.HeapShare;
+import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.cost.SharedUsage;
 import io.tidemark.server.access.AccessRoutes;
 import io.tidemark.server.access.Security;
@@ -18,7 +18,10 @@ import io.tidemark.server.http.HttpListener;
 import io.tidemark.server.http.HttpRequestDispatcher;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
+import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerHeap;
+import io.tidemark.server.runtime.ServerPool;
 import io.tidemark.store.StoreUnavailableException;
 import java.io.IOException;
 import java.net.BindException;
@@ -45,12 +48,6 @@ public final class LocalServer implements AutoCloseable {
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private static final Duration STORE_CALL_GRACE = Duration.ofSeconds(2);
-
-    /**
-     * Size of the cache for the newest batches. Consumers at the end of a partition get their records from this cache,
-     * and not from the stores.
-     */
-    private static final long CACHE_BYTES = HeapShare.RECENT_BATCHES.bytes();
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalServer.class);
 
@@ -109,19 +106,20 @@ public final class LocalServer implements AutoCloseable {
     private static LocalServer start(ItemAndObjectStores stores, ServerEnvironment system, ServerOptions options)
             throws StartupException {
         StoreMetrics storeMetrics = new StoreMetrics(system);
+        Optional<Security> security =
+                SecuritySetup.start(options, new AccessStore(storeMetrics.metered(stores.items())), system);
+        ServerHeap heap = options.heap(security.isPresent());
         Tidemark tidemark = new Tidemark(
                 storeMetrics.metered(stores.objects()),
                 storeMetrics.metered(stores.items()),
                 system.storage(),
                 new TidemarkSettings(
-                                options.maintenanceSettings(System.getenv()),
+                                options.maintenanceSettings(System.getenv()).withMergeMemoryBytes(heap.mergeBytes()),
                                 options.maxTransactionTimeout(),
-                                CACHE_BYTES,
+                                heap.bytes(ServerPool.RECENT_BATCHES),
                                 /* sealsInBackground= */ true)
                         .withTopicDefaults(options.topicDefaults())
                         .withCommitInterval(options.commitIntervalOrDefault()));
-        Optional<Security> security =
-                SecuritySetup.start(options, new AccessStore(storeMetrics.metered(stores.items())), system);
         try {
             return start(stores, system, options, tidemark, storeMetrics, security);
         } catch (StartupException e) {
@@ -146,7 +144,8 @@ public final class LocalServer implements AutoCloseable {
         LocalTables maintain =
                 new LocalTables(new MaintenanceJob(service), tidemark, options.location(), system.clock());
         Job wake = new DeliveryTriggerJob(service);
-        HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(service, List.of(maintain, wake), system);
+        ServerHeap heap = options.heap(security.isPresent());
+        HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(service, List.of(maintain, wake), heap, system);
         security.ifPresent(logins -> dispatcher.add(new AccessRoutes(CLUSTER_ID, logins.rules()).byId()));
         HttpListener listener = open(
                 "--port", options.port(), port -> HttpListener.prepare(port, options.access(), dispatcher, security));
@@ -158,13 +157,15 @@ public final class LocalServer implements AutoCloseable {
                             tidemark,
                             CLUSTER_ID,
                             settings,
+                            NetworkLimits.of(heap),
                             security,
                             system));
             kafka.addMetricsTo(dispatcher.registry());
             security.ifPresent(logins -> logins.addMetricsTo(dispatcher.registry()));
             MemoryMetrics.register(
                     dispatcher.registry(),
-                    Stream.concat(kafka.memory().stream(), dispatcher.budgets().stream())
+                    Stream.of(kafka.memory(), dispatcher.budgets(), List.of(WorkMemory.PROCESS.budget()))
+                            .flatMap(List::stream)
                             .toList());
             ScheduledFunctionInvoker maintenance = new ScheduledFunctionInvoker(
                     maintain, service.invocations(), options.maintenanceInterval(), system);

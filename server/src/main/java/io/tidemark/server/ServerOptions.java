@@ -7,6 +7,7 @@ import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.server.access.SecurityOptions;
 import io.tidemark.server.http.HttpAccessSettings;
 import io.tidemark.server.kafka.admin.BrokerSettings;
+import io.tidemark.server.runtime.ServerHeap;
 import io.tidemark.topic.TopicDefaults;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -116,6 +117,16 @@ public record ServerOptions(
 
     boolean hasLocalStores() {
         return location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
+    }
+
+    /** Returns how this server divides its heap. */
+    ServerHeap heap(boolean hasTls) {
+        if (location instanceof StorageBackend.Memory) {
+            return ServerHeap.ofThisProcess(ServerHeap.Stores.MEMORY, hasTls);
+        }
+        return ServerHeap.ofThisProcess(
+                location instanceof StorageBackend.Directory ? ServerHeap.Stores.DIRECTORY : ServerHeap.Stores.AWS,
+                hasTls);
     }
 
     /** Returns the chosen commit interval, or the default. Writes to a local store cost nothing, so they do not wait. */

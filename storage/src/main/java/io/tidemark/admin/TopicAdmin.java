@@ -1,5 +1,6 @@
 package io.tidemark.admin;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
@@ -31,6 +32,7 @@ public final class TopicAdmin {
     private final TopicConfigUpdater alteration;
     private final PartitionCreator growth;
     private final TopicByIdFinder byIdFinder;
+    private final TopicListLimit limit;
     private final TopicCache cache;
     private final TopicDefaults defaults;
 
@@ -51,6 +53,7 @@ public final class TopicAdmin {
         this.alteration = new TopicConfigUpdater(items, environment);
         this.growth = new PartitionCreator(items, environment);
         this.byIdFinder = new TopicByIdFinder(store, cache, environment.clock());
+        this.limit = new TopicListLimit(store, environment.clock(), HeapShare.TOPIC_LIST.bytes());
         this.cache = cache;
     }
 
@@ -65,10 +68,12 @@ public final class TopicAdmin {
      * one of them succeeds.
      *
      * @return the topic, or INVALID_TOPIC_EXCEPTION (also for a colliding name), TOPIC_ALREADY_EXISTS, INVALID_CONFIG,
-     *     INVALID_PARTITIONS, REQUEST_TIMED_OUT
+     *     INVALID_PARTITIONS, POLICY_VIOLATION if there are too many topics for the heap, REQUEST_TIMED_OUT
      */
     public ResultOrError<Topic> create(NewTopic request) {
-        return TopicName.parse(request.name()).then(TopicAdmin::changeable).then(name -> createInternal(request));
+        return TopicName.parse(request.name())
+                .then(TopicAdmin::changeable)
+                .then(name -> limit.ifThereIsRoom(() -> createInternal(request)));
     }
 
     /**

@@ -10,10 +10,10 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
-import io.tidemark.record.StoredRecord;
 import io.tidemark.store.ObjectStore;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 
 /**
@@ -93,17 +93,18 @@ record BatchAudit(
      * @throws CorruptBatchException if the checksum, a record or a timestamp is wrong
      */
     static RecordSummary checkRecords(StoredBatch batch) {
-        RecordSummary records = RecordSummary.NONE;
-        for (StoredRecord record : batch.verified().records()) {
+        LongSummaryStatistics timestamps = new LongSummaryStatistics();
+        batch.verified().readTimestamps(record -> {
             if (record.timestampMs() > batch.maxTimestampMs()) {
                 throw new CorruptBatchException(
                         KafkaError.INVALID_RECORD,
                         "the timestamp of the record at offset " + record.offset()
                                 + " is above the maximum timestamp of its batch");
             }
-            long timestampMs = Math.max(SegmentOrPage.NO_TIMESTAMP, record.timestampMs());
-            records = records.plus(new RecordSummary(1, timestampMs, timestampMs));
-        }
-        return batch.isControl() ? RecordSummary.NONE : records;
+            timestamps.accept(Math.max(SegmentOrPage.NO_TIMESTAMP, record.timestampMs()));
+        });
+        return batch.isControl() || timestamps.getCount() == 0
+                ? RecordSummary.NONE
+                : new RecordSummary(Math.toIntExact(timestamps.getCount()), timestamps.getMin(), timestamps.getMax());
     }
 }

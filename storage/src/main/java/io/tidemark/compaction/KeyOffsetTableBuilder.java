@@ -3,6 +3,7 @@ package io.tidemark.compaction;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
+import io.tidemark.record.BatchCompactor;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
@@ -69,7 +70,7 @@ final class KeyOffsetTableBuilder {
     }
 
     private void add(StoredBatch batch) {
-        batch.readKeys((offset, key) -> {
+        BatchCompactor.readKeys(batch, (offset, key) -> {
             boolean isInRange = offset >= from && offset < end;
             if (isInRange && key.isPresent() && !newestOffsets.put(key.get(), offset)) {
                 isFull = true;

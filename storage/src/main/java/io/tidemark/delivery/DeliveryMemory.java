@@ -3,7 +3,7 @@ package io.tidemark.delivery;
 import java.util.concurrent.Semaphore;
 
 /**
- * Limits the memory for the batches that deliveries have read. A server delivers up to 1,000 partitions at a time, and
+ * Limits the memory for the batches or records that deliveries have read. A server delivers up to 1,000 partitions at a time, and
  * each of them can have a backlog. Deliveries get memory in the order in which they ask. Thread-safe.
  */
 final class DeliveryMemory {
@@ -20,10 +20,19 @@ final class DeliveryMemory {
         private int heldBytes;
 
         /** Gives up what is held, and waits until this many bytes are free. */
-        void renew(int bytes) {
+        void renew(long bytes) {
             close();
-            heldBytes = Math.min(bytes, limitBytes);
+            heldBytes = (int) Math.min(bytes, limitBytes);
             freeBytes.acquireUninterruptibly(heldBytes);
+        }
+
+        /** Works like {@link #renew}, but does not wait. It holds nothing if the bytes are not free. */
+        boolean tryRenew(long bytes) {
+            close();
+            int wanted = (int) Math.min(bytes, limitBytes);
+            boolean isFree = freeBytes.tryAcquire(wanted);
+            heldBytes = isFree ? wanted : 0;
+            return isFree;
         }
 
         /** Gives up what is not needed, so that a subscriber that hangs with a few records delays nobody. */

@@ -27,6 +27,7 @@ import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,7 @@ final class PartitionDeliveryWorker {
     private final DeadLetterTopics deadLetters;
     private final Reader reader;
     private final DeliveryMemory memory = new DeliveryMemory(HeapShare.DELIVERED_BATCHES.bytes());
+    private final DeliveryMemory recordMemory = new DeliveryMemory(HeapShare.DELIVERED_RECORDS.bytes());
     private final RuntimeEnvironment environment;
 
     record Reader(TopicAndPartitionFinder partitions, PartitionFetcher fetch) {}
@@ -198,7 +200,31 @@ final class PartitionDeliveryWorker {
                 }
                 ahead = Optional.of((FetchedBatches) fetched);
             }
-            RecordsToDeliver next = RecordsToDeliver.of(subscription, name, cursor, ahead.orElseThrow());
+            try (DeliveryMemory.Reservation forRecords = recordMemory.reservation()) {
+                Optional<RecordsToDeliver> unpacked = unpack(name, cursor, forRecords);
+                // The wait for memory can take too long. The next round then stops the delivery.
+                return unpacked.isPresent() ? deliver(cursor, unpacked.get()) : Optional.of(cursor);
+            }
+        }
+
+        /** Returns the next records; empty after the deadline. A small batch can become a large event. */
+        private Optional<RecordsToDeliver> unpack(
+                TopicPartition name, SubscriptionCursor cursor, DeliveryMemory.Reservation forRecords) {
+            Supplier<RecordsToDeliver> records =
+                    () -> RecordsToDeliver.of(subscription, name, cursor, ahead.orElseThrow());
+            Optional<RecordsToDeliver> next = Optional.of(records.get());
+            // A call that needed all the memory would wait for ever while small calls overlap.
+            long sizeBytes = Math.min(next.get().sizeBytes(), HeapShare.DELIVERED_RECORDS.bytes() / 2);
+            if (forRecords.tryRenew(sizeBytes)) {
+                return next;
+            }
+            // The records must not stay in memory during the wait.
+            next = Optional.empty();
+            forRecords.renew(sizeBytes);
+            return deadline.hasPassed(environment.clock()) ? next : Optional.of(records.get());
+        }
+
+        private Optional<SubscriptionCursor> deliver(SubscriptionCursor cursor, RecordsToDeliver next) {
             if (!next.records().isEmpty()) {
                 return send(cursor, next);
             }

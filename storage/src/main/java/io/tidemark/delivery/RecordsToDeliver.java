@@ -1,5 +1,7 @@
 package io.tidemark.delivery;
 
+import io.tidemark.concurrent.HeapShare;
+import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.log.FetchedBatches;
@@ -18,7 +20,8 @@ import java.util.Optional;
  * @param end the offset at which the next delivery starts
  * @param stable only records below this offset may be delivered. It is the last stable offset, or
  *     {@link SubscriptionCursor#until} if that is lower.
- * @param isTooLarge true if the only record is too large to send to the function
+ * @param isTooLarge true if the only record is too large to send to the function. If it is also too large to
+ *     copy, it has no key, value and headers.
  */
 record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, boolean isTooLarge) {
     /** Bytes of the function's JSON payload that are reserved for everything except the records. */
@@ -39,13 +42,20 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
                 ? subscription.settings().batchSize()
                 : cursor.attempts().batchSize();
         Collector collector = new Collector(subscription.isRedrive(), partition, cursor.next(), limit);
-        for (StoredBatch batch : fetched.visibleBatches(IsolationLevel.READ_COMMITTED)) {
-            if (collector.cutAt.isEmpty() && batch.baseOffset() < stable) {
-                collector.read(batch);
+        try (collector.memory) {
+            for (StoredBatch batch : fetched.visibleBatches(IsolationLevel.READ_COMMITTED)) {
+                if (collector.cutAt.isEmpty() && batch.baseOffset() < stable) {
+                    collector.read(batch);
+                }
             }
         }
         long end = Math.min(stable, collector.cutAt.orElse(fetched.nextOffset()));
         return new RecordsToDeliver(collector.records, end, stable, collector.isTooLarge);
+    }
+
+    /** Returns about how much memory the records need. */
+    long sizeBytes() {
+        return records.stream().mapToLong(DeliveredRecord::maxJsonBytes).sum();
     }
 
     /** Collects records until the invocation payload is full. */
@@ -55,6 +65,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
         private final long next;
         private final int limit;
         private final List<DeliveredRecord> records = new ArrayList<>();
+        private final WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
         private Optional<StoredBatch> batch = Optional.empty();
         private long sizeBytes = ENVELOPE_BYTES;
         private Optional<Long> cutAt = Optional.empty();
@@ -85,6 +96,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
             if (sizeBytes > SubscriberInvoker.MAX_EVENT_BYTES || records.size() == limit) {
                 return cut(record.offset());
             }
+            memory.growTo(sizeBytes);
             records.add(delivered);
             return true;
         }
@@ -97,11 +109,11 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
             if (!records.isEmpty()) {
                 return cut(offset);
             }
-            StoredRecord record = batch.orElseThrow().records().stream()
-                    .filter(found -> found.offset() == offset)
-                    .findFirst()
-                    .orElseThrow();
-            return takeTooLarge(delivered(record));
+            batch.orElseThrow()
+                    .visit(
+                            HeapShare.LARGEST_PIECE_BYTES,
+                            (record, hasNoContent) -> record.offset() < offset || takeTooLarge(delivered(record)));
+            return false;
         }
 
         private boolean takeTooLarge(DeliveredRecord delivered) {

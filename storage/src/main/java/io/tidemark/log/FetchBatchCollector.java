@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /**
  * Reads whole batches for one fetch request, up to its size limit. The first batch may exceed the limit.
  *
- * @param buffers allocates a buffer of the given size for the batches
+ * @param buffers allocates a buffer of the given size for the batches. If it returns a smaller one, nothing is read.
  */
 record FetchBatchCollector(
         FetchRequest request,
@@ -26,8 +26,15 @@ record FetchBatchCollector(
         SmallObjectBudget smallObjects) {
 
     /** Consecutive batches, and the part of a buffer that contains them. */
-    private record SelectedBatches(List<StoredBatch> batches, ByteBuffer bytes) {
+    private record SelectedBatches(List<StoredBatch> batches, ByteBuffer bytes, boolean lacksRoom) {
         static final SelectedBatches NONE = new SelectedBatches(List.of(), ByteBuffer.allocate(0));
+
+        /** There are batches, but no memory for them. */
+        static final SelectedBatches NO_ROOM = new SelectedBatches(List.of(), ByteBuffer.allocate(0), true);
+
+        SelectedBatches(List<StoredBatch> batches, ByteBuffer bytes) {
+            this(batches, bytes, false);
+        }
     }
 
     FetchedBatches read() {
@@ -44,7 +51,7 @@ record FetchBatchCollector(
     private FetchedBatches answer(SelectedBatches selected, long nextIfEmpty, List<AbortedTransaction> aborted) {
         List<StoredBatch> batches = selected.batches();
         long next = batches.isEmpty()
-                ? nextIfEmpty
+                ? (selected.lacksRoom() ? request.offset() : nextIfEmpty)
                 : batches.get(batches.size() - 1).lastOffset() + 1;
         return new FetchedBatches(
                 snapshot.highWatermark(),
@@ -93,6 +100,9 @@ record FetchBatchCollector(
                 return SelectedBatches.NONE;
             }
             ByteBuffer buffer = buffers.apply(BatchLoader.sizeBytes(ranges));
+            if (buffer.capacity() < BatchLoader.sizeBytes(ranges)) {
+                return SelectedBatches.NO_ROOM;
+            }
             SelectedBatches selected = select(snapshot.loadAll(ranges, buffer), buffer, end);
             if (!selected.batches().isEmpty()) {
                 return selected;

@@ -116,13 +116,14 @@ public final class FetchPrefetcher {
 
     private Optional<Prefetched> read(
             FetchRequest request, ResolvedPartition partition, SmallObjectBudget smallObjects) {
+        IntFunction<ByteBuffer> buffers = new FetchBuffers(ByteBuffer::allocate).forFittingBatches(request);
         if (partition.topic().config().isCompacted()
-                || !(fetch.fetch(request, partition, smallObjects) instanceof FetchedBatches answer)) {
+                || !(fetch.fetch(request, partition, buffers, smallObjects) instanceof FetchedBatches answer)) {
             return Optional.empty();
         }
         // Discard a response that reaches the end of the log, because the next append would make it stale. Also discard
         // a large response, to limit the memory.
-        if (reachesEnd(request, answer) || answer.sizeBytes() > MAX_ANSWER_BYTES) {
+        if (reachesEnd(request, answer) || answer.batches().isEmpty() || answer.sizeBytes() > MAX_ANSWER_BYTES) {
             return Optional.empty();
         }
         return Optional.of(new Prefetched(partition, answer));

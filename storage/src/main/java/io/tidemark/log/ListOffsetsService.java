@@ -11,7 +11,6 @@ import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.ResultOrError;
-import io.tidemark.record.StoredBatch;
 import io.tidemark.topic.TopicPartition;
 import java.util.Iterator;
 import java.util.List;
@@ -206,11 +205,13 @@ public final class ListOffsetsService {
         private Optional<OffsetAndTimestamp> firstRecordFrom(long offset) {
             Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(offset);
             while (ranges.hasNext()) {
-                for (StoredBatch batch : snapshot.load(ranges.next())) {
-                    Optional<OffsetAndTimestamp> first = batch.firstAtOrAfter(Long.MIN_VALUE, offset);
-                    if (first.isPresent()) {
-                        return first;
-                    }
+                Optional<OffsetAndTimestamp> first = snapshot.read(
+                        List.of(ranges.next()),
+                        batches -> batches.stream()
+                                .flatMap(batch -> batch.firstAtOrAfter(Long.MIN_VALUE, offset).stream())
+                                .findFirst());
+                if (first.isPresent()) {
+                    return first;
                 }
             }
             return Optional.empty();

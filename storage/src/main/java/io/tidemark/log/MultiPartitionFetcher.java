@@ -14,6 +14,9 @@ import java.util.function.IntFunction;
  * Thread-safe.
  */
 public final class MultiPartitionFetcher {
+    /** A fetch reads no more partitions when it has loaded this much beside twice its limit. */
+    private static final int MAX_DROPPED_BYTES = 8 << 20;
+
     private final FetchPrefetcher prefetcher;
     private final PartitionOffsetsAndSizeReader descriptions;
     private final Executor executor;
@@ -37,22 +40,36 @@ public final class MultiPartitionFetcher {
         List<FetchResult> answers = new ArrayList<>(requests.size());
         long left = Math.min(maxSizeBytes, PartitionFetcher.MAX_SIZE_BYTES);
         SmallObjectBudget smallObjects = new SmallObjectBudget();
+        long maxLoadedBytes = 2 * Math.max(0, left) + MAX_DROPPED_BYTES;
+        FetchBuffers counted = new FetchBuffers(buffers);
         boolean isFirst = true;
         while (answers.size() < requests.size()) {
             List<FetchRequest> rest = requests.subList(answers.size(), requests.size());
-            if (left <= 0 && !isFirst) {
+            if (!isFirst && (left <= 0 || counted.allocatedBytes() > maxLoadedBytes)) {
                 answers.addAll(offsetsOnly(rest));
                 return answers;
             }
-            List<FetchRequest> group = rest.subList(0, countFitting(rest, left));
             int limit = (int) Math.max(left, 0);
+            List<FetchRequest> group = rest.subList(0, countFitting(rest, left)).stream()
+                    .map(request -> limited(request, limit))
+                    .toList();
+            boolean isAloneFirst = isFirst && group.size() == 1;
             List<FetchResult> read = ParallelTaskRunner.map(
                     executor,
                     group,
-                    request -> prefetcher.fetch(limited(request, limit), recent, buffers, smallObjects));
+                    request -> prefetcher.fetch(
+                            request,
+                            recent,
+                            isAloneFirst ? counted::allocate : counted.forFittingBatches(request),
+                            smallObjects));
             for (int i = 0; i < group.size(); i++) {
-                long allowed = Math.min(left, group.get(i).maxSizeBytes());
-                FetchResult answer = isFirst ? read.get(i) : withoutLargeBatch(group.get(i), read.get(i), allowed);
+                FetchRequest request = group.get(i);
+                FetchResult answer = read.get(i);
+                if (!isFirst) {
+                    answer = withoutLargeBatch(request, answer, Math.min(left, request.maxSizeBytes()));
+                } else if (counted.wasRefused(request)) {
+                    answer = prefetcher.fetch(request, recent, counted::allocate, smallObjects);
+                }
                 answers.add(answer);
                 left -= sizeBytes(answer);
                 isFirst &= sizeBytes(answer) == 0;

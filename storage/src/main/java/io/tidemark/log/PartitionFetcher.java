@@ -79,13 +79,17 @@ public final class PartitionFetcher {
 
     /** Reads batches from a partition that the caller has already looked up. Does not wait for new records. */
     public FetchResult fetch(FetchRequest request, ResolvedPartition found) {
-        return fetch(request, found, new SmallObjectBudget());
+        return fetch(request, found, ByteBuffer::allocate, new SmallObjectBudget());
     }
 
-    FetchResult fetch(FetchRequest request, ResolvedPartition found, SmallObjectBudget smallObjects) {
+    FetchResult fetch(
+            FetchRequest request,
+            ResolvedPartition found,
+            IntFunction<ByteBuffer> buffers,
+            SmallObjectBudget smallObjects) {
         return PartitionErrorConverter.guard(
                 request.partition(),
-                () -> read(request, found, RecentHeads.NONE, ByteBuffer::allocate, smallObjects),
+                () -> read(request, found, RecentHeads.NONE, buffers, smallObjects),
                 FetchResult.FailedFetch::new);
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.OffsetAndTimestamp;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -39,9 +40,11 @@ final class TimestampLookup {
     }
 
     private Optional<OffsetAndTimestamp> firstIn(BatchByteRange range, long timestampMs) {
-        return snapshot.load(range).stream()
-                .flatMap(batch -> batch.firstAtOrAfter(timestampMs, snapshot.logStartOffset()).stream())
-                .findFirst();
+        return snapshot.read(
+                List.of(range),
+                batches -> batches.stream()
+                        .flatMap(batch -> batch.firstAtOrAfter(timestampMs, snapshot.logStartOffset()).stream())
+                        .findFirst());
     }
 
     /**
@@ -81,8 +84,10 @@ final class TimestampLookup {
     }
 
     private Optional<OffsetAndTimestamp> maximumIn(BatchByteRange range) {
-        return snapshot.load(range).stream()
-                .flatMap(batch -> batch.firstWithMaxTimestamp(snapshot.logStartOffset()).stream())
-                .reduce((first, next) -> next.timestampMs() > first.timestampMs() ? next : first);
+        return snapshot.read(
+                List.of(range),
+                batches -> batches.stream()
+                        .flatMap(batch -> batch.firstWithMaxTimestamp(snapshot.logStartOffset()).stream())
+                        .reduce((first, next) -> next.timestampMs() > first.timestampMs() ? next : first));
     }
 }

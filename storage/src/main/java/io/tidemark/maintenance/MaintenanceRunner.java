@@ -1,7 +1,6 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.compaction.LogCompactor;
-import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
@@ -66,7 +65,7 @@ public final class MaintenanceRunner {
 
     public MaintenanceRunner(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, MaintenanceSettings settings) {
-        this(objects, items, environment, settings, new MergeLimits(HeapShare.MERGE.bytes(), settings.parallel()));
+        this(objects, items, environment, settings, new MergeLimits(settings.mergeMemoryBytes(), settings.parallel()));
     }
 
     MaintenanceRunner(

@@ -1,5 +1,6 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.sweep.OrphanObjectSweep;
 import java.time.Duration;
@@ -16,6 +17,8 @@ import java.time.Duration;
  *     merge has uploaded but not yet committed.
  * @param writeCapacity the table's fixed write units a second, or 0 if it is on demand. Maintenance starts at a quarter.
  * @param readCapacity the same for read units
+ * @param mergeMemoryBytes memory for the downloads and upload buffers of a merge; a quarter of the heap by default. With
+ *     less, fewer partitions are merged together.
  */
 public record MaintenanceSettings(
         Duration mergeMaxAge,
@@ -23,7 +26,8 @@ public record MaintenanceSettings(
         int parallel,
         boolean isOnlyProcess,
         int writeCapacity,
-        int readCapacity) {
+        int readCapacity,
+        long mergeMemoryBytes) {
     public static final Duration MIN_MERGE_MAX_AGE = Duration.ofMinutes(1);
     public static final Duration MIN_SWEEP_GRACE = OrphanObjectSweep.MIN_GRACE;
 
@@ -45,10 +49,14 @@ public record MaintenanceSettings(
 
     /** Creates settings for a table without fixed capacity. */
     public MaintenanceSettings(Duration mergeMaxAge, Duration sweepGrace, int parallel, boolean isOnlyProcess) {
-        this(mergeMaxAge, sweepGrace, parallel, isOnlyProcess, 0, 0);
+        this(mergeMaxAge, sweepGrace, parallel, isOnlyProcess, 0, 0, HeapShare.MERGE.bytes());
     }
 
     public MaintenanceSettings {
+        if (mergeMemoryBytes < 1 << 20) {
+            throw new IllegalArgumentException(
+                    "a merge needs at least 1 MiB of memory, not " + mergeMemoryBytes + " bytes");
+        }
         if (writeCapacity < 0 || readCapacity < 0) {
             throw new IllegalArgumentException("the capacity of a table cannot be negative");
         }
@@ -62,7 +70,13 @@ public record MaintenanceSettings(
 
     /** Returns these settings for a table with this fixed capacity, in units a second. */
     public MaintenanceSettings withCapacity(int writeUnits, int readUnits) {
-        return new MaintenanceSettings(mergeMaxAge, sweepGrace, parallel, isOnlyProcess, writeUnits, readUnits);
+        return new MaintenanceSettings(
+                mergeMaxAge, sweepGrace, parallel, isOnlyProcess, writeUnits, readUnits, mergeMemoryBytes);
+    }
+
+    public MaintenanceSettings withMergeMemoryBytes(long bytes) {
+        return new MaintenanceSettings(
+                mergeMaxAge, sweepGrace, parallel, isOnlyProcess, writeCapacity, readCapacity, bytes);
     }
 
     private static void check(String name, Duration value, Duration min) {

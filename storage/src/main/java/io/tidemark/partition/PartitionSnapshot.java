@@ -1,5 +1,6 @@
 package io.tidemark.partition;
 
+import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.TimeIndexEntry;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.Function;
 
 /**
  * The state of a partition at the moment when its head was read. Used by one thread.
@@ -138,6 +140,15 @@ public final class PartitionSnapshot {
     /** Reads all batches of one {@link BatchByteRange}, and checks their checksums and offsets. */
     public List<StoredBatch> load(BatchByteRange range) {
         return loader.load(List.of(range));
+    }
+
+    /**
+     * Reads the batches of the ranges for a moment, and returns what {@code reader} finds in them. Waits while other
+     * threads hold large batches, because a request reads many partitions at once.
+     */
+    public <T> T read(List<BatchByteRange> ranges, Function<List<StoredBatch>, T> reader) {
+        // A download is copied once.
+        return WorkMemory.PROCESS.call(2L * BatchLoader.sizeBytes(ranges), () -> reader.apply(loader.load(ranges)));
     }
 
     /**

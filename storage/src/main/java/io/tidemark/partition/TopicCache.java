@@ -24,13 +24,17 @@ public final class TopicCache {
             LruCache.ofVaryingEntries(MAX_TOPICS, CachedTopic::heapBytes);
 
     private record CachedTopic(Topic topic, Instant readAt) {
-        /** A config value is in memory twice: as it was given, and in its normal form. */
         int heapBytes() {
-            return 3 * LruCache.SMALL_ENTRY_BYTES
-                    + topic.config().overrides().values().stream()
-                            .mapToInt(value -> LruCache.SMALL_ENTRY_BYTES + 2 * value.length())
-                            .sum();
+            return heapBytesOf(topic);
         }
+    }
+
+    /** Estimates the memory for a topic. A config value is in memory twice: as it was given, and in its normal form. */
+    public static int heapBytesOf(Topic topic) {
+        return 3 * LruCache.SMALL_ENTRY_BYTES
+                + topic.config().overrides().values().stream()
+                        .mapToInt(value -> LruCache.SMALL_ENTRY_BYTES + 2 * value.length())
+                        .sum();
     }
 
     public TopicCache(ItemStore items, Clock clock) {

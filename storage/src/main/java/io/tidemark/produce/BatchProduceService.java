@@ -1,5 +1,7 @@
 package io.tidemark.produce;
 
+import io.tidemark.concurrent.HeapShare;
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicAndPartitionFinder;
@@ -7,6 +9,7 @@ import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.record.BatchValidator;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.store.ObjectStore;
@@ -19,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -36,6 +40,10 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 public final class BatchProduceService {
+    /** The objects and the text of one entry in a list of invalid records. */
+    private static final int RECORD_ERROR_BYTES = 256;
+
+    private final MemoryBudget growth = new MemoryBudget("grown_batches", HeapShare.GROWN_BATCHES.bytes());
     private final TopicAndPartitionFinder partitions;
     private final BatchValidator validator;
     private final FlushQueue queue;
@@ -63,7 +71,7 @@ public final class BatchProduceService {
 
     /** Appends each batch to its partition. Returns the results in the order of the request. */
     public List<ResultOrError<BatchAppendResult>> produce(ProduceRequest request) {
-        return begin(validate(request), Optional.empty()).get();
+        return start(List.of(request), Optional.empty()).get();
     }
 
     /**
@@ -74,9 +82,22 @@ public final class BatchProduceService {
      * @return a supplier that appends the batches. Always call it.
      */
     public Supplier<List<ResultOrError<BatchAppendResult>>> beginAll(List<ProduceRequest> requests, Object source) {
+        return start(requests, Optional.of(source));
+    }
+
+    private Supplier<List<ResultOrError<BatchAppendResult>>> start(
+            List<ProduceRequest> requests, Optional<Object> source) {
+        CompletableFuture<Void> answered = new CompletableFuture<>();
         List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
-        requests.forEach(request -> validated.addAll(validate(request)));
-        return begin(validated, Optional.of(source));
+        requests.forEach(request -> validated.addAll(validate(request, answered)));
+        Supplier<List<ResultOrError<BatchAppendResult>>> append = begin(validated, source);
+        return () -> {
+            try {
+                return append.get();
+            } finally {
+                answered.complete(null);
+            }
+        };
     }
 
     FlushQueue queue() {
@@ -94,13 +115,20 @@ public final class BatchProduceService {
         return new TransactionBinder(partitionAdder);
     }
 
-    /** Checks the batches without storing anything. */
-    List<ResultOrError<PendingBatch>> validate(ProduceRequest request) {
+    /**
+     * Checks the batches without storing anything.
+     *
+     * @param answered completes when the results are no longer in memory
+     */
+    List<ResultOrError<PendingBatch>> validate(ProduceRequest request, CompletableFuture<?> answered) {
         Set<TopicPartition> seen = new HashSet<>();
         List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
         for (PartitionBatch batch : request.batches()) {
             if (seen.add(batch.partition())) {
-                validated.add(PartitionErrorConverter.guard(batch.partition(), () -> validate(request, batch)));
+                validated.add(countGrowth(
+                        batch,
+                        PartitionErrorConverter.guard(batch.partition(), () -> validate(request, batch)),
+                        answered));
             } else {
                 validated.add(ResultOrError.failure(
                         KafkaError.INVALID_REQUEST, "A request can have only one batch for each partition."));
@@ -122,6 +150,34 @@ public final class BatchProduceService {
                         environment.clock().instant())
                 .then(content -> checkProducer(request.transactionalId(), false, content))
                 .map(content -> accept(batch.partition(), found, content, client)));
+    }
+
+    /** Counts what a checked batch needs beside the bytes that were sent. A request can have thousands of batches. */
+    private ResultOrError<PendingBatch> countGrowth(
+            PartitionBatch sent, ResultOrError<PendingBatch> checked, CompletableFuture<?> answered) {
+        if (checked instanceof ResultOrError.Failure<PendingBatch> refused) {
+            KafkaErrorDetails details = refused.details();
+            return tryToGrow((long) details.recordErrors().size() * RECORD_ERROR_BYTES, answered)
+                    ? checked
+                    : ResultOrError.failure(details.error(), details.message());
+        }
+        return checked.then(
+                batch -> tryToGrow(batch.content().bytes().size() - sent.batch().size(), answered)
+                        ? checked
+                        : ResultOrError.failure(
+                                KafkaError.KAFKA_STORAGE_ERROR,
+                                "There is no memory now to convert the batch to the topic's compression.type. Send it again."));
+    }
+
+    private boolean tryToGrow(long bytes, CompletableFuture<?> until) {
+        if (bytes <= 0) {
+            return true;
+        }
+        boolean fits = growth.tryReserve(bytes);
+        if (fits) {
+            CompletableFuture<?> unused = until.whenComplete((result, failure) -> growth.release(bytes));
+        }
+        return fits;
     }
 
     /** Returns the work of appending a batch that has passed all checks. */

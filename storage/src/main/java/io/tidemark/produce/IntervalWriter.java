@@ -202,7 +202,8 @@ public final class IntervalWriter {
         QueuedRequest request;
         boolean isUrgent;
         try {
-            request = new QueuedRequest(append.validate(received.request().get()), Optional.of(scheduler));
+            request = new QueuedRequest(
+                    append.validate(received.request().get(), received.answer()), Optional.of(scheduler));
             isUrgent = schedule.mayWait(received.scheduled())
                     && (hasImmediateTopic(request) || !binder.bind(request.batches()));
         } catch (RuntimeException | Error e) {

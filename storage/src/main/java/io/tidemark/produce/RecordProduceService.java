@@ -123,8 +123,8 @@ public final class RecordProduceService {
         if (ranges.hasNext()) {
             snapshot.load(ranges.next()).stream()
                     .filter(stored -> stored.baseOffset() == batch.baseOffset())
-                    .flatMap(stored -> stored.records().stream())
-                    .forEach(stored -> timestamps.put(stored.offset(), stored.timestampMs()));
+                    .forEach(stored ->
+                            stored.readTimestamps(record -> timestamps.put(record.offset(), record.timestampMs())));
         }
         return timestamps;
     }

@@ -4,11 +4,9 @@ import io.tidemark.layout.AbortedTransaction;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.partition.AbortedTransactionList;
 import io.tidemark.partition.BatchByteRange;
-import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.StoredBatch;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -16,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Consecutive offsets of a partition, with all aborted transactions among them. Used by one thread.
@@ -73,11 +72,12 @@ final class LogStretch {
                 : Optional.empty();
     }
 
-    /** Reads the batches of the ranges, without transaction markers. */
-    List<StoredBatch> load(List<BatchByteRange> wanted) {
-        return snapshot.loadAll(wanted, ByteBuffer.allocate(BatchLoader.sizeBytes(wanted))).stream()
-                .filter(batch -> !batch.isControl())
-                .toList();
+    /** Gives the batches of the ranges to {@code reader}, without transaction markers. It must not keep them. */
+    void read(List<BatchByteRange> wanted, Consumer<List<StoredBatch>> reader) {
+        snapshot.read(wanted, batches -> {
+            reader.accept(batches.stream().filter(batch -> !batch.isControl()).toList());
+            return true;
+        });
     }
 
     boolean isAborted(StoredBatch batch) {

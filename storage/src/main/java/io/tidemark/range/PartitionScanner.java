@@ -195,8 +195,12 @@ final class PartitionScanner {
 
     private void read(LogStretch current, boolean isFirst) {
         budget.spend(BatchLoader.sizeBytes(candidates));
+        current.read(candidates, batches -> search(current, batches, isFirst));
+    }
+
+    private void search(LogStretch current, List<StoredBatch> batches, boolean isFirst) {
         boolean hidesAborted = query.selection().isolation() == IsolationLevel.READ_COMMITTED;
-        for (StoredBatch batch : current.load(candidates)) {
+        for (StoredBatch batch : batches) {
             boolean isAborted = current.isAborted(batch);
             if (batch.lastOffset() < scanned || (isAborted && hidesAborted)) {
                 continue;

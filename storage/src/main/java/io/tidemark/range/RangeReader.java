@@ -1,5 +1,6 @@
 package io.tidemark.range;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.partition.PartitionSnapshot;
 import java.time.Clock;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 /** Reads one page of a time range. */
 final class RangeReader {
     /** The matches that all partitions together keep in memory, while they wait for their turn. */
-    private static final long WAITING_BYTES = 16 << 20;
+    private static final long WAITING_BYTES = Math.min(16 << 20, HeapShare.LARGEST_PIECE_BYTES / 2);
 
     private final TopicSnapshots snapshots;
     private final RangeQuery query;

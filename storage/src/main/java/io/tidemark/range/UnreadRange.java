@@ -3,7 +3,6 @@ package io.tidemark.range;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionSnapshot;
-import io.tidemark.record.StoredBatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -38,14 +37,16 @@ record UnreadRange(LogStretch stretch, BatchByteRange range) {
     /** Reads ranges of one stretch, and passes on the timestamp of each record that a reader gets. */
     static void readTimestamps(
             LogStretch stretch, List<BatchByteRange> ranges, IsolationLevel isolation, LongConsumer timestamps) {
-        for (StoredBatch batch : stretch.load(ranges)) {
-            if (isolation == IsolationLevel.READ_UNCOMMITTED || !stretch.isAborted(batch)) {
-                batch.readTimestamps(record -> {
-                    if (stretch.contains(record.offset())) {
-                        timestamps.accept(record.timestampMs());
+        stretch.read(
+                ranges,
+                batches -> batches.forEach(batch -> {
+                    if (isolation == IsolationLevel.READ_UNCOMMITTED || !stretch.isAborted(batch)) {
+                        batch.readTimestamps(record -> {
+                            if (stretch.contains(record.offset())) {
+                                timestamps.accept(record.timestampMs());
+                            }
+                        });
                     }
-                });
-            }
-        }
+                }));
     }
 }

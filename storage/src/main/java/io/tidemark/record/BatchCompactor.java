@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Optional;
-import org.apache.kafka.common.record.internal.DefaultRecord;
+import java.util.OptionalInt;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.ByteBufferOutputStream;
@@ -52,12 +52,27 @@ public final class BatchCompactor {
         return Optional.of(compactor.write(batch.deleteHorizonMs()));
     }
 
+    /**
+     * Gives {@code sink} the keys as {@link #compact} gives them to its filter: a very long key is replaced by a hash.
+     *
+     * @throws CorruptBatchException for the same reasons as {@link StoredBatch#records}
+     */
+    public static void readKeys(StoredBatch batch, StoredBatch.KeySink sink) {
+        try (RecordReader reader = batch.open()) {
+            boolean more = true;
+            while (more && reader.hasNext()) {
+                RecordReader.KeyedRecord record = reader.nextKey();
+                batch.checkOffset(record.offset());
+                more = sink.take(record.offset(), record.key());
+            }
+        }
+    }
+
     private void chooseRecords() {
         try (RecordReader reader = batch.open()) {
             while (reader.hasNext()) {
-                DefaultRecord record = reader.next();
-                Optional<Bytes> key = Optional.ofNullable(record.key()).map(Bytes::copyOf);
-                CompactionDecision retention = filter.decide(record.offset(), key, record.hasValue());
+                RecordReader.KeyedRecord record = reader.nextKey();
+                CompactionDecision retention = filter.decide(record.offset(), record.key(), record.hasValue());
                 kept.set(recordCount++, retention != CompactionDecision.DROP);
                 needsHorizon |= retention == CompactionDecision.KEEP_UNTIL_HORIZON;
             }
@@ -117,16 +132,10 @@ public final class BatchCompactor {
                 DataOutputStream records =
                         new DataOutputStream(codec.compression().wrapForOutput(out, RecordBatch.CURRENT_MAGIC_VALUE))) {
             for (int i = 0; reader.hasNext(); i++) {
-                DefaultRecord record = reader.next();
                 if (kept.get(i)) {
-                    DefaultRecord.writeTo(
-                            records,
-                            Math.toIntExact(record.offset() - batch.baseOffset()),
-                            record.timestamp() - baseMs,
-                            record.key(),
-                            record.value(),
-                            record.headers());
-                    maxMs = Math.max(maxMs, record.timestamp());
+                    maxMs = Math.max(maxMs, reader.copyNext(records, baseMs, OptionalInt.empty()));
+                } else {
+                    reader.nextOutline();
                 }
             }
         } catch (IOException e) {

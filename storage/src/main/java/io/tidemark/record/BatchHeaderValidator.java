@@ -44,7 +44,7 @@ final class BatchHeaderValidator {
         return ResultOrError.of(batch);
     }
 
-    static <T> ResultOrError<T> tooLarge(int sizeBytes, BatchValidationSettings rules) {
+    static <T> ResultOrError<T> tooLarge(long sizeBytes, BatchValidationSettings rules) {
         return ResultOrError.failure(
                 KafkaError.MESSAGE_TOO_LARGE,
                 "the batch has " + sizeBytes + " bytes, max.message.bytes allows " + rules.maxBatchSizeBytes());

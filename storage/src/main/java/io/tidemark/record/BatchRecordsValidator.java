@@ -39,6 +39,7 @@ final class BatchRecordsValidator {
     private final long nowMs;
     private final Errors errors = new Errors();
     private int index;
+    private long firstTimestampMs;
     private long minTimestampMs = Long.MAX_VALUE;
     private long maxTimestampMs = NO_TIMESTAMP;
     private long sizeBytes = SerializedBatch.HEADER_SIZE_BYTES;
@@ -53,6 +54,9 @@ final class BatchRecordsValidator {
 
     void add(DefaultRecord record) {
         long timestampMs = record.timestamp();
+        if (index == 0) {
+            firstTimestampMs = timestampMs;
+        }
         if (rules.keyRequired() && !record.hasKey()) {
             errors.add(index, KafkaError.INVALID_RECORD, "a compacted topic needs a key in each record");
         } else if (claimsLogAppendTime) {
@@ -110,6 +114,10 @@ final class BatchRecordsValidator {
      */
     boolean changesCodec() {
         return source != target;
+    }
+
+    long firstTimestampMs() {
+        return firstTimestampMs;
     }
 
     CompressionCodec target() {

@@ -1,11 +1,15 @@
 package io.tidemark.record;
 
+import io.tidemark.concurrent.HeapShare;
+import io.tidemark.concurrent.WorkMemory;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.BufferSupplier;
 
@@ -73,10 +77,10 @@ public final class BatchValidator {
             if (refusal.isPresent()) {
                 return ResultOrError.failure(refusal.get());
             }
-            SerializedBatch stored = checked.changesCodec()
-                    ? changeCodec(batch, rules, checked, nowMs, buffers)
-                    : correctHeader(batch, rules, checked.maxTimestampMs());
-            return checkSize(stored, rules).map(valid -> prepared(valid, checked, rules, nowMs));
+            ResultOrError<SerializedBatch> stored = checked.changesCodec()
+                    ? changeCodec(batch, rules, checked, buffers)
+                    : ResultOrError.of(correctHeader(batch, rules, checked.maxTimestampMs()));
+            return stored.then(built -> checkSize(built, rules)).map(valid -> prepared(valid, checked, rules, nowMs));
         }
     }
 
@@ -94,39 +98,70 @@ public final class BatchValidator {
 
     /**
      * Returns a copy of the batch that is compressed with the codec of the topic. Its records get the offsets 0, 1, 2
-     * and so on. Its producer, sequence and transaction stay the same.
+     * and so on. Its producer, sequence and transaction stay the same. A copy that is too large is never in memory.
      *
      * <p>Kafka's implementation is {@code LogValidator.buildRecordsAndAssignOffsets}.
      */
-    private SerializedBatch changeCodec(
+    private ResultOrError<SerializedBatch> changeCodec(
             SerializedBatch batch,
             BatchValidationSettings rules,
             BatchRecordsValidator checked,
-            long nowMs,
             BufferSupplier buffers) {
         CompressionCodec codec = checked.target();
-        int expectedSizeBytes = codec == CompressionCodec.UNCOMPRESSED
-                ? checked.uncompressedSizeBytes()
-                : batch.bytes().size();
-        DefaultRecordBatch header = batch.kafka();
-        MemoryRecordsBuilder builder = MemoryRecords.builder(
-                ByteBuffer.allocate(expectedSizeBytes),
+        Compression compression =
+                rules.compressionLevel().map(codec::compression).orElseGet(codec::compression);
+        int sentBytes = batch.buffer().limit();
+        int maxBytes = Math.min(rules.maxBatchSizeBytes(), Math.max(sentBytes, HeapShare.LARGEST_PIECE_BYTES));
+        try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
+            memory.growTo(2L * Math.min(maxBytes, checked.uncompressedSizeBytes()));
+            LimitedOutputStream out = new LimitedOutputStream(
+                    codec == CompressionCodec.UNCOMPRESSED ? checked.uncompressedSizeBytes() : sentBytes, maxBytes);
+            out.write(new byte[SerializedBatch.HEADER_SIZE_BYTES], 0, SerializedBatch.HEADER_SIZE_BYTES);
+            try (RecordReader reader = RecordReader.open(batch, 0, maxInflatedBytes, buffers);
+                    DataOutputStream records =
+                            new DataOutputStream(compression.wrapForOutput(out, RecordBatch.CURRENT_MAGIC_VALUE))) {
+                for (int offset = 0; reader.hasNext(); offset++) {
+                    reader.copyNext(records, checked.firstTimestampMs(), OptionalInt.of(offset));
+                }
+            } catch (IOException e) {
+                throw new IllegalStateException("cannot write a batch to memory", e);
+            }
+            if (out.sizeBytes() > rules.maxBatchSizeBytes()) {
+                return BatchHeaderValidator.tooLarge(out.sizeBytes(), rules);
+            }
+            if (out.sizeBytes() > maxBytes) {
+                return ResultOrError.failure(
+                        KafkaError.MESSAGE_TOO_LARGE,
+                        "the batch has " + out.sizeBytes()
+                                + " bytes with the topic's compression.type, but may grow only to " + maxBytes
+                                + "; send smaller batches");
+            }
+            return ResultOrError.of(withHeader(out.buffer().flip(), batch, rules, checked));
+        }
+    }
+
+    private static SerializedBatch withHeader(
+            ByteBuffer copy, SerializedBatch sent, BatchValidationSettings rules, BatchRecordsValidator checked) {
+        DefaultRecordBatch header = sent.kafka();
+        DefaultRecordBatch.writeHeader(
+                copy,
+                0,
+                sent.recordCount() - 1,
+                copy.limit(),
                 RecordBatch.CURRENT_MAGIC_VALUE,
-                rules.compressionLevel().map(codec::compression).orElseGet(codec::compression),
+                checked.target().compression().type(),
                 rules.timestampType().kafka(),
-                0L,
-                nowMs,
+                checked.firstTimestampMs(),
+                checked.maxTimestampMs(),
                 header.hasProducerId() ? header.producerId() : RecordBatch.NO_PRODUCER_ID,
                 header.producerEpoch(),
                 header.baseSequence(),
                 header.isTransactional(),
-                0);
-        try (RecordReader records = RecordReader.open(batch, 0, maxInflatedBytes, buffers)) {
-            for (long offset = 0; records.hasNext(); offset++) {
-                builder.appendWithOffset(offset, records.next());
-            }
-        }
-        return SerializedBatch.parseFirst(Bytes.copyOf(builder.build().buffer()).sharedWritableBuffer());
+                /* isControlBatch= */ false,
+                /* isDeleteHorizonSet= */ false,
+                0,
+                sent.recordCount());
+        return SerializedBatch.parseFirst(Bytes.copyOf(copy.rewind()).sharedWritableBuffer());
     }
 
     private static SerializedBatch correctHeader(

@@ -1,12 +1,21 @@
 package io.tidemark.record;
 
+import io.tidemark.concurrent.WorkMemory;
 import java.io.ByteArrayInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.apache.kafka.common.record.internal.DefaultRecord;
+import org.apache.kafka.common.record.internal.PartialDefaultRecord;
 import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.common.utils.ByteUtils;
 import org.jspecify.annotations.Nullable;
@@ -17,18 +26,40 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Kafka's own iterators are not safe for damaged batches. Some of them allocate as much memory as the length field
  * of a record says. Others do not check this length.
+ *
+ * <p>A few compressed bytes can become a large record. So the reader takes what it unpacks from {@link WorkMemory}, and
+ * holds it until it is closed.
  */
 final class RecordReader implements AutoCloseable {
+    /** A record with more headers counts as too large. An empty header has 2 bytes, but becomes several objects. */
+    static final int MAX_HEADERS = 100_000;
+
+    /** A longer key is not read into memory by {@link #nextKey}. */
+    static final int MAX_KEY_BYTES = 4096;
+
     private static final int FIRST_BUFFER_SIZE_BYTES = 4096;
+
+    /** How many copies of a record its reader makes, such as the text, the JSON or the row of a table. */
+    private static final int COPIES = 8;
+
+    /** The objects of one header, in Kafka's record and in those copies. */
+    private static final int HEADER_BYTES = 400;
+
+    /** The place of the byte that names the size of the blocks in an LZ4 frame. */
+    private static final int LZ4_BLOCK_SIZE_POSITION = 5;
 
     private final SerializedBatch batch;
     private final long baseOffset;
     private final LimitedInputStream input;
     private final int count;
+    private final WorkMemory.Share codecMemory;
+    private final WorkMemory.Share recordMemory = WorkMemory.PROCESS.newShare();
     private int read;
     private byte[] buffer = new byte[FIRST_BUFFER_SIZE_BYTES];
 
-    private RecordReader(SerializedBatch batch, long baseOffset, LimitedInputStream input) {
+    private RecordReader(
+            SerializedBatch batch, long baseOffset, LimitedInputStream input, WorkMemory.Share codecMemory) {
+        this.codecMemory = codecMemory;
         this.batch = batch;
         this.baseOffset = baseOffset;
         this.input = input;
@@ -46,20 +77,38 @@ final class RecordReader implements AutoCloseable {
      *     are damaged
      */
     static RecordReader open(SerializedBatch batch, long baseOffset, int maxInflatedBytes, BufferSupplier buffers) {
+        WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
         if (batch.recordCount() == 0) {
-            return new RecordReader(batch, baseOffset, new LimitedInputStream(InputStream.nullInputStream(), 0));
+            return new RecordReader(
+                    batch, baseOffset, new LimitedInputStream(InputStream.nullInputStream(), 0), memory);
         }
         try {
             CompressionCodec codec = batch.codec().orElseThrow(() -> new IllegalArgumentException("unknown codec"));
-            if (codec == CompressionCodec.SNAPPY) {
-                SnappySizeValidator.check(batch.payload(), maxInflatedBytes);
-            }
+            // A codec keeps a block twice: compressed and decompressed.
+            memory.growTo(2L * blockBytes(batch, codec, maxInflatedBytes));
             int limit = codec == CompressionCodec.UNCOMPRESSED ? Integer.MAX_VALUE : maxInflatedBytes;
             InputStream inflated = batch.kafka().recordInputStream(buffers);
-            return new RecordReader(batch, baseOffset, new LimitedInputStream(inflated, limit));
+            return new RecordReader(batch, baseOffset, new LimitedInputStream(inflated, limit), memory);
         } catch (IOException | RuntimeException e) {
+            memory.close();
             throw unreadable(e);
+        } catch (Error e) {
+            memory.close();
+            throw e;
         }
+    }
+
+    /** Returns the size of the blocks for the codecs that let the producer choose it. */
+    private static int blockBytes(SerializedBatch batch, CompressionCodec codec, int maxInflatedBytes)
+            throws IOException {
+        if (codec == CompressionCodec.SNAPPY) {
+            return SnappySizeValidator.check(batch.payload(), maxInflatedBytes);
+        }
+        int position = SerializedBatch.HEADER_SIZE_BYTES + LZ4_BLOCK_SIZE_POSITION;
+        if (codec == CompressionCodec.LZ4 && position < batch.buffer().limit()) {
+            return 256 << (2 * ((batch.buffer().get(position) >> 4) & 7));
+        }
+        return 0;
     }
 
     boolean hasNext() {
@@ -73,7 +122,7 @@ final class RecordReader implements AutoCloseable {
      * @throws CorruptBatchException for the same reasons as {@link #open}
      */
     DefaultRecord next() {
-        return next(this::parse);
+        return next(size -> parse(size, Integer.MAX_VALUE));
     }
 
     /**
@@ -87,18 +136,62 @@ final class RecordReader implements AutoCloseable {
     }
 
     /**
-     * Reads the next record. If the record is larger than {@code maxSizeBytes}, returns it without key, value and
-     * headers, like {@link #nextOutline}.
+     * Reads the next record. If it is larger than {@code maxSizeBytes}, or has more than {@link #MAX_HEADERS} headers,
+     * returns a {@link PartialDefaultRecord} without key, value and headers, like {@link #nextOutline}.
      *
      * @throws CorruptBatchException for the same reasons as {@link #open}
      */
     DefaultRecord nextUpTo(int maxSizeBytes) {
-        return next(size -> size > maxSizeBytes ? parseOutline(size) : parse(size));
+        return next(size -> size > maxSizeBytes ? parseOutline(size) : parse(size, MAX_HEADERS));
     }
 
-    private DefaultRecord next(Parser parser) {
+    /** What compaction needs to know about a record. */
+    record KeyedRecord(long offset, Optional<Bytes> key, boolean hasValue) {}
+
+    /**
+     * Reads the key of the next record with little memory. A key above {@link #MAX_KEY_BYTES} is replaced by its hash,
+     * padded so that it equals no shorter key.
+     *
+     * @throws CorruptBatchException for the same reasons as {@link #open}
+     */
+    KeyedRecord nextKey() {
+        return next(size -> {
+            if (size > MAX_KEY_BYTES) {
+                return parseKey(size);
+            }
+            DefaultRecord record = parse(size, MAX_HEADERS);
+            return new KeyedRecord(
+                    record.offset(), Optional.ofNullable(record.key()).map(Bytes::copyOf), record.hasValue());
+        });
+    }
+
+    /**
+     * Writes the next record into a new batch, with little memory. Only its timestamp and offset are encoded again.
+     *
+     * @param offsetDelta the record's place in the new batch; empty to keep its place
+     * @return the timestamp of the record
+     * @throws CorruptBatchException for the same reasons as {@link #open}
+     */
+    long copyNext(DataOutputStream out, long baseTimestampMs, OptionalInt offsetDelta) {
+        return next(size -> {
+            Start start = parseStart(size);
+            long timestampDelta = start.timestampMs() - baseTimestampMs;
+            int delta = offsetDelta.orElse(start.offsetDelta());
+            long rest = start.end() - input.position();
+            ByteUtils.writeVarint(
+                    Math.toIntExact(1 + ByteUtils.sizeOfVarlong(timestampDelta) + ByteUtils.sizeOfVarint(delta) + rest),
+                    out);
+            out.write(0);
+            ByteUtils.writeVarlong(timestampDelta, out);
+            ByteUtils.writeVarint(delta, out);
+            transfer(rest, out);
+            return start.timestampMs();
+        });
+    }
+
+    private <T> T next(Parser<T> parser) {
         try {
-            DefaultRecord record = parser.parse(ByteUtils.readVarint(input));
+            T record = parser.parse(ByteUtils.readVarint(input));
             read++;
             if (read == count && input.read() >= 0) {
                 throw new IllegalArgumentException("there are more bytes after the last of " + count + " records");
@@ -112,8 +205,8 @@ final class RecordReader implements AutoCloseable {
     }
 
     @FunctionalInterface
-    private interface Parser {
-        DefaultRecord parse(int size) throws IOException;
+    private interface Parser<T> {
+        T parse(int size) throws IOException;
     }
 
     /**
@@ -135,14 +228,84 @@ final class RecordReader implements AutoCloseable {
         return record;
     }
 
-    private DefaultRecord parse(int size) throws IOException {
+    private DefaultRecord parse(int size, int maxHeaders) throws IOException {
+        recordMemory.growTo((long) size * COPIES);
         int start = ByteUtils.sizeOfVarint(size);
         fill(start, size);
         ByteBuffer body = ByteBuffer.wrap(buffer, 0, start + size);
         ByteUtils.writeVarint(size, body);
+        int headers = size > FIRST_BUFFER_SIZE_BYTES ? headerCount(body) : 0;
+        if (headers > maxHeaders) {
+            return DefaultRecord.readPartiallyFrom(
+                    new ByteArrayInputStream(buffer, 0, start + size),
+                    baseOffset,
+                    batch.kafka().baseTimestamp(),
+                    batch.kafka().baseSequence(),
+                    logAppendTimeMs());
+        }
+        recordMemory.growTo((long) size * COPIES + (long) headers * HEADER_BYTES);
         body.rewind();
         return DefaultRecord.readFrom(
                 body, baseOffset, batch.kafka().baseTimestamp(), batch.kafka().baseSequence(), logAppendTimeMs());
+    }
+
+    /** Skips the attributes, timestamp, offset, key and value of a record, and reads the number of its headers. */
+    private static int headerCount(ByteBuffer record) {
+        record.get();
+        ByteUtils.readVarlong(record);
+        ByteUtils.readVarint(record);
+        for (int field = 0; field < 2; field++) {
+            int size = ByteUtils.readVarint(record);
+            record.position(record.position() + Math.max(0, size));
+        }
+        return ByteUtils.readVarint(record);
+    }
+
+    /** The fields before the key of a record, and the position in the input at which the record ends. */
+    private record Start(long timestampMs, int offsetDelta, long end) {}
+
+    private Start parseStart(int size) throws IOException {
+        long end = input.position() + size;
+        transfer(1, OutputStream.nullOutputStream());
+        long timestampMs = batch.kafka().baseTimestamp() + ByteUtils.readVarlong(input);
+        Long appendTimeMs = logAppendTimeMs();
+        return new Start(appendTimeMs == null ? timestampMs : appendTimeMs, ByteUtils.readVarint(input), end);
+    }
+
+    private KeyedRecord parseKey(int size) throws IOException {
+        Start start = parseStart(size);
+        int keySize = ByteUtils.readVarint(input);
+        Optional<Bytes> key = keySize < 0 ? Optional.empty() : Optional.of(Bytes.wrap(keyOrHash(keySize)));
+        boolean hasValue = ByteUtils.readVarint(input) >= 0;
+        transfer(start.end() - input.position(), OutputStream.nullOutputStream());
+        return new KeyedRecord(baseOffset + start.offsetDelta(), key, hasValue);
+    }
+
+    private byte[] keyOrHash(int size) throws IOException {
+        if (size <= MAX_KEY_BYTES) {
+            return input.readNBytes(size);
+        }
+        try {
+            MessageDigest hash = MessageDigest.getInstance("SHA-256");
+            transfer(size, new DigestOutputStream(OutputStream.nullOutputStream(), hash));
+            return Arrays.copyOf(hash.digest(), MAX_KEY_BYTES + 1);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    private void transfer(long bytes, OutputStream out) throws IOException {
+        if (bytes < 0) {
+            throw new IllegalArgumentException("a record is longer than its length field says");
+        }
+        for (long left = bytes; left > 0; ) {
+            int bytesRead = input.read(buffer, 0, (int) Math.min(left, buffer.length));
+            if (bytesRead < 0) {
+                throw new IllegalArgumentException("the batch ends in the middle of a record");
+            }
+            out.write(buffer, 0, bytesRead);
+            left -= bytesRead;
+        }
     }
 
     /**
@@ -189,7 +352,8 @@ final class RecordReader implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
+        try (codecMemory;
+                recordMemory) {
             input.close();
         } catch (IOException e) {
             throw unreadable(e);

@@ -30,24 +30,28 @@ final class SnappySizeValidator {
     /**
      * Checks the size fields of a compressed payload, without decompressing it.
      *
+     * @return the size of the largest block, which the decompression keeps in memory
      * @throws LimitedInputStream.LimitException if the decompressed size is above the limit
      * @throws IllegalArgumentException if the length fields do not match the data
      */
-    static void check(Bytes payload, int limitBytes) throws LimitedInputStream.LimitException {
+    static int check(Bytes payload, int limitBytes) throws LimitedInputStream.LimitException {
         ByteBuffer rest = payload.sharedWritableBuffer();
         try {
             if (!hasStreamHeader(payload)) {
-                inflatedSize(rest, limitBytes);
-                return;
+                return inflatedSize(rest, limitBytes);
             }
             rest.position(STREAM_HEADER_SIZE_BYTES);
             long claimed = 0;
+            int largest = 0;
             while (rest.remaining() >= Integer.BYTES) {
-                claimed += inflatedSize(nextChunk(rest), limitBytes);
+                int block = inflatedSize(nextChunk(rest), limitBytes);
+                largest = Math.max(largest, block);
+                claimed += block;
                 if (claimed > limitBytes) {
                     throw new LimitedInputStream.LimitException();
                 }
             }
+            return largest;
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("the snappy payload ends in the middle of a length field", e);
         }

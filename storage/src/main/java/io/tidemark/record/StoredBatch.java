@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.DefaultRecord;
@@ -210,7 +211,7 @@ public final class StoredBatch {
      */
     public List<StoredRecord> records() {
         List<StoredRecord> records = new ArrayList<>();
-        readWhile(Integer.MAX_VALUE, record -> records.add(logRecord(record)));
+        readWhile(RecordReader::next, record -> records.add(logRecord(record)));
         return records;
     }
 
@@ -226,8 +227,8 @@ public final class StoredBatch {
 
     /**
      * Gives the records to {@code sink} in offset order, until {@code sink} returns false. Only one record is in memory
-     * at a time. If a record is larger than {@code maxRecordSizeBytes}, {@code sink} gets only its offset, and the
-     * record is never in memory.
+     * at a time. If a record is larger than {@code maxRecordSizeBytes}, or has more than 100,000 headers,
+     * {@code sink} gets only its offset.
      *
      * @throws CorruptBatchException for the same reasons as {@link #records}
      */
@@ -279,7 +280,7 @@ public final class StoredBatch {
      */
     public void readKeys(KeySink sink) {
         readWhile(
-                Integer.MAX_VALUE,
+                RecordReader::next,
                 record -> sink.take(
                         record.offset(), Optional.ofNullable(record.key()).map(Bytes::copyOf)));
     }
@@ -289,10 +290,14 @@ public final class StoredBatch {
      * limit, {@code consumer} gets the record without key, value and headers.
      */
     private void readWhile(int maxRecordSizeBytes, Predicate<DefaultRecord> consumer) {
+        readWhile(reader -> reader.nextUpTo(maxRecordSizeBytes), consumer);
+    }
+
+    private void readWhile(Function<RecordReader, DefaultRecord> next, Predicate<DefaultRecord> consumer) {
         try (RecordReader reader = open()) {
             boolean more = true;
             while (more && reader.hasNext()) {
-                more = consumer.test(checked(reader.nextUpTo(maxRecordSizeBytes)));
+                more = consumer.test(checked(next.apply(reader)));
             }
         }
     }
@@ -364,13 +369,16 @@ public final class StoredBatch {
     }
 
     private DefaultRecord checked(DefaultRecord record) {
-        if (record.offset() < baseOffset || record.offset() > lastOffset()) {
+        checkOffset(record.offset());
+        return record;
+    }
+
+    void checkOffset(long offset) {
+        if (offset < baseOffset || offset > lastOffset()) {
             throw new CorruptBatchException(
                     KafkaError.INVALID_RECORD,
-                    "record offset " + record.offset() + " is outside of its batch " + baseOffset + ".."
-                            + lastOffset());
+                    "record offset " + offset + " is outside of its batch " + baseOffset + ".." + lastOffset());
         }
-        return record;
     }
 
     private static StoredRecord logRecord(DefaultRecord record) {

@@ -11,6 +11,7 @@ import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.ExpandingBatches;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
@@ -258,6 +259,23 @@ final class PartitionDeliveryWorkerTest {
         env.deliver();
 
         assertThat(env.calls).containsExactly(List.of("c"));
+    }
+
+    @Test
+    void recordWithTooManyHeadersBecomesADeadLetterThatOnlyNamesItsPlace() {
+        env.subscribe();
+        value(TopicEnvironment.produce(env.process, 0, ExpandingBatches.withHeaders(100_001)));
+        env.append(0, "a");
+
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("a"));
+        assertThat(env.deadLetters()).singleElement().satisfies(letter -> {
+            assertThat(letter.key()).isEmpty();
+            assertThat(letter.headers())
+                    .extracting(header -> header.name())
+                    .containsExactly("tidemark-topic", "tidemark-partition", "tidemark-offset", "tidemark-error");
+        });
     }
 
     private void appendLargeRecord() {

@@ -2,6 +2,7 @@ package io.tidemark.api.delivery;
 
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
+import java.io.ByteArrayOutputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Lambda has the same limit. The rest of a larger answer is not kept. */
+    private static final int MAX_ANSWER_BYTES = 6 << 20;
+
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
     private static final Answer STOPPING = new Answer.Unavailable("the server is stopping", false);
@@ -56,8 +61,12 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofByteArray(event))
                 .build();
-        CompletableFuture<HttpResponse<byte[]>> call =
-                http().sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        CompletableFuture<HttpResponse<Void>> call = http().sendAsync(
+                        request,
+                        HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                                part -> part.filter(bytes -> body.size() <= MAX_ANSWER_BYTES)
+                                        .ifPresent(body::writeBytes)));
         Runnable cancellation = () -> call.cancel(true);
         cancellations.add(cancellation);
         try {
@@ -67,7 +76,8 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             }
             // The timeout of HttpRequest covers only the wait for the response headers. The timeout of get() also
             // covers the response body.
-            return answer(call.get(timeout.toMillis(), TimeUnit.MILLISECONDS), records);
+            return answer(
+                    call.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode(), body.toByteArray(), records);
         } catch (TimeoutException e) {
             call.cancel(true);
             return failed(function, new HttpTimeoutException("the answer is incomplete"));
@@ -102,18 +112,20 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         cancellations.forEach(Runnable::run);
     }
 
-    private static Answer answer(HttpResponse<byte[]> response, List<DeliveredRecord> records) {
-        int status = response.statusCode();
+    private static Answer answer(int status, byte[] body, List<DeliveredRecord> records) {
         if (status == UNAVAILABLE || status / 100 == 4) {
             return new Answer.Unavailable("the function was not called: HTTP status " + status, false);
         }
+        if (body.length > MAX_ANSWER_BYTES) {
+            return new Answer.Failed(Optional.empty(), "the answer is larger than 6 MiB");
+        }
         // Look for an error in the body. When a function fails, Lambda's runtime interface emulator still returns 200,
         // with no error header.
-        Optional<String> error = LambdaKafkaEventCodec.error(response.body());
+        Optional<String> error = LambdaKafkaEventCodec.error(body);
         if (status != OK || error.isPresent()) {
             return new Answer.Failed(Optional.empty(), error.orElse("HTTP status " + status));
         }
-        return LambdaKafkaEventCodec.answer(response.body(), records);
+        return LambdaKafkaEventCodec.answer(body, records);
     }
 
     /** Returns the HTTP client. Creates it at the first delivery, because it would slow down the server's start. */

@@ -3,8 +3,11 @@ package io.tidemark.api.delivery;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.record.Bytes;
@@ -26,7 +29,15 @@ import java.util.stream.Collectors;
  * "Using Lambda with self-managed Apache Kafka" in the AWS documentation.
  */
 public final class LambdaKafkaEventCodec {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxTokenCount(HttpLimits.MAX_EVENT_TOKENS)
+                    .build())
+            .build());
+
+    /** The most that the tree of an answer needs for each of its bytes. */
+    private static final int TREE_BYTES = 30;
+
     private static final JsonFactory FACTORY = MAPPER.getFactory();
     private static final int MAX_SHOWN_CHARS = 100;
 
@@ -111,7 +122,7 @@ public final class LambdaKafkaEventCodec {
     public static Answer answer(byte[] body, List<DeliveredRecord> records) {
         JsonNode failures;
         try {
-            failures = MAPPER.readTree(body).path("batchItemFailures");
+            failures = field(body, "batchItemFailures");
         } catch (JsonProcessingException e) {
             return new Answer.Failed(Optional.empty(), "the answer is not JSON: " + shown(body));
         } catch (IOException e) {
@@ -154,10 +165,17 @@ public final class LambdaKafkaEventCodec {
      */
     public static Optional<String> error(byte[] body) {
         try {
-            JsonNode message = MAPPER.readTree(body).path("errorMessage");
+            JsonNode message = field(body, "errorMessage");
             return message.isTextual() ? Optional.of(message.textValue()) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();
+        }
+    }
+
+    private static JsonNode field(byte[] body, String name) throws IOException {
+        try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
+            memory.growTo((long) body.length * TREE_BYTES);
+            return MAPPER.readTree(body).path(name);
         }
     }
 

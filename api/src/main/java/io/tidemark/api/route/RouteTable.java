@@ -144,19 +144,19 @@ public final class RouteTable {
             onBothHosts("GET", CLUSTER + "/tables", ADMIN, "listTables", FILTERED_BY_HANDLER),
             onBothHosts("GET", TOPIC + "/table", ADMIN, "getTable", DESCRIBE_TOPIC_CONFIGS),
             onBothHosts("DELETE", TOPIC + "/table", ADMIN, "dropTable", DELETE_TOPIC),
-            serverOnly("GET", GROUPS, "listConsumerGroups", FILTERED_BY_HANDLER).with(LENIENT),
+            serverOnly("GET", GROUPS, "listConsumerGroups", FILTERED_BY_HANDLER).with(LENIENT, LARGE),
             serverOnly("GET", GROUP, "getConsumerGroup", DESCRIBE_GROUP).with(LENIENT),
             serverOnly("DELETE", GROUP, "deleteConsumerGroup", DELETE_GROUP).with(LENIENT),
             serverOnly("GET", GROUP + "/consumers", "listConsumers", DESCRIBE_GROUP)
-                    .with(LENIENT),
+                    .with(LENIENT, LARGE),
             serverOnly("GET", GROUP + "/consumers/{consumer_id}", "getConsumer", DESCRIBE_GROUP)
                     .with(LENIENT),
             serverOnly("GET", GROUP + "/lags", "listConsumerLags", DESCRIBE_GROUP)
-                    .with(LENIENT),
+                    .with(LENIENT, LARGE),
             serverOnly("GET", GROUP + "/lags/{topic_name}/partitions/{partition_id}", "getConsumerLag", DESCRIBE_GROUP)
                     .with(LENIENT),
             serverOnly("GET", GROUP + "/lag-summary", "getConsumerGroupLagSummary", DESCRIBE_GROUP)
-                    .with(LENIENT),
+                    .with(LENIENT, LARGE),
             serverOnly("POST", GROUP + "/offsets:reset", "resetConsumerGroupOffsets", READ_GROUP)
                     .body(JSON)
                     .with(LENIENT),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.record.Bytes;
@@ -85,6 +86,17 @@ class HttpSubscriberInvokerIT {
             })
     void httpStatusAndBodyDecideWhetherTheDeliverySucceeded(int status, String body, String expected) {
         assertThat(answer(status, body).getClass().getSimpleName()).isEqualTo(expected);
+    }
+
+    @Test
+    void answerAboveLambdasLimitIsAFailure() {
+        assertThat(answer(200, "{}" + " ".repeat(6 << 20))).asString().contains("larger than 6 MiB");
+    }
+
+    @Test
+    void answerWithTooManyTokensIsAFailure() {
+        assertThat(answer(200, "[" + "0,".repeat(HttpLimits.MAX_EVENT_TOKENS) + "0]"))
+                .isInstanceOf(Answer.Failed.class);
     }
 
     @Test

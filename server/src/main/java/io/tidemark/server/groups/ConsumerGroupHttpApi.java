@@ -12,6 +12,7 @@ import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.api.json.TimestampParser;
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.server.groups.GroupLagReader.Lag;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,6 +39,9 @@ import org.apache.kafka.common.resource.ResourceType;
  * <p>The admin client may do everything, so each topic that a request or a reply names is checked here.
  */
 public final class ConsumerGroupHttpApi {
+    /** The longest list of groups or lags. An entry has about 600 bytes of JSON, and its tree twice as much. */
+    private static final int MAX_ENTRIES = HeapShare.LARGEST_PIECE_BYTES / 600;
+
     private static final String COLLECTION = "consumer-groups";
 
     private final String clusterId;
@@ -112,9 +116,17 @@ public final class ConsumerGroupHttpApi {
         List<String> ids = groups.ids().stream()
                 .filter(id -> seesAll || permissions.allows(AclOperation.DESCRIBE, ResourceType.GROUP, id))
                 .toList();
-        Map<String, ConsumerGroupDescription> described = groups.describe(ids);
+        Map<String, ConsumerGroupDescription> described = groups.describe(checkLength(ids));
         ids.forEach(id -> Optional.ofNullable(described.get(id)).ifPresent(group -> all.add(describe(group))));
         return cluster.list(COLLECTION, "KafkaConsumerGroupList", Optional.empty(), all);
+    }
+
+    private static <T> List<T> checkLength(List<T> entries) {
+        if (entries.size() > MAX_ENTRIES) {
+            throw new HttpErrorException(HttpError.unavailable("The list has " + entries.size()
+                    + " entries, but this server has memory for " + MAX_ENTRIES + ". Use a Kafka client."));
+        }
+        return entries;
     }
 
     private ApiReply delete(ApiRequest request) throws ExecutionException, InterruptedException {
@@ -204,7 +216,7 @@ public final class ConsumerGroupHttpApi {
     private ObjectNode lags(ConsumerGroupDescription group, PermissionChecker permissions)
             throws ExecutionException, InterruptedException {
         Map<TopicPartition, MemberDescription> readers = ConsumerGroupStateReader.readers(group);
-        List<ObjectNode> all = lagReader.lags(group.groupId(), permissions::maySeeTopic).stream()
+        List<ObjectNode> all = checkLength(lagReader.lags(group.groupId(), permissions::maySeeTopic)).stream()
                 .map(lag -> lag(group, lag, readers))
                 .toList();
         return resource(group.groupId()).list("lags", "KafkaConsumerLagList", Optional.empty(), all);

@@ -1,7 +1,8 @@
 package io.tidemark.server.http;
 
-import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.MemoryBudget;
+import io.tidemark.server.runtime.ServerHeap;
+import io.tidemark.server.runtime.ServerPool;
 import java.time.Duration;
 import java.util.List;
 
@@ -26,15 +27,19 @@ record HttpCapacity(
         Duration tick) {
     private static final long HEAP_BYTES_FOR_A_THREAD = 88L << 20;
 
-    /** Returns the limits for a heap of this size. */
+    /** Returns the limits of a server with a directory, without TLS, for a heap of this size. */
     static HttpCapacity ofHeap(long heapBytes, Duration tick) {
+        return of(new ServerHeap(heapBytes, ServerHeap.Stores.DIRECTORY, false), tick);
+    }
+
+    static HttpCapacity of(ServerHeap heap, Duration tick) {
         return new HttpCapacity(
-                new MemoryBudget("http_connections", HeapShare.HTTP_CONNECTIONS.bytesOf(heapBytes)),
-                new MemoryQueue("http_requests", HeapShare.HTTP_REQUESTS.bytesOf(heapBytes)),
-                new MemoryQueue("http_waiting_uploads", HeapShare.HTTP_WAITING_UPLOADS.bytesOf(heapBytes)),
-                new MemoryQueue("http_uploads", HeapShare.HTTP_UPLOADS.bytesOf(heapBytes)),
-                new MemoryQueue("http_replies", HeapShare.HTTP_REPLIES.bytesOf(heapBytes)),
-                (int) Math.max(2, Math.min(64, heapBytes / HEAP_BYTES_FOR_A_THREAD)),
+                heap.newBudget(ServerPool.HTTP_CONNECTIONS),
+                new MemoryQueue(heap.newBudget(ServerPool.HTTP_REQUESTS)),
+                new MemoryQueue(heap.newBudget(ServerPool.HTTP_WAITING_UPLOADS)),
+                new MemoryQueue(heap.newBudget(ServerPool.HTTP_UPLOADS)),
+                new MemoryQueue(heap.newBudget(ServerPool.HTTP_REPLIES)),
+                (int) Math.max(2, Math.min(64, heap.heapBytes() / HEAP_BYTES_FOR_A_THREAD)),
                 tick);
     }
 

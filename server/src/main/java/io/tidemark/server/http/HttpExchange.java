@@ -31,7 +31,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -250,7 +249,10 @@ final class HttpExchange {
         isLarge = body.isLarge() || head.headers().containsKey("content-encoding") || hasTrait(Route.Trait.LARGE);
         if (isLarge) {
             replyBudget = requests.capacity().replies();
-            replyMemory = replyBudget.newShare();
+            String topic = head.match() instanceof RouteMatch.Found found
+                    ? found.variables().getOrDefault("topic_name", "")
+                    : "";
+            replyMemory = replyBudget.newShare(new MemoryQueue.Owner(caller.name(), topic));
         }
         schedule(answer);
     }
@@ -319,9 +321,10 @@ final class HttpExchange {
 
     /** Counts this request as a stream or a long poll. If there are too many, rejects it and returns false. */
     private boolean tryToGoOn(ApiReply reply, boolean isStream) {
-        Semaphore permits = requests.permits(isStream);
-        if (permits.tryAcquire()) {
-            CompletableFuture<?> unused = ended.thenRun(permits::release);
+        WaitingRequests waiting = requests.waiting(isStream);
+        String user = caller.name();
+        if (waiting.tryAdd(user)) {
+            CompletableFuture<?> unused = ended.thenRun(() -> waiting.remove(user));
             return true;
         }
         reply.next().ifPresent(next -> next.due().cancel(false));

@@ -14,13 +14,13 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.record.Bytes;
 import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerHeap;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 
 /**
  * What all HTTP requests of a server share: the API, its threads, and the limits. Small and large requests have
@@ -41,16 +41,17 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     private final HttpCapacity capacity;
     private final ServerEnvironment environment;
     private final RequestMetrics metrics = new RequestMetrics();
-    private final Semaphore longPolls = new Semaphore(MAX_LONG_POLLS);
-    private final Semaphore streams = new Semaphore(MAX_STREAMS);
+    private final WaitingRequests longPolls = new WaitingRequests(MAX_LONG_POLLS);
+    private final WaitingRequests streams = new WaitingRequests(MAX_STREAMS);
 
     // Each task in the queues of these threads holds a share of a memory budget, which limits the queues.
     private final ExecutorService small;
     private final ExecutorService large;
 
     /** @param jobs the jobs that the Invoke route can start */
-    public HttpRequestDispatcher(HandlerDependencies service, List<Job> jobs, ServerEnvironment environment) {
-        this(service, jobs, HttpCapacity.ofHeap(Runtime.getRuntime().maxMemory(), Duration.ofSeconds(1)), environment);
+    public HttpRequestDispatcher(
+            HandlerDependencies service, List<Job> jobs, ServerHeap heap, ServerEnvironment environment) {
+        this(service, jobs, HttpCapacity.of(heap, Duration.ofSeconds(1)), environment);
     }
 
     HttpRequestDispatcher(
@@ -88,8 +89,8 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         return isLarge ? large : small;
     }
 
-    /** Returns the permits for event streams, or those for long polls. */
-    Semaphore permits(boolean isStream) {
+    /** Returns the event streams, or the long polls. */
+    WaitingRequests waiting(boolean isStream) {
         return isStream ? streams : longPolls;
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.server.http;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,6 +14,7 @@ import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.GatewayEvent;
 import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpApi;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.route.HttpLambdaFunction;
@@ -36,8 +39,12 @@ import org.slf4j.LoggerFactory;
  */
 final class LambdaInvokeApi {
     private static final Logger LOG = LoggerFactory.getLogger(LambdaInvokeApi.class);
-    private static final ObjectMapper MAPPER =
-            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxTokenCount(HttpLimits.MAX_EVENT_TOKENS)
+                            .build())
+                    .build())
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     private static final TypeReference<Map<String, Object>> FIELDS = new TypeReference<>() {};
     private static final int MAX_STACK_LINES = 20;
 

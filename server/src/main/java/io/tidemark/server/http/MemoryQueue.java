@@ -2,23 +2,42 @@ package io.tidemark.server.http;
 
 import io.tidemark.concurrent.MemoryBudget;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
-/** Divides a {@link MemoryBudget} among requests. Those that wait for bytes are served in order. Thread-safe. */
+/**
+ * Divides a {@link MemoryBudget} among requests. Those that wait for bytes are served in order. Thread-safe.
+ *
+ * <p>Slow readers can hold all bytes for a long time. So a request for a topic that holds none may pass the queue, and
+ * exceed the budget. A request of a user who holds none may exceed it once more.
+ */
 final class MemoryQueue {
     private final MemoryBudget budget;
     private final Set<Share> waiting = new LinkedHashSet<>();
 
-    MemoryQueue(String name, long limitBytes) {
-        this.budget = new MemoryBudget(name, limitBytes);
+    private final Map<Owner, Long> heldByOwner = new HashMap<>();
+    private final Map<String, Long> heldByUser = new HashMap<>();
+
+    /** @param topic empty if the request names none */
+    record Owner(String user, String topic) {}
+
+    MemoryQueue(MemoryBudget budget) {
+        this.budget = budget;
+    }
+
+    /** Returns a share of zero bytes, which never passes the queue. */
+    Share newShare() {
+        return new Share(Optional.empty());
     }
 
     /** Returns a share of zero bytes. */
-    Share newShare() {
-        return new Share();
+    Share newShare(Owner owner) {
+        return new Share(Optional.of(owner));
     }
 
     MemoryBudget budget() {
@@ -36,17 +55,41 @@ final class MemoryQueue {
 
     /** The bytes that one request holds. */
     final class Share {
+        private final Optional<Owner> owner;
         private long held;
         private long wanted;
         private Runnable whenGranted = () -> {};
 
+        private Share(Optional<Owner> owner) {
+            this.owner = owner;
+        }
+
+        private void add(long bytes) {
+            budget.add(bytes);
+            held += bytes;
+            owner.ifPresent(present -> {
+                heldByOwner.merge(present, bytes, Long::sum);
+                heldByOwner.remove(present, 0L);
+                heldByUser.merge(present.user(), bytes, Long::sum);
+                heldByUser.remove(present.user(), 0L);
+            });
+        }
+
+        private boolean mayPass() {
+            long excess = budget.usedBytes() - budget.limitBytes();
+            return owner.filter(present -> heldByUser.containsKey(present.user())
+                            ? excess <= 0 && !heldByOwner.containsKey(present)
+                            : excess <= wanted)
+                    .isPresent();
+        }
+
         /** Takes more bytes if they are free, and returns whether they were. */
         boolean tryAdd(long bytes) {
             synchronized (MemoryQueue.this) {
-                if (!waiting.isEmpty() || !budget.tryReserveWithinLimit(bytes)) {
+                if (!waiting.isEmpty() || budget.usedBytes() + bytes > budget.limitBytes()) {
                     return false;
                 }
-                held += bytes;
+                add(bytes);
                 return true;
             }
         }
@@ -64,8 +107,7 @@ final class MemoryQueue {
         /** Holds exactly this many bytes, even if they are not free, and stops waiting. */
         void set(long bytes) {
             synchronized (MemoryQueue.this) {
-                budget.release(held - bytes);
-                held = bytes;
+                add(bytes - held);
                 waiting.remove(this);
                 whenGranted = () -> {};
                 if (waiting.isEmpty()) {
@@ -79,16 +121,16 @@ final class MemoryQueue {
     private void grant() {
         List<Runnable> granted = new ArrayList<>();
         synchronized (this) {
+            boolean isFirst = true;
             for (Iterator<Share> queue = waiting.iterator(); queue.hasNext(); ) {
                 Share next = queue.next();
                 // One request may always run, even if it is larger than the budget.
-                if (budget.usedBytes() > 0 && next.wanted > budget.freeBytes()) {
-                    break;
+                isFirst &= budget.usedBytes() == 0 || next.wanted <= budget.freeBytes();
+                if (isFirst || next.mayPass()) {
+                    queue.remove();
+                    next.add(next.wanted);
+                    granted.add(next.whenGranted);
                 }
-                queue.remove();
-                budget.add(next.wanted);
-                next.held += next.wanted;
-                granted.add(next.whenGranted);
             }
         }
         granted.forEach(Runnable::run);

@@ -4,7 +4,6 @@ import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.Tidemark;
 import io.tidemark.cluster.ServerRegistry;
-import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.produce.EarlyFlushCause;
 import io.tidemark.produce.IntervalWriter;
@@ -17,12 +16,15 @@ import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator;
+import io.tidemark.server.kafka.group.GroupBudgets;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.server.kafka.network.NetworkThread;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import io.tidemark.server.kafka.network.SecureChannels;
 import io.tidemark.server.kafka.network.TlsPort;
 import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.server.runtime.ServerHeap;
+import io.tidemark.server.runtime.ServerPool;
 import io.tidemark.server.runtime.ServerScheduler;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -79,10 +81,8 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private final ServerScheduler timer;
     private final EmbeddedGroupCoordinator groups;
     private final List<Thread> threads;
-    private final MemoryBudget fetchMemory =
-            new MemoryBudget("kafka_fetched_records", HeapShare.KAFKA_FETCHED_RECORDS.bytes());
-    private final MemoryBudget offsetMemory =
-            new MemoryBudget("committed_offsets", HeapShare.COMMITTED_OFFSETS.bytes());
+    private final MemoryBudget fetchMemory;
+    private final GroupBudgets groupMemory;
 
     private KafkaServer(
             ServerSocketChannel socket,
@@ -95,6 +95,11 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
             ServerEnvironment environment) {
         this.environment = environment;
         this.socket = socket;
+        this.fetchMemory =
+                new MemoryBudget("kafka_fetched_records", limits.heap().fetchedRecordsBytes());
+        this.groupMemory = new GroupBudgets(
+                limits.heap().newBudget(ServerPool.COMMITTED_OFFSETS),
+                limits.heap().newBudget(ServerPool.GROUP_MEMBERS));
         this.tls = tls;
         this.servers = servers;
         this.workers = new WorkerPool(MAX_WORKERS, environment.threads("kafka-worker"));
@@ -103,7 +108,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         this.earlyClients = new EarlyClients(environment.clock());
         this.timer = environment.newScheduler("kafka-timer", 1);
         this.groups = new EmbeddedGroupCoordinator(
-                tidemark, servers, settings, workers, timer, offsetMemory, rules.map(AccessRules::plugin), environment);
+                tidemark, servers, settings, workers, timer, groupMemory, rules.map(AccessRules::plugin), environment);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(
                         tidemark, servers, settings, limits, groups, rules, workers, environment)
                 .served(timer, writer, earlyClients, fetchMemory);
@@ -143,11 +148,13 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
             Optional<Security> security,
             ServerEnvironment environment)
             throws IOException {
-        NetworkLimits limits = security.isPresent() ? NetworkLimits.DEFAULT.forTls() : NetworkLimits.DEFAULT;
+        NetworkLimits limits =
+                NetworkLimits.of(ServerHeap.ofThisProcess(ServerHeap.Stores.DIRECTORY, security.isPresent()));
         return start(address, tidemark, clusterId, settings, limits, security, environment);
     }
 
-    static KafkaServer start(
+    /** Opens the port and starts to serve, within these limits. */
+    public static KafkaServer start(
             InetSocketAddress asked,
             Tidemark tidemark,
             String clusterId,
@@ -261,7 +268,8 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     public List<MemoryBudget> memory() {
         List<MemoryBudget> all = new ArrayList<>(connections.memory());
         all.add(fetchMemory);
-        all.add(offsetMemory);
+        all.add(groupMemory.offsets());
+        all.add(groupMemory.members());
         return all;
     }
 

@@ -127,7 +127,7 @@ record RequestHandlerRegistryFactory(
         addAbsentFeatures(served);
         rules.ifPresentOrElse(present -> addUsersAndAcls(served, present), () -> addAbsentUsersAndAcls(served));
         addTransactions(served, writer);
-        new GroupRequestForwarder(groups, served, workers, environment.clock()).addAll(tidemark);
+        new GroupRequestForwarder(groups, served, workers, environment).addAll(tidemark);
         return served;
     }
 

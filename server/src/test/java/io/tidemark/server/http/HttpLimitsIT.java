@@ -33,9 +33,10 @@ import org.junit.jupiter.api.Test;
 class HttpLimitsIT {
     private static final String LONG_POLL =
             "/v3/clusters/test/topics/t/partitions/0/records?offset=0&max_wait_ms=20000";
-    private static final String QUICK = "/v3/clusters/test/consumer-groups";
-    private static final String UPLOAD = "POST " + QUICK + "/g/offsets:reset";
-    private static final String HELD = QUICK + "/g";
+    private static final String GROUP = "/v3/clusters/test/consumer-groups/g";
+    private static final String QUICK = GROUP + "/consumers/c";
+    private static final String UPLOAD = "POST " + GROUP + "/offsets:reset";
+    private static final String HELD = GROUP;
     private static final Map<String, String> JSON = Map.of("content-type", "application/json");
     private static final String HEAD = " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
     private static final long TIMEOUT_SECONDS = ConditionWaiter.PATIENCE.toSeconds();
@@ -56,7 +57,7 @@ class HttpLimitsIT {
         ApiReply done = ApiReply.binary(Bytes.utf8("done"));
         server.dispatcher()
                 .add(Map.of(
-                        "listConsumerGroups",
+                        "getConsumer",
                         request -> done,
                         "resetConsumerGroupOffsets",
                         request -> done,
@@ -209,10 +210,8 @@ class HttpLimitsIT {
     }
 
     private void awaitLongPolls(int count) {
-        Semaphore free = server.dispatcher().permits(false);
-        ConditionWaiter.holds(
-                count + " long polls wait",
-                () -> free.availablePermits() == HttpRequestDispatcher.MAX_LONG_POLLS - count);
+        WaitingRequests polls = server.dispatcher().waiting(false);
+        ConditionWaiter.holds(count + " long polls wait", () -> polls.count() == count);
     }
 
     @Test

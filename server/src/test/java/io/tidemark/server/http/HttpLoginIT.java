@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -312,6 +313,26 @@ class HttpLoginIT {
                 .trustingContext()
                 .getSocketFactory()
                 .createSocket("127.0.0.1", secure.server().url().getPort());
+    }
+
+    @Test
+    void adminGetsAStreamWhileAnotherUserHasAllOfThem() {
+        String topic = newTopic();
+        String path = "topics/" + topic + "/partitions/0/records?offset=0";
+        SecureHttpClient reader = newReader(topic);
+        List<HttpResponse<Stream<String>>> streams = new ArrayList<>();
+        try {
+            do {
+                streams.add(reader.events(path));
+            } while (streams.get(streams.size() - 1).statusCode() == 200);
+            assertThat(streams.get(streams.size() - 1).statusCode()).isEqualTo(503);
+
+            streams.add(admin.events(path));
+
+            assertThat(streams.get(streams.size() - 1).statusCode()).isEqualTo(200);
+        } finally {
+            streams.forEach(stream -> stream.body().close());
+        }
     }
 
     /** Returns the name of a new topic with one record. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.background.Job;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import java.time.Duration;
@@ -95,6 +96,13 @@ class LambdaInvokeApiIT {
         assertRejected(400, "InvalidRequestContentException", post(PATH, Map.of(), "[]"));
         assertRejected(400, "InvalidRequestContentException", post(PATH, Map.of(), "{} {}"));
         assertRejected(400, "InvalidRequestContentException", post(PATH, Map.of(), "null"));
+    }
+
+    @Test
+    void eventWithTooManyTokensIsRejected() {
+        String event = "{\"a\":[" + "0,".repeat(HttpLimits.MAX_EVENT_TOKENS) + "0]}";
+
+        assertRejected(400, "InvalidRequestContentException", post(PATH, Map.of(), event));
     }
 
     @Test

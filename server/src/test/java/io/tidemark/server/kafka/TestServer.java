@@ -196,6 +196,13 @@ public final class TestServer implements AutoCloseable {
         server = start(port, process(), settings, NetworkLimits.DEFAULT);
     }
 
+    /** Restarts the server with other limits. */
+    void restart(NetworkLimits limits) {
+        int port = port();
+        server.close();
+        server = start(port, process(), settings, limits);
+    }
+
     /** Simulates another Tidemark process, with the same store but its own caches. */
     public Tidemark process() {
         return process(StoreInterceptor.NONE);

@@ -70,7 +70,15 @@ public final class EmbeddedStore implements AutoCloseable {
 
     /** Opens in-memory stores. They reject writes once they fill about half of the heap. */
     public static EmbeddedStore inMemory() {
-        StoreMemoryLimiter memory = StoreMemoryLimiter.ofThisProcess();
+        return inMemory(StoreMemoryLimiter.ofThisProcess());
+    }
+
+    /** Opens in-memory stores that reject writes before they need more than this many bytes of the heap. */
+    public static EmbeddedStore inMemory(long limitBytes) {
+        return inMemory(StoreMemoryLimiter.of(limitBytes));
+    }
+
+    private static EmbeddedStore inMemory(StoreMemoryLimiter memory) {
         return new EmbeddedStore(EmbeddedItemStore.inMemory(memory), new MemoryObjectStore(memory), Optional.empty());
     }
 

@@ -25,6 +25,8 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
 
 /** Answers the requests of {@code kafka-acls}. A change is in force on this server before it is answered. */
 public final class AclsApi {
+    private static final int ACL_BYTES = 250;
+
     private final AccessRules rules;
 
     public AclsApi(AccessRules rules) {
@@ -32,9 +34,10 @@ public final class AclsApi {
     }
 
     public AbstractResponse describe(DescribeAclsRequest request, ClientRequestContext source) {
+        List<AclBinding> acls = rules.acls(request.filter());
+        source.responseSize().add((long) acls.size() * ACL_BYTES);
         return new DescribeAclsResponse(
-                new DescribeAclsResponseData()
-                        .setResources(DescribeAclsResponse.aclsResources(rules.acls(request.filter()))),
+                new DescribeAclsResponseData().setResources(DescribeAclsResponse.aclsResources(acls)),
                 request.version());
     }
 
@@ -70,6 +73,10 @@ public final class AclsApi {
     }
 
     public AbstractResponse delete(DeleteAclsRequest request, ClientRequestContext source) {
+        // Each filter lists all its matches, also those that another filter has.
+        request.filters()
+                .forEach(filter ->
+                        source.responseSize().add((long) rules.acls(filter).size() * ACL_BYTES));
         DeleteAclsResponseData response = new DeleteAclsResponseData();
         for (List<AclBinding> removed : rules.removeAcls(request.filters())) {
             response.filterResults()

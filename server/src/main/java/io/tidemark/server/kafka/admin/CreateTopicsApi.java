@@ -36,6 +36,9 @@ import org.apache.kafka.common.requests.CreateTopicsResponse;
 public final class CreateTopicsApi {
     private static final short DEFAULT_REPLICATION = -1;
 
+    /** The result for one topic lists all its configs. */
+    private static final int RESULT_BYTES = 3_000;
+
     private final TopicAdmin topics;
     private final ClusterMembership servers;
 
@@ -45,6 +48,7 @@ public final class CreateTopicsApi {
     }
 
     public AbstractResponse answer(CreateTopicsRequest request, ClientRequestContext source) {
+        source.responseSize().add((long) request.data().topics().size() * RESULT_BYTES);
         CreateTopicsResponseData response = new CreateTopicsResponseData();
         for (CreatableTopic topic : request.data().topics()) {
             if (response.topics().find(topic.name()) != null) {

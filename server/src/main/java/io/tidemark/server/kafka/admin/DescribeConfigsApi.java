@@ -41,6 +41,9 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 public final class DescribeConfigsApi {
     private static final Map<String, ConfigKey> TOPIC_KEYS = topicKeys();
 
+    /** The objects and the bytes of one config with its synonyms, without its value. */
+    private static final int CONFIG_BYTES = 256;
+
     private final TopicAdmin topics;
     private final ClusterMembership servers;
     private final BrokerConfigs broker;
@@ -84,18 +87,20 @@ public final class DescribeConfigsApi {
             response.results()
                     .add(AdminErrors.denial(source.entries(), asked)
                             .map(denial -> result(resource, denial))
-                            .orElseGet(() -> describe(resource, request.data())));
+                            .orElseGet(() -> describe(resource, request.data(), source)));
         }
         return new DescribeConfigsResponse(response);
     }
 
-    private DescribeConfigsResult describe(DescribeConfigsResource resource, DescribeConfigsRequestData request) {
+    private DescribeConfigsResult describe(
+            DescribeConfigsResource resource, DescribeConfigsRequestData request, ClientRequestContext source) {
         ResultOrError<List<DescribeConfigsResourceResult>> configs = configs(resource);
         DescribeConfigsResult result = result(resource, AdminErrors.of(configs));
         Set<String> wanted = new HashSet<>(Objects.requireNonNullElse(resource.configurationKeys(), List.of()));
         if (configs instanceof ResultOrError.Success<List<DescribeConfigsResourceResult>> found) {
             for (DescribeConfigsResourceResult config : found.value()) {
                 if (wanted.isEmpty() || wanted.contains(config.name())) {
+                    source.responseSize().add(sizeOf(config, request.includeDocumentation()));
                     result.configs()
                             .add(config.setSynonyms(request.includeSynonyms() ? config.synonyms() : List.of())
                                     .setDocumentation(request.includeDocumentation() ? config.documentation() : null));
@@ -103,6 +108,13 @@ public final class DescribeConfigsApi {
             }
         }
         return result;
+    }
+
+    private static long sizeOf(DescribeConfigsResourceResult config, boolean hasDocumentation) {
+        String documentation = hasDocumentation ? config.documentation() : null;
+        return CONFIG_BYTES
+                + 4L * Objects.toString(config.value(), "").length()
+                + Objects.toString(documentation, "").length();
     }
 
     private static DescribeConfigsResult result(DescribeConfigsResource resource, ApiError error) {
@@ -195,7 +207,7 @@ public final class DescribeConfigsApi {
         }
         ListConfigResourcesResponseData response = new ListConfigResourcesResponseData();
         for (byte type : types) {
-            names(ConfigResource.Type.forId(type))
+            names(ConfigResource.Type.forId(type), source)
                     .forEach(name -> response.configResources()
                             .add(new ListConfigResourcesResponseData.ConfigResource()
                                     .setResourceType(type)
@@ -204,9 +216,11 @@ public final class DescribeConfigsApi {
         return new ListConfigResourcesResponse(response);
     }
 
-    private Stream<String> names(ConfigResource.Type type) {
+    private Stream<String> names(ConfigResource.Type type, ClientRequestContext source) {
         return switch (type) {
-            case TOPIC -> topics.all().stream().map(topic -> topic.name().value());
+            case TOPIC ->
+                source.responseSize().allTopics(topics).stream()
+                        .map(topic -> topic.name().value());
             case BROKER -> servers.all().stream().map(server -> Integer.toString(server.id()));
             default -> Stream.empty();
         };

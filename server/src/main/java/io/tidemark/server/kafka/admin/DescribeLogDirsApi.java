@@ -24,6 +24,7 @@ import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 /** Answers DescribeLogDirs requests with the sizes of partitions. Reports a single log directory. */
 public final class DescribeLogDirsApi {
     private static final String DIRECTORY = "tidemark";
+    private static final int PARTITION_BYTES = 80;
 
     private final Tidemark tidemark;
 
@@ -33,12 +34,13 @@ public final class DescribeLogDirsApi {
 
     public AbstractResponse answer(DescribeLogDirsRequest request, ClientRequestContext source) {
         DescribeLogDirsResult directory = new DescribeLogDirsResult().setLogDir(DIRECTORY);
-        for (Topic topic : tidemark.topics().all()) {
+        for (Topic topic : source.responseSize().allTopics(tidemark.topics())) {
             List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
                     .filter(partition -> isWanted(request, topic, partition))
                     .mapToObj(partition -> new TopicPartition(topic.name(), partition))
                     .toList();
             if (!partitions.isEmpty()) {
+                source.responseSize().add((long) partitions.size() * PARTITION_BYTES);
                 directory.topics().add(describe(topic, partitions));
             }
         }

@@ -7,7 +7,6 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
-import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import java.util.List;
@@ -42,7 +41,7 @@ public final class DescribeTopicPartitionsApi {
         int left = Math.max(1, Math.min(asked.responsePartitionLimit(), MAX_PARTITIONS));
         AuthorizedOperations operations = new AuthorizedOperations(source.permissions(), /* isAsked= */ true);
         DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
-        for (String name : names(asked.topics(), firstTopic, source.entries())) {
+        for (String name : names(asked.topics(), firstTopic, source)) {
             int from = name.equals(firstTopic)
                     ? cursor.map(DescribeTopicPartitionsRequestData.Cursor::partitionIndex)
                             .orElse(0)
@@ -75,11 +74,11 @@ public final class DescribeTopicPartitionsApi {
      * Returns the names of the requested topics in alphabetical order, without those before {@code first}. A request
      * without names asks for all topics that the caller may describe.
      */
-    private List<String> names(List<TopicRequest> asked, String first, EntryPermissions permissions) {
+    private List<String> names(List<TopicRequest> asked, String first, ClientRequestContext source) {
         List<String> names = asked.isEmpty()
-                ? topics.all().stream()
+                ? source.responseSize().allTopics(topics).stream()
                         .map(topic -> topic.name().value())
-                        .filter(name -> permissions.allowsQuietly(TOPIC, name))
+                        .filter(name -> source.entries().allowsQuietly(TOPIC, name))
                         .toList()
                 : asked.stream().map(TopicRequest::name).toList();
         return names.stream()

@@ -34,6 +34,9 @@ public final class MetadataApi {
     /** The id of the server's own admin client. It asks every broker for its groups, and should not depend on DNS. */
     public static final String OWN_CLIENT_ID = "tidemark-http";
 
+    /** The objects and the bytes of one partition in a response. */
+    private static final int PARTITION_BYTES = 128;
+
     private final TopicAdmin topics;
     private final ClusterMembership servers;
     private final BrokerSettings settings;
@@ -55,10 +58,10 @@ public final class MetadataApi {
         brokers.forEach(broker -> response.brokers().add(broker.metadata()));
         bootstrapBroker(brokers, source).ifPresent(broker -> response.brokers().add(broker.metadata()));
         if (request.isAllTopics()) {
-            topics.all().stream()
+            source.responseSize().allTopics(topics).stream()
                     .filter(topic ->
                             source.entries().allowsQuietly(TOPIC, topic.name().value()))
-                    .forEach(topic -> response.topics().add(metadata(topic)));
+                    .forEach(topic -> response.topics().add(metadata(topic, source)));
         } else {
             // Describe each topic only once. Otherwise a small request could ask for a huge response.
             Set<Object> seen = new HashSet<>();
@@ -98,7 +101,7 @@ public final class MetadataApi {
             found = source.topicCreation().topic(name).then(allowed -> create(name));
         }
         if (found instanceof ResultOrError.Success<Topic> success) {
-            return metadata(success.value());
+            return metadata(success.value(), source);
         }
         KafkaErrorDetails refusal = ((ResultOrError.Failure<Topic>) found).details();
         return new MetadataResponseTopic()
@@ -125,7 +128,8 @@ public final class MetadataApi {
         return isTaken ? topics.describe(new TopicName(name)) : created;
     }
 
-    private MetadataResponseTopic metadata(Topic topic) {
+    private MetadataResponseTopic metadata(Topic topic, ClientRequestContext source) {
+        source.responseSize().add((long) topic.partitionCount() * PARTITION_BYTES);
         List<MetadataResponsePartition> partitions = IntStream.range(0, topic.partitionCount())
                 .mapToObj(partition -> metadata(servers.replicas(topic, partition), partition))
                 .toList();

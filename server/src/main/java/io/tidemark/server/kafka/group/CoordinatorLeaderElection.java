@@ -1,7 +1,6 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.Tidemark;
-import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.Broker;
@@ -38,7 +37,7 @@ final class CoordinatorLeaderElection {
     private final Tidemark tidemark;
     private final ClusterMembership servers;
     private final Scheduler timer;
-    private final MemoryBudget offsetBudget;
+    private final GroupBudgets budgets;
     private final Map<Integer, CoordinatorPartitionState> partitions = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> failures = new ConcurrentHashMap<>();
     private final AtomicInteger epochs = new AtomicInteger();
@@ -70,9 +69,8 @@ final class CoordinatorLeaderElection {
         }
     }
 
-    CoordinatorLeaderElection(
-            Tidemark tidemark, ClusterMembership servers, Scheduler timer, MemoryBudget offsetBudget) {
-        this.offsetBudget = offsetBudget;
+    CoordinatorLeaderElection(Tidemark tidemark, ClusterMembership servers, Scheduler timer, GroupBudgets budgets) {
+        this.budgets = budgets;
         this.tidemark = tidemark;
         this.servers = servers;
         this.timer = timer;
@@ -88,7 +86,7 @@ final class CoordinatorLeaderElection {
     }
 
     CoordinatorPartitionState partition(int number) {
-        return partitions.computeIfAbsent(number, key -> new CoordinatorPartitionState(key, offsetBudget));
+        return partitions.computeIfAbsent(number, key -> new CoordinatorPartitionState(key, budgets));
     }
 
     /** Returns the {@code __consumer_offsets} partitions whose consumer groups this server coordinates now. */

@@ -81,7 +81,13 @@ final class CoordinatorLogLoader implements CoordinatorLoader<CoordinatorRecord>
                 logReplay.replay(batches);
             });
             partition.checkCurrent(number);
-            writer.deleteOffsets(partition, token, logReplay.offsetsOfDeletedTopics());
+            writer.delete(partition, token, logReplay.leftOutKeys());
+            if (logReplay.groupsWithoutMembers() > 0) {
+                LOG.warn(
+                        "no memory for the members of some groups, so they must join again: raise -Xmx, partition={} groups={}",
+                        partition.number(),
+                        logReplay.groupsWithoutMembers());
+            }
             LoadSummary summary = new LoadSummary(startMs, clock.millis(), 0, logReplay.records(), logReplay.bytes());
             leaderElection.loaded(partition);
             partition.loaded(number, end, logReplay.nextOffset(), () -> done.complete(summary));

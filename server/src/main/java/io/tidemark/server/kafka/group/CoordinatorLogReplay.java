@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -37,6 +39,7 @@ final class CoordinatorLogReplay {
     /** For the key of each stored offset: whether one of its records is for the topic that has the name now. */
     private final Map<OffsetCommitKey, Boolean> isCurrent = new HashMap<>();
 
+    private final OverloadFilter overload;
     private long nextOffset;
     private long records;
     private long bytes;
@@ -48,6 +51,7 @@ final class CoordinatorLogReplay {
             Function<String, Optional<Topic>> topics) {
         this.topics = topics;
         this.partition = partition;
+        this.overload = new OverloadFilter(partition.memberMemory());
         this.coordinator = coordinator;
     }
 
@@ -63,12 +67,19 @@ final class CoordinatorLogReplay {
         return bytes;
     }
 
-    /** Returns the offsets that were left out, and that no later record replaces or deletes. */
-    List<OffsetCommitKey> offsetsOfDeletedTopics() {
-        return isCurrent.entrySet().stream()
-                .filter(entry -> !entry.getValue())
-                .map(Map.Entry::getKey)
+    /** Returns the keys of the records that were left out, and that no later record replaces or deletes. */
+    List<ApiMessage> leftOutKeys() {
+        return Stream.concat(
+                        isCurrent.entrySet().stream()
+                                .filter(entry -> !entry.getValue())
+                                .map(Map.Entry::getKey),
+                        overload.keysToDelete().stream())
                 .toList();
+    }
+
+    /** Returns how many groups have lost their members, because there was no memory for them. */
+    int groupsWithoutMembers() {
+        return overload.groupsWithoutMembers();
     }
 
     void replay(List<StoredBatch> batches) {
@@ -77,7 +88,7 @@ final class CoordinatorLogReplay {
                 long producerId = batch.producerId().orElseThrow();
                 coordinator.replayEndTransactionMarker(
                         producerId, RecordBatch.NO_PRODUCER_EPOCH, TransactionEndNotifier.result(batch));
-                partition.openTransactions().remove(producerId);
+                partition.transactionEnded(producerId);
             } else {
                 long producerId = batch.producerId().orElse(RecordBatch.NO_PRODUCER_ID);
                 if (batch.isTransactional()) {
@@ -99,8 +110,10 @@ final class CoordinatorLogReplay {
         try {
             CoordinatorRecord record = serde.deserialize(buffer(stored.key()), buffer(stored.value()));
             if (admit(record)) {
-                coordinator.replay(stored.offset(), producerId, RecordBatch.NO_PRODUCER_EPOCH, record);
-                partition.offsetMemory().apply(record);
+                for (CoordinatorRecord loaded : overload.apply(record)) {
+                    coordinator.replay(stored.offset(), producerId, RecordBatch.NO_PRODUCER_EPOCH, loaded);
+                    partition.count(producerId, loaded);
+                }
             }
         } catch (Deserializer.UnknownRecordTypeException e) {
             LOG.warn("skipped a group record of a newer version, offset={} type={}", stored.offset(), e.unknownType());

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -104,7 +105,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
         if (batch.isControlBatch()) {
             // Kafka's group coordinator wants to write a commit or abort marker. Skip it: Tidemark already wrote the
             // marker to __consumer_offsets, before it told the coordinator that the transaction had ended.
-            partition.openTransactions().remove(batch.producerId());
+            partition.transactionEnded(batch.producerId());
             return partition.written(1);
         }
         int count = (int) (batch.lastOffset() - batch.baseOffset() + 1);
@@ -124,7 +125,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
             }
             return refused(partition, refused.details(), decoded);
         }
-        decoded.forEach(partition.offsetMemory()::apply);
+        decoded.forEach(record -> partition.count(batch.producerId(), record));
         if (isFirst) {
             // No transaction was open before this batch, so the coordinator has seen all earlier commit and abort
             // markers that it needs. TransactionEndNotifier can start its next search for markers at this batch.
@@ -135,8 +136,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
         return partition.written(count);
     }
 
-    /** Deletes stored offsets that the coordinator has not loaded. Call this before it can write to the partition. */
-    void deleteOffsets(CoordinatorPartitionState partition, String leaderToken, List<OffsetCommitKey> keys) {
+    /** Deletes stored records that the coordinator has not loaded. Call this before it can write to the partition. */
+    void delete(CoordinatorPartitionState partition, String leaderToken, List<ApiMessage> keys) {
         int from = 0;
         int chars = 0;
         for (int to = 1; to <= keys.size(); to++) {
@@ -145,9 +146,9 @@ final class CoordinatorLogWriter implements PartitionWriter {
                 MemoryRecords tombstones = OffsetRecords.tombstones(keys.subList(from, to), clock.millis());
                 if (append(partition, leaderToken, tombstones, Optional.empty())
                         instanceof ResultOrError.Failure<?> refused) {
-                    // The groups must also load while the disk is full. The next load finds the same offsets again.
+                    // The groups must also load while the disk is full. The next load finds the same records again.
                     LOG.warn(
-                            "cannot delete the offsets of deleted topics, reason={}",
+                            "cannot delete the offsets of deleted topics, or members that were not loaded, reason={}",
                             refused.details().message());
                     return;
                 }

@@ -8,19 +8,16 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.image.MetadataProvenance;
 
 /**
  * Tells Kafka's group coordinator which topics exist. The coordinator needs the topics to assign partitions, and to
@@ -33,6 +30,7 @@ final class CoordinatorMetadataUpdater {
     private volatile boolean isUsed;
 
     private volatile Map<TopicId, Topic> known = Map.of();
+    private volatile PartitionCounts partitionCounts = new PartitionCounts(0, Map.of());
 
     // The topic metadata that the group coordinator last received. Guarded by "this".
     private MetadataImage image = MetadataImage.EMPTY;
@@ -43,6 +41,10 @@ final class CoordinatorMetadataUpdater {
         this.coordinator = coordinator;
         this.nanoTime = nanoTime;
         this.refreshedNanos = nanoTime.getAsLong();
+    }
+
+    PartitionCounts partitionCounts() {
+        return partitionCounts;
     }
 
     /** Makes the next {@link #refreshIfUsed} reload the list of topics. Call this when a group request arrives. */
@@ -125,7 +127,10 @@ final class CoordinatorMetadataUpdater {
             add(delta, topic, before);
         }
         if (isChanged) {
-            image = delta.apply(new MetadataProvenance(image.offset() + 1, 0, 0, true));
+            Map<String, Integer> counts = new HashMap<>();
+            current.values().forEach(topic -> counts.put(topic.name().value(), topic.partitionCount()));
+            partitionCounts = new PartitionCounts(partitionCounts.version() + 1, counts);
+            image = TopicImages.image(image.offset() + 1, current.values());
             coordinator.onMetadataUpdate(delta, image);
         }
         // Set this last. A request that finds its topic here must no longer see the offsets of an earlier topic.
@@ -155,13 +160,9 @@ final class CoordinatorMetadataUpdater {
             delta.replay(
                     new TopicRecord().setName(topic.name().value()).setTopicId(TopicNameResolver.uuid(topic.id())));
         }
-        for (int partition = partitionsBefore; partition < topic.partitionCount(); partition++) {
-            delta.replay(new PartitionRecord()
-                    .setTopicId(TopicNameResolver.uuid(topic.id()))
-                    .setPartitionId(partition)
-                    .setReplicas(List.of())
-                    .setIsr(List.of())
-                    .setLeader(-1));
+        // The coordinator reads only which topics have changed, so one partition stands for all new ones.
+        if (partitionsBefore < topic.partitionCount()) {
+            delta.replay(TopicImages.partition(TopicNameResolver.uuid(topic.id()), partitionsBefore));
         }
     }
 }

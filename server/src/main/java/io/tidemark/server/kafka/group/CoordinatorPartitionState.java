@@ -1,12 +1,13 @@
 package io.tidemark.server.kafka.group;
 
-import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter.Listener;
 
 /**
@@ -21,6 +22,7 @@ final class CoordinatorPartitionState {
 
     private final TopicPartition name;
     private final OffsetMemory offsetMemory;
+    private final MemberMemory memberMemory;
 
     /** Ids of producers with transactional offset commits whose marker the coordinator has not yet received. */
     private final Set<Long> openTransactions = ConcurrentHashMap.newKeySet();
@@ -35,8 +37,9 @@ final class CoordinatorPartitionState {
     private CompletableFuture<Void> nextLoad = new CompletableFuture<>();
     private long markersReadTo;
 
-    CoordinatorPartitionState(int number, MemoryBudget offsetBudget) {
-        this.offsetMemory = new OffsetMemory(offsetBudget);
+    CoordinatorPartitionState(int number, GroupBudgets budgets) {
+        this.offsetMemory = new OffsetMemory(budgets.offsets());
+        this.memberMemory = new MemberMemory(budgets.members());
         this.name = new TopicPartition(TOPIC, number);
     }
 
@@ -50,6 +53,24 @@ final class CoordinatorPartitionState {
 
     OffsetMemory offsetMemory() {
         return offsetMemory;
+    }
+
+    MemberMemory memberMemory() {
+        return memberMemory;
+    }
+
+    /** Counts the memory for a record that the coordinator has written or loaded. */
+    void count(long producerId, CoordinatorRecord record) {
+        offsetMemory.apply(record);
+        memberMemory.apply(record);
+        if (producerId != RecordBatch.NO_PRODUCER_ID) {
+            offsetMemory.addPending(producerId, record);
+        }
+    }
+
+    void transactionEnded(long producerId) {
+        openTransactions.remove(producerId);
+        offsetMemory.removePending(producerId);
     }
 
     Set<Long> openTransactions() {
@@ -77,6 +98,7 @@ final class CoordinatorPartitionState {
     synchronized int markUnloaded() {
         isLoaded = false;
         offsetMemory.clear();
+        memberMemory.clear();
         return ++loads;
     }
 

@@ -3,7 +3,6 @@ package io.tidemark.server.kafka.group;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
-import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -66,6 +65,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private final BrokerSettings settings;
     private final GroupCoordinatorConfig config;
     private final Executor workers;
+    private final GroupBudgets budgets;
     private final ServerEnvironment environment;
     private final Optional<Plugin<Authorizer>> authorizer;
     private final CoordinatorLeaderElection leaderElection;
@@ -93,7 +93,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
             BrokerSettings settings,
             Executor workers,
             ServerScheduler timer,
-            MemoryBudget offsetBudget,
+            GroupBudgets budgets,
             Optional<Plugin<Authorizer>> authorizer,
             ServerEnvironment environment) {
         this.tidemark = tidemark;
@@ -101,9 +101,10 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         this.settings = settings;
         this.config = new GroupCoordinatorConfig(CoordinatorSettings.with(settings.groups()));
         this.workers = workers;
+        this.budgets = budgets;
         this.environment = environment;
         this.authorizer = authorizer;
-        this.leaderElection = new CoordinatorLeaderElection(tidemark, servers, timer, offsetBudget);
+        this.leaderElection = new CoordinatorLeaderElection(tidemark, servers, timer, budgets);
         this.log = new CoordinatorLogReader(tidemark);
         this.writer = new CoordinatorLogWriter(tidemark, leaderElection, environment.clock());
         if (settings.hasGroups()) {
@@ -272,10 +273,12 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return servers.isHeartbeatOverdue();
     }
 
-    OffsetMemory offsetMemory(RunningCoordinator coordinator, String groupId) {
-        return leaderElection
-                .partition(coordinator.service().partitionFor(groupId))
-                .offsetMemory();
+    CoordinatorPartitionState state(RunningCoordinator coordinator, String groupId) {
+        return leaderElection.partition(coordinator.service().partitionFor(groupId));
+    }
+
+    GroupBudgets budgets() {
+        return budgets;
     }
 
     CoordinatorLogWriter writer() {

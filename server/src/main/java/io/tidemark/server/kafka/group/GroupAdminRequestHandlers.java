@@ -34,7 +34,11 @@ import org.apache.kafka.common.utils.BufferSupplier;
 
 /** Answers the requests that list, describe and delete groups. Kafka's group coordinator checks no permissions. */
 final class GroupAdminRequestHandlers {
-    private GroupAdminRequestHandlers() {}
+    private final EmbeddedGroupCoordinator embedded;
+
+    GroupAdminRequestHandlers(EmbeddedGroupCoordinator embedded) {
+        this.embedded = embedded;
+    }
 
     /** The groups of a request. Each id appears once, or a small request could ask for a huge response. */
     private record CheckedGroups(List<String> allowed, List<String> denied) {
@@ -47,8 +51,13 @@ final class GroupAdminRequestHandlers {
         }
     }
 
-    static CompletableFuture<AbstractResponse> list(
+    CompletableFuture<AbstractResponse> list(
             RunningCoordinator coordinator, ListGroupsRequest request, ClientRequestContext source) {
+        // An entry of the list has at most a tenth of the memory of its group, unless its id is very long.
+        source.responseSize()
+                .add((embedded.budgets().members().usedBytes()
+                                + embedded.budgets().offsets().usedBytes())
+                        / 10);
         return coordinator
                 .service()
                 .listGroups(source.context(), request.data())
@@ -72,9 +81,10 @@ final class GroupAdminRequestHandlers {
                 });
     }
 
-    static CompletableFuture<AbstractResponse> describeClassic(
+    CompletableFuture<AbstractResponse> describeClassic(
             RunningCoordinator coordinator, DescribeGroupsRequest request, ClientRequestContext source) {
         CheckedGroups groups = CheckedGroups.of(request.data().groups(), source.entries());
+        countDescriptions(coordinator, groups.allowed(), source);
         AuthorizedOperations operations =
                 new AuthorizedOperations(source.permissions(), request.data().includeAuthorizedOperations());
         return coordinator
@@ -93,9 +103,10 @@ final class GroupAdminRequestHandlers {
                 });
     }
 
-    static CompletableFuture<AbstractResponse> describeConsumer(
+    CompletableFuture<AbstractResponse> describeConsumer(
             RunningCoordinator coordinator, ConsumerGroupDescribeRequest request, ClientRequestContext source) {
         CheckedGroups groups = CheckedGroups.of(request.data().groupIds(), source.entries());
+        countDescriptions(coordinator, groups.allowed(), source);
         AuthorizedOperations operations =
                 new AuthorizedOperations(source.permissions(), request.data().includeAuthorizedOperations());
         return coordinator
@@ -137,9 +148,10 @@ final class GroupAdminRequestHandlers {
                 .map(ConsumerGroupDescribeResponseData.TopicPartitions::topicName);
     }
 
-    static CompletableFuture<AbstractResponse> describeStreams(
+    CompletableFuture<AbstractResponse> describeStreams(
             RunningCoordinator coordinator, StreamsGroupDescribeRequest request, ClientRequestContext source) {
         CheckedGroups groups = CheckedGroups.of(request.data().groupIds(), source.entries());
+        countDescriptions(coordinator, groups.allowed(), source);
         AuthorizedOperations operations =
                 new AuthorizedOperations(source.permissions(), request.data().includeAuthorizedOperations());
         return coordinator
@@ -183,6 +195,15 @@ final class GroupAdminRequestHandlers {
                         subtopology.repartitionSourceTopics().stream().map(TopicInfo::name),
                         subtopology.stateChangelogTopics().stream().map(TopicInfo::name)))
                 .flatMap(names -> names);
+    }
+
+    /** A description shares some objects with its group. */
+    private void countDescriptions(RunningCoordinator coordinator, List<String> groupIds, ClientRequestContext source) {
+        source.responseSize()
+                .add(groupIds.stream()
+                        .mapToLong(id ->
+                                embedded.state(coordinator, id).memberMemory().sizeOf(id) / 2)
+                        .sum());
     }
 
     private static boolean allowsAll(Stream<String> topics, ClientRequestContext source) {

@@ -68,7 +68,7 @@ final class GroupOffsetRequestHandlers {
         OffsetCommitResponse.Builder response =
                 OffsetCommitResponse.newBuilder(OffsetCommitResponse.useTopicIds(request.version()));
         String group = request.data().groupId();
-        OffsetMemory memory = groups.offsetMemory(coordinator, group);
+        OffsetMemory memory = groups.state(coordinator, group).offsetMemory();
         List<OffsetCommitRequestTopic> existing = new ArrayList<>();
         for (OffsetCommitRequestTopic asked : request.data().topics()) {
             List<Integer> partitions = asked.partitions().stream()
@@ -179,7 +179,17 @@ final class GroupOffsetRequestHandlers {
     CompletableFuture<AbstractResponse> fetch(
             RunningCoordinator coordinator, OffsetFetchRequest request, ClientRequestContext source) {
         List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>();
-        for (OffsetFetchRequestGroup group : withoutRepeats(request.groups())) {
+        List<OffsetFetchRequestGroup> requested = withoutRepeats(request.groups());
+        // A response shares the metadata of the offsets, but copies it when it is written.
+        source.responseSize()
+                .add(requested.stream()
+                        .filter(group -> group.topics() == null)
+                        .mapToLong(group -> groups.state(coordinator, group.groupId())
+                                        .offsetMemory()
+                                        .sizeOf(group.groupId())
+                                / 2)
+                        .sum());
+        for (OffsetFetchRequestGroup group : requested) {
             answers.add(fetch(coordinator, request, group, source)
                     .exceptionally(failure -> OffsetFetchResponse.groupError(
                             group,

@@ -7,7 +7,7 @@ import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import io.tidemark.server.kafka.network.RetriedErrors;
-import java.time.Clock;
+import io.tidemark.server.runtime.ServerEnvironment;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -43,14 +43,19 @@ public final class GroupRequestForwarder {
     private final EmbeddedGroupCoordinator groups;
     private final RequestHandlerRegistry served;
     private final Executor workers;
+    private final MemberAdmission admission;
     private final UnchangedOffsetCommitFilter commitFilter;
 
     public GroupRequestForwarder(
-            EmbeddedGroupCoordinator groups, RequestHandlerRegistry served, Executor workers, Clock clock) {
+            EmbeddedGroupCoordinator groups,
+            RequestHandlerRegistry served,
+            Executor workers,
+            ServerEnvironment environment) {
         this.groups = groups;
         this.served = served;
         this.workers = workers;
-        this.commitFilter = new UnchangedOffsetCommitFilter(clock);
+        this.commitFilter = new UnchangedOffsetCommitFilter(environment.clock());
+        this.admission = new MemberAdmission(groups, environment);
     }
 
     /** Starts one request to the group coordinator. It may block, because it runs on a worker thread. */
@@ -96,17 +101,26 @@ public final class GroupRequestForwarder {
         add(
                 ApiKeys.JOIN_GROUP,
                 JoinGroupRequest.class,
-                (coordinator, request, source) -> coordinator
-                        .service()
-                        .joinGroup(source.context(), request.data(), BufferSupplier.NO_CACHING)
+                (coordinator, request, source) -> admission
+                        .join(
+                                coordinator,
+                                request.data(),
+                                source.context().clientId(),
+                                () -> coordinator
+                                        .service()
+                                        .joinGroup(source.context(), request.data(), BufferSupplier.NO_CACHING))
                         .thenApply(data -> new JoinGroupResponse(data, request.version())));
         add(ApiKeys.SYNC_GROUP, SyncGroupRequest.class, (coordinator, request, source) -> {
             if (!request.areMandatoryProtocolTypeAndNamePresent()) {
                 throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception();
             }
-            return coordinator
-                    .service()
-                    .syncGroup(source.context(), request.data(), BufferSupplier.NO_CACHING)
+            return admission
+                    .sync(
+                            coordinator,
+                            request.data(),
+                            () -> coordinator
+                                    .service()
+                                    .syncGroup(source.context(), request.data(), BufferSupplier.NO_CACHING))
                     .thenApply(SyncGroupResponse::new);
         });
         add(
@@ -131,28 +145,26 @@ public final class GroupRequestForwarder {
                 // Refresh the topic metadata: the joining member may subscribe to a topic that was just created.
                 coordinator.topicUpdater().refresh();
             }
-            return coordinator
-                    .service()
-                    .consumerGroupHeartbeat(source.context(), request.data())
+            return admission
+                    .heartbeat(
+                            coordinator,
+                            request.data(),
+                            source.context().clientId(),
+                            () -> coordinator.service().consumerGroupHeartbeat(source.context(), request.data()))
                     .thenApply(ConsumerGroupHeartbeatResponse::new);
         });
         add(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 StreamsGroupHeartbeatRequest.class,
-                new StreamsGroupHeartbeatApi(topics, workers)::answer);
+                new StreamsGroupHeartbeatApi(topics, admission, workers)::answer);
     }
 
     private void addAdministration() {
-        add(ApiKeys.LIST_GROUPS, ListGroupsRequest.class, GroupAdminRequestHandlers::list);
-        add(ApiKeys.DESCRIBE_GROUPS, DescribeGroupsRequest.class, GroupAdminRequestHandlers::describeClassic);
-        add(
-                ApiKeys.CONSUMER_GROUP_DESCRIBE,
-                ConsumerGroupDescribeRequest.class,
-                GroupAdminRequestHandlers::describeConsumer);
-        add(
-                ApiKeys.STREAMS_GROUP_DESCRIBE,
-                StreamsGroupDescribeRequest.class,
-                GroupAdminRequestHandlers::describeStreams);
+        GroupAdminRequestHandlers admin = new GroupAdminRequestHandlers(groups);
+        add(ApiKeys.LIST_GROUPS, ListGroupsRequest.class, admin::list);
+        add(ApiKeys.DESCRIBE_GROUPS, DescribeGroupsRequest.class, admin::describeClassic);
+        add(ApiKeys.CONSUMER_GROUP_DESCRIBE, ConsumerGroupDescribeRequest.class, admin::describeConsumer);
+        add(ApiKeys.STREAMS_GROUP_DESCRIBE, StreamsGroupDescribeRequest.class, admin::describeStreams);
         add(ApiKeys.DELETE_GROUPS, DeleteGroupsRequest.class, GroupAdminRequestHandlers::delete);
     }
 }

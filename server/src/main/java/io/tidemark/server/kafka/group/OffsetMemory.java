@@ -26,6 +26,12 @@ final class OffsetMemory {
     /** The size of each offset, by a hash of its key. A collision only makes the estimate a little too low. */
     private final Map<Long, Integer> sizes = new HashMap<>();
 
+    /** The size of all offsets of each group, by the hash of its id. A commit creates its group, even without members. */
+    private final Map<Integer, Long> groupSizes = new HashMap<>();
+
+    /** The size of the offsets in each open transaction. The coordinator keeps them beside the committed ones. */
+    private final Map<Long, Long> pendingSizes = new HashMap<>();
+
     private boolean hasWarned;
 
     /** @param budget shared by all partitions */
@@ -48,22 +54,54 @@ final class OffsetMemory {
         return false;
     }
 
+    /** Returns whether a transaction may add offsets. If the memory is full, only a few may be open at a time. */
+    synchronized boolean hasRoomForPending() {
+        return budget.freeBytes() > 0
+                || pendingSizes.values().stream().mapToLong(Long::longValue).sum() < budget.limitBytes() / 32;
+    }
+
+    synchronized long sizeOf(String group) {
+        return groupSizes.getOrDefault(group.hashCode(), 0L);
+    }
+
     /** Counts a record that the coordinator has written or loaded. */
     synchronized void apply(CoordinatorRecord record) {
         if (record.key() instanceof OffsetCommitKey key) {
             long hash = hash(key.group(), key.topic(), key.partition());
-            budget.release(Objects.requireNonNullElse(sizes.remove(hash), 0));
-            if (record.value() != null) {
-                int size = size(key.group(), ((OffsetCommitValue) record.value().message()).metadata());
-                sizes.put(hash, size);
-                budget.add(size);
-            }
+            int size = size(key, record);
+            int growth = size - Objects.requireNonNullElse(size == 0 ? sizes.remove(hash) : sizes.put(hash, size), 0);
+            int groupsBefore = groupSizes.size();
+            groupSizes.merge(key.group().hashCode(), (long) growth, Long::sum);
+            groupSizes.remove(key.group().hashCode(), 0L);
+            budget.add(growth + (long) (groupSizes.size() - groupsBefore) * GroupSize.GROUP_BYTES);
         }
+    }
+
+    /** Counts a record of a transaction once more, until {@link #removePending}. */
+    synchronized void addPending(long producerId, CoordinatorRecord record) {
+        if (record.key() instanceof OffsetCommitKey key) {
+            pendingSizes.merge(producerId, (long) size(key, record), Long::sum);
+            budget.add(size(key, record));
+        }
+    }
+
+    synchronized void removePending(long producerId) {
+        budget.release(Objects.requireNonNullElse(pendingSizes.remove(producerId), 0L));
     }
 
     synchronized void clear() {
         sizes.values().forEach(budget::release);
+        pendingSizes.values().forEach(budget::release);
+        budget.release((long) groupSizes.size() * GroupSize.GROUP_BYTES);
         sizes.clear();
+        pendingSizes.clear();
+        groupSizes.clear();
+    }
+
+    private static int size(OffsetCommitKey key, CoordinatorRecord record) {
+        return record.value() == null
+                ? 0
+                : size(key.group(), ((OffsetCommitValue) record.value().message()).metadata());
     }
 
     /** Rounds up, so that metadata which varies by a few characters, such as a number, still fits. */

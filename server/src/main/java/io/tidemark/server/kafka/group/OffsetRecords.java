@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -64,8 +65,8 @@ final class OffsetRecords {
                 : offset.topicId().equals(TopicNameResolver.uuid(topic.id()));
     }
 
-    /** Returns a batch that deletes these offsets. */
-    static MemoryRecords tombstones(Collection<OffsetCommitKey> keys, long nowMs) {
+    /** Returns a batch that deletes the records with these keys. */
+    static MemoryRecords tombstones(Collection<? extends ApiMessage> keys, long nowMs) {
         return MemoryRecords.withRecords(
                 Compression.NONE,
                 keys.stream()

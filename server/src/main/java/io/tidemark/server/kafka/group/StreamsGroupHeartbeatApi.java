@@ -35,9 +35,11 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
  */
 final class StreamsGroupHeartbeatApi {
     private final TopicAdmin topics;
+    private final MemberAdmission admission;
     private final Executor workers;
 
-    StreamsGroupHeartbeatApi(TopicAdmin topics, Executor workers) {
+    StreamsGroupHeartbeatApi(TopicAdmin topics, MemberAdmission admission, Executor workers) {
+        this.admission = admission;
         this.topics = topics;
         this.workers = workers;
     }
@@ -58,9 +60,11 @@ final class StreamsGroupHeartbeatApi {
             source.entries().requireTopics(used);
             coordinator.topicUpdater().refresh();
         }
-        return coordinator
-                .service()
-                .streamsGroupHeartbeat(source.context(), request.data())
+        return admission
+                .heartbeat(
+                        coordinator,
+                        request.data(),
+                        () -> coordinator.service().streamsGroupHeartbeat(source.context(), request.data()))
                 .thenApplyAsync(
                         result -> {
                             if (!result.creatableTopics().isEmpty()) {

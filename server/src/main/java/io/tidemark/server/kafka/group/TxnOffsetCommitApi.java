@@ -102,7 +102,8 @@ final class TxnOffsetCommitApi {
             TxnOffsetCommitResponse.Builder response,
             Map<String, Uuid> topicIds) {
         String group = request.data().groupId();
-        OffsetMemory memory = groups.offsetMemory(coordinator, group);
+        OffsetMemory memory = groups.state(coordinator, group).offsetMemory();
+        boolean hasRoom = memory.hasRoomForPending();
         List<TxnOffsetCommitRequestTopic> accepted = new ArrayList<>();
         for (TxnOffsetCommitRequestTopic asked : request.data().topics()) {
             List<Integer> partitions = asked.partitions().stream()
@@ -122,7 +123,7 @@ final class TxnOffsetCommitApi {
                 int index = partition.partitionIndex();
                 if (found.filter(topic -> topic.hasPartition(index)).isEmpty()) {
                     response.addPartition(asked.name(), index, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-                } else if (!memory.hasRoomFor(group, asked.name(), index, partition.committedMetadata())) {
+                } else if (!hasRoom || !memory.hasRoomFor(group, asked.name(), index, partition.committedMetadata())) {
                     response.addPartition(asked.name(), index, Errors.INVALID_COMMIT_OFFSET_SIZE);
                 } else {
                     valid.partitions().add(partition.duplicate());

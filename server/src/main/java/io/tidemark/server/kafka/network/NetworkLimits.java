@@ -1,6 +1,8 @@
 package io.tidemark.server.kafka.network;
 
 import io.tidemark.concurrent.HeapShare;
+import io.tidemark.server.runtime.ServerHeap;
+import io.tidemark.server.runtime.ServerPool;
 import java.time.Duration;
 
 /**
@@ -14,24 +16,40 @@ import java.time.Duration;
  * @param maxStall timeout for a connection that makes no progress in the middle of a request or response. While
  *     memory is low, the timeout is a tenth of this.
  * @param maxIdle timeout for a connection without traffic
+ * @param heap gives the other pools of the port their sizes
  */
 public record NetworkLimits(
-        int maxRequestBytes, long maxReceivedBytes, int maxConnections, Duration maxStall, Duration maxIdle) {
-    /** The limits for the heap of this process. */
-    public static final NetworkLimits DEFAULT = new NetworkLimits(
-            (int) Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16),
-            HeapShare.KAFKA_LARGE_REQUESTS.bytes(),
-            (int) Math.min(2_000, HeapShare.KAFKA_SMALL_REQUESTS.bytes() / RequestMemoryPool.BYTES_PER_CONNECTION),
-            Duration.ofSeconds(30),
-            Duration.ofMinutes(10));
+        int maxRequestBytes,
+        long maxReceivedBytes,
+        int maxConnections,
+        Duration maxStall,
+        Duration maxIdle,
+        ServerHeap heap) {
+    /** The limits for the heap of this process, without TLS. */
+    public static final NetworkLimits DEFAULT = of(ServerHeap.ofThisProcess(ServerHeap.Stores.DIRECTORY, false));
 
     /** The memory of a connection with TLS at worst: three buffers of 16 KiB, the keys, and an unfinished login. */
     static final int BYTES_PER_TLS_CONNECTION = 96 << 10;
 
-    /** Returns these limits, with no more connections than the heap has room for if they use TLS. */
-    public NetworkLimits forTls() {
-        int connections =
-                (int) Math.min(maxConnections, HeapShare.KAFKA_TLS_CONNECTIONS.bytes() / BYTES_PER_TLS_CONNECTION);
-        return new NetworkLimits(maxRequestBytes, maxReceivedBytes, connections, maxStall, maxIdle);
+    public NetworkLimits(
+            int maxRequestBytes, long maxReceivedBytes, int maxConnections, Duration maxStall, Duration maxIdle) {
+        this(maxRequestBytes, maxReceivedBytes, maxConnections, maxStall, maxIdle, DEFAULT.heap());
+    }
+
+    /** Returns the limits for a heap, with no more connections than it has room for. */
+    public static NetworkLimits of(ServerHeap heap) {
+        long connections =
+                Math.min(2_000, heap.bytes(ServerPool.KAFKA_SMALL_REQUESTS) / RequestMemoryPool.BYTES_PER_CONNECTION);
+        if (heap.hasTls()) {
+            connections =
+                    Math.min(connections, heap.bytes(ServerPool.KAFKA_TLS_CONNECTIONS) / BYTES_PER_TLS_CONNECTION);
+        }
+        return new NetworkLimits(
+                HeapShare.LARGEST_PIECE_BYTES,
+                heap.bytes(ServerPool.KAFKA_LARGE_REQUESTS),
+                (int) connections,
+                Duration.ofSeconds(30),
+                Duration.ofMinutes(10),
+                heap);
     }
 }

@@ -331,7 +331,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         long sendingBytes = connections.values().stream()
                 .mapToLong(ConnectionRequestQueue::sendingBytes)
                 .sum();
-        return memory.isOutOfMemory() || sendingBytes >= limits.maxReceivedBytes();
+        return memory.isOutOfMemory() || budgets.responses().hasWaiting() || sendingBytes >= limits.maxReceivedBytes();
     }
 
     private void close(String id) {

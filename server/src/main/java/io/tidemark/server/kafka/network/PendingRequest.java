@@ -4,6 +4,7 @@ import io.tidemark.concurrent.MemoryBudget;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.network.Send;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,8 @@ final class PendingRequest {
     private final RequestContext context;
     private final AbstractRequest request;
     private final int fieldCount;
-    private final MemoryBudget responses;
+    private final ResponseMemory responses;
+    private final ResponseSize size;
     private final Closeable memory;
     private Optional<ApiException> refusal = Optional.empty();
     private final CompletableFuture<WrittenAnswer> answer = new CompletableFuture<>();
@@ -39,8 +42,13 @@ final class PendingRequest {
      * @param memory closed when the request is no longer needed
      */
     PendingRequest(
-            RequestContext context, AbstractRequest request, int fieldCount, MemoryBudget responses, Closeable memory) {
+            RequestContext context,
+            AbstractRequest request,
+            int fieldCount,
+            ResponseMemory responses,
+            Closeable memory) {
         this.responses = responses;
+        this.size = new ResponseSize(responses, request.apiKey());
         this.context = context;
         this.request = request;
         this.fieldCount = fieldCount;
@@ -67,10 +75,12 @@ final class PendingRequest {
      */
     void start(RequestHandlerRegistry served, Runnable whenDone) {
         CompletableFuture<WrittenAnswer> unused = handle(served)
+                .exceptionallyCompose(failure -> againInTurn(served, failure))
                 .thenApply(this::reserveMemory)
                 .exceptionally(this::error)
                 .thenApply(this::write)
                 .whenComplete((written, failure) -> {
+                    size.release();
                     if (failure == null) {
                         answer.complete(written);
                     } else {
@@ -90,35 +100,61 @@ final class PendingRequest {
             return CompletableFuture.failedFuture(refusal.get());
         }
         try {
-            return served.handle(request, context, () -> !isReleased);
+            return served.handle(request, context, size, () -> !isReleased);
         } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
+    private CompletableFuture<KafkaReply> againInTurn(RequestHandlerRegistry served, Throwable failure) {
+        if (!(failure instanceof ResponseSize.NoTurnException
+                || failure.getCause() instanceof ResponseSize.NoTurnException)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        return size.awaitTurn()
+                .thenComposeAsync(
+                        turn -> isReleased ? CompletableFuture.completedFuture(KafkaReply.none()) : handle(served),
+                        served.workers());
+    }
+
     /**
-     * Counts a large response until it is sent. Fetch has its own limit. A Produce response is smaller than its parsed
-     * request, and an error in its place would make the client send the records again.
+     * Counts a large response until it is sent. Fetch has its own limit.
      *
      * @throws TimeoutException if the response does not fit. Clients retry after this error.
      */
     private KafkaReply reserveMemory(KafkaReply reply) {
-        if (isProduce() || request.apiKey() == ApiKeys.FETCH || reply.response().isEmpty()) {
+        if (request.apiKey() == ApiKeys.FETCH || reply.response().isEmpty()) {
             return reply;
         }
-        int size = reply.response().get().data().size(new ObjectSerializationCache(), context.apiVersion());
-        if (size <= RequestMemoryPool.SMALL_BYTES) {
+        int bytes = reply.response().get().data().size(new ObjectSerializationCache(), context.apiVersion());
+        if (bytes <= RequestMemoryPool.SMALL_BYTES) {
             return reply;
         }
-        if (!responses.tryReserveWithinLimit(size)) {
+        MemoryBudget budget = responses.budget();
+        if (size.isAdmitted()) {
+            budget.add(bytes);
+        } else if (!budget.tryReserveWithinLimit(bytes)) {
+            if (reply.response().get() instanceof ProduceResponse produced) {
+                // An error in its place would make the client send the records again.
+                removeTexts(produced);
+                return reply;
+            }
             reply.afterSend().run();
-            throw new TimeoutException("The response has " + size + " bytes, but the server has memory for "
-                    + responses.freeBytes() + ". Ask for less at once, or give the server a larger heap.");
+            throw new TimeoutException("The response has " + bytes + " bytes, but the server has memory for "
+                    + budget.freeBytes() + ". Ask for less at once, or give the server a larger heap.");
         }
         return new KafkaReply(reply.response(), () -> {
-            responses.release(size);
+            responses.release(bytes);
             reply.afterSend().run();
         });
+    }
+
+    /** Leaves only the error codes. The response is then smaller than its parsed request. */
+    private static void removeTexts(ProduceResponse response) {
+        response.data()
+                .responses()
+                .forEach(topic -> topic.partitionResponses()
+                        .forEach(partition -> partition.setErrorMessage(null).setRecordErrors(List.of())));
     }
 
     private KafkaReply error(Throwable failure) {

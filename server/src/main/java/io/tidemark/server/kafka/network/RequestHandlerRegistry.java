@@ -103,7 +103,12 @@ public final class RequestHandlerRegistry {
         return versions;
     }
 
-    CompletableFuture<KafkaReply> handle(AbstractRequest request, RequestContext context, BooleanSupplier isOpen) {
+    Executor workers() {
+        return workers;
+    }
+
+    CompletableFuture<KafkaReply> handle(
+            AbstractRequest request, RequestContext context, ResponseSize size, BooleanSupplier isOpen) {
         RegisteredHandler<?> found = served.get(request.apiKey());
         if (found == null || request.version() > found.versions().maxVersion()) {
             return CompletableFuture.completedFuture(notServed(request));
@@ -111,7 +116,8 @@ public final class RequestHandlerRegistry {
         Permissions caller = permissions.apply(context);
         return found.handle(
                 request,
-                new ClientRequestContext(context, caller, found.rule().entries(caller), isOpen, isHeartbeatOverdue));
+                new ClientRequestContext(
+                        context, caller, found.rule().entries(caller), size, isOpen, isHeartbeatOverdue));
     }
 
     private static KafkaReply denied(AbstractRequest request, AuthorizationException denial) {

@@ -25,6 +25,7 @@ import org.apache.kafka.common.requests.DescribeProducersResponse;
 /** Answers DescribeProducers requests, which list the idempotent producers of partitions. */
 public final class DescribeProducersApi {
     private static final int COORDINATOR_EPOCH = 0;
+    private static final int PRODUCER_BYTES = 100;
 
     private final Tidemark tidemark;
 
@@ -40,7 +41,7 @@ public final class DescribeProducersApi {
             ResultOrError<TopicName> name = source.entries().topic(topic.name());
             for (int partition : topic.partitionIndexes()) {
                 if (seen.add(Map.entry(topic.name(), partition))) {
-                    answered.partitions().add(answer(name, partition));
+                    answered.partitions().add(answer(name, partition, source));
                 }
             }
             response.topics().add(answered);
@@ -48,11 +49,12 @@ public final class DescribeProducersApi {
         return new DescribeProducersResponse(response);
     }
 
-    private PartitionResponse answer(ResultOrError<TopicName> topic, int partition) {
+    private PartitionResponse answer(ResultOrError<TopicName> topic, int partition, ClientRequestContext source) {
         PartitionResponse response = new PartitionResponse().setPartitionIndex(partition);
         ResultOrError<List<ActiveProducer>> producers =
                 topic.then(name -> tidemark.producers(new TopicPartition(name, partition)));
         if (producers instanceof ResultOrError.Success<List<ActiveProducer>> success) {
+            source.responseSize().add((long) success.value().size() * PRODUCER_BYTES);
             return response.setActiveProducers(
                     success.value().stream().map(DescribeProducersApi::state).toList());
         }

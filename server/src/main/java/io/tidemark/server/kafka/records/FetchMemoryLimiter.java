@@ -7,12 +7,17 @@ import io.tidemark.concurrent.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Limits the memory for records in Fetch responses that are not sent yet. Thread-safe. */
+/**
+ * Limits the memory for records in Fetch responses that are not sent yet. Responses shrink as the memory fills, so
+ * that slow consumers cannot take all of it. Thread-safe.
+ */
 final class FetchMemoryLimiter {
+    /** A response of this size never waits. The number of connections limits them. */
+    static final int SMALL_BYTES = 8 << 10;
+
     private static final int PAGE_BYTES = 8 << 10;
 
     /** The pool grows by 16 MiB at a time (8 KiB * 2^11). */
@@ -38,17 +43,24 @@ final class FetchMemoryLimiter {
         this.budget = budget;
     }
 
+    /** Reserves memory for the records of one Fetch response: what it wants, but at most a quarter of what is free. */
+    synchronized Reservation reserve(long wantedBytes) {
+        long bytes = Math.max(0, Math.min(wantedBytes, Math.max(SMALL_BYTES, budget.freeBytes() / 4)));
+        budget.add(bytes);
+        return new Reservation(bytes);
+    }
+
     /**
-     * Reserves memory for the records of one Fetch response, or returns empty if no memory is free.
-     *
-     * <p>As long as one byte is free, a reservation of any size succeeds, even if it exceeds the limit. Without this
-     * rule, many small responses could make a large one wait forever.
+     * Takes memory for a batch that is larger than its reservation. While half of the memory is free, a batch of any
+     * size gets it. Without this rule, many small responses could make a large one wait forever.
      */
-    Optional<Reservation> reserve(long bytes) {
-        if (bytes > 0 && !budget.tryReserve(bytes)) {
-            return Optional.empty();
+    private synchronized boolean tryAdd(long bytes) {
+        long free = budget.freeBytes();
+        boolean fits = bytes <= Math.max(SMALL_BYTES, free / 8) || free >= budget.limitBytes() / 2;
+        if (fits) {
+            budget.add(bytes);
         }
-        return Optional.of(new Reservation(bytes));
+        return fits;
     }
 
     /** Memory that one response has reserved. */
@@ -56,9 +68,19 @@ final class FetchMemoryLimiter {
         private final List<Runnable> releaseActions = new ArrayList<>();
         private long reservedBytes;
         private long allocatedBytes;
+        private boolean lacksRoom;
 
         private Reservation(long bytes) {
             this.reservedBytes = bytes;
+        }
+
+        synchronized long sizeBytes() {
+            return reservedBytes;
+        }
+
+        /** Returns whether {@link #allocateForRead} had no memory for a batch. */
+        synchronized boolean lacksRoom() {
+            return lacksRoom;
         }
 
         /** Grows or shrinks this reservation to the total size of the pooled buffers that it has allocated. */
@@ -69,11 +91,19 @@ final class FetchMemoryLimiter {
 
         /**
          * Returns a buffer to read batches into: a pooled one while reserved memory is left, otherwise a heap buffer.
+         * Returns an empty buffer if the read is larger than the reservation, and there is no memory for the rest.
          *
          * <p>A fetch can read and discard many large batches. With pooled buffers only, all of them would stay in
          * memory until {@link #release}. The garbage collector can free heap buffers earlier.
          */
         synchronized ByteBuffer allocateForRead(int sizeBytes) {
+            if (sizeBytes > reservedBytes) {
+                if (!tryAdd(sizeBytes - reservedBytes)) {
+                    lacksRoom = true;
+                    return ByteBuffer.allocate(0);
+                }
+                reservedBytes = sizeBytes;
+            }
             return allocatedBytes < reservedBytes ? allocate(sizeBytes) : ByteBuffer.allocate(sizeBytes);
         }
 

@@ -33,7 +33,7 @@ final class PendingFetch {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     /** If there is no free memory for the records, a fetch tries again after this time. */
-    private static final Duration MEMORY_PAUSE = Duration.ofMillis(20);
+    private static final Duration MEMORY_PAUSE = Duration.ofMillis(100);
 
     private final Tidemark tidemark;
     private final NewRecordsWatcher watcher;
@@ -91,18 +91,16 @@ final class PendingFetch {
                 .filter(read -> !idle.containsKey(read.partition()))
                 .toList();
         long size = busy.stream().mapToLong(FetchRequest::maxSizeBytes).sum();
-        Optional<FetchMemoryLimiter.Reservation> reserved = memory.reserve(Math.min(size, request.maxBytes()));
-        if (reserved.isEmpty()) {
-            workers.schedule(MEMORY_PAUSE, this::run);
-            return;
-        }
+        long wantedBytes = Math.min(size, request.maxBytes());
+        FetchMemoryLimiter.Reservation reserved = memory.reserve(wantedBytes);
+        int maxBytes = reserved.sizeBytes() < wantedBytes ? (int) reserved.sizeBytes() : request.maxBytes();
         try {
             List<FetchResult> fetched = mayWait()
-                    ? tidemark.fetchRecent(busy, request.maxBytes(), reserved.get()::allocateForRead)
-                    : tidemark.fetch(busy, request.maxBytes(), reserved.get()::allocateForRead);
-            answerOrWait(merge(fetched, idle), reserved.get());
+                    ? tidemark.fetchRecent(busy, maxBytes, reserved::allocateForRead)
+                    : tidemark.fetch(busy, maxBytes, reserved::allocateForRead);
+            answerOrWait(merge(fetched, idle), reserved);
         } catch (RuntimeException | Error e) {
-            reserved.get().release();
+            reserved.release();
             throw e;
         }
     }
@@ -143,6 +141,11 @@ final class PendingFetch {
 
     private void answerOrWait(List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
         long leftNanos = endNanos - environment.nanoTime();
+        if (leftNanos > 0 && reserved.lacksRoom() && sizeBytes(answers) == 0 && !hasError(answers)) {
+            reserved.release();
+            workers.schedule(Duration.ofNanos(Math.min(leftNanos, MEMORY_PAUSE.toNanos())), this::run);
+            return;
+        }
         if (leftNanos <= 0 || isEnough(answers)) {
             answer(answers, reserved);
             return;
@@ -179,10 +182,13 @@ final class PendingFetch {
         }
     }
 
+    private boolean hasError(List<FetchResult> answers) {
+        return request.hasRefusedTopic() || answers.stream().anyMatch(answer -> !(answer instanceof FetchedBatches));
+    }
+
     private boolean isEnough(List<FetchResult> answers) {
         return reads.isEmpty()
-                || request.hasRefusedTopic()
-                || answers.stream().anyMatch(answer -> !(answer instanceof FetchedBatches))
+                || hasError(answers)
                 || availableBytes(answers) >= request.minBytes()
                 || skipsOffsets(answers);
     }

@@ -22,6 +22,7 @@ import org.apache.kafka.common.requests.DescribeTransactionsResponse;
 /** Answers DescribeTransactions requests. */
 public final class DescribeTransactionsApi {
     private static final long NOT_STARTED = -1;
+    private static final int PARTITION_BYTES = 100;
 
     private final Tidemark tidemark;
 
@@ -33,11 +34,12 @@ public final class DescribeTransactionsApi {
         DescribeTransactionsResponseData response = new DescribeTransactionsResponseData();
         request.data().transactionalIds().stream()
                 .distinct()
-                .forEach(id -> response.transactionStates().add(describe(id, source.entries())));
+                .forEach(id -> response.transactionStates().add(describe(id, source)));
         return new DescribeTransactionsResponse(response);
     }
 
-    private TransactionState describe(String id, EntryPermissions permissions) {
+    private TransactionState describe(String id, ClientRequestContext source) {
+        EntryPermissions permissions = source.entries();
         TransactionState state = new TransactionState().setTransactionalId(id);
         if (!permissions.allows(TRANSACTIONAL_ID, id)) {
             return state.setErrorCode(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
@@ -47,6 +49,7 @@ public final class DescribeTransactionsApi {
             return state.setErrorCode(refused.details().error().code());
         }
         TransactionDescription found = ((ResultOrError.Success<TransactionDescription>) answer).value();
+        source.responseSize().add((long) found.partitions().size() * PARTITION_BYTES);
         state.setTransactionState(found.state())
                 .setTransactionTimeoutMs((int) found.timeout().toMillis())
                 .setTransactionStartTimeMs(

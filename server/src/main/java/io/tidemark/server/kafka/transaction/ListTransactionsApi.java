@@ -2,9 +2,8 @@ package io.tidemark.server.kafka.transaction;
 
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import io.tidemark.Tidemark;
+import io.tidemark.server.kafka.network.ClientPattern;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.transaction.TransactionDescription;
 import java.time.Clock;
@@ -13,10 +12,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionState;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ListTransactionsRequest;
 import org.apache.kafka.common.requests.ListTransactionsResponse;
@@ -37,6 +36,8 @@ public final class ListTransactionsApi {
             "Dead",
             "PrepareEpochFence");
 
+    private static final int ENTRY_BYTES = 128;
+
     private final Tidemark tidemark;
     private final Clock clock;
 
@@ -47,23 +48,16 @@ public final class ListTransactionsApi {
 
     public AbstractResponse answer(ListTransactionsRequest request, ClientRequestContext source) {
         ListTransactionsRequestData asked = request.data();
-        Pattern ids;
-        try {
-            ids = Pattern.compile(
-                    Optional.ofNullable(asked.transactionalIdPattern()).orElse(""));
-        } catch (PatternSyntaxException e) {
-            return new ListTransactionsResponse(
-                    new ListTransactionsResponseData().setErrorCode(Errors.INVALID_REGULAR_EXPRESSION.code()));
-        }
+        Predicate<String> ids =
+                filter(Optional.ofNullable(asked.transactionalIdPattern()).orElse(""), source);
         ListTransactionsResponseData response = new ListTransactionsResponseData();
         response.setUnknownStateFilters(asked.stateFilters().stream()
                 .filter(state -> !STATES.contains(state))
                 .toList());
         tidemark.forEachTransaction(transaction -> {
             String id = transaction.transactionalId();
-            if (source.entries().allowsQuietly(TRANSACTIONAL_ID, id)
-                    && matches(asked, transaction)
-                    && matches(ids, id)) {
+            if (source.entries().allowsQuietly(TRANSACTIONAL_ID, id) && matches(asked, transaction) && ids.test(id)) {
+                source.responseSize().add(ENTRY_BYTES + 3L * id.length());
                 response.transactionStates().add(state(transaction));
             }
         });
@@ -71,9 +65,14 @@ public final class ListTransactionsApi {
         return new ListTransactionsResponse(response);
     }
 
-    /** Returns whether the id matches the pattern completely. An empty pattern matches all ids. */
-    private static boolean matches(Pattern pattern, String id) {
-        return pattern.pattern().isEmpty() || pattern.matcher(id).matches();
+    /** Returns a test of whether an id matches the pattern completely. An empty pattern matches all ids. */
+    private static Predicate<String> filter(String text, ClientRequestContext source) {
+        if (text.isEmpty()) {
+            return id -> true;
+        }
+        ClientPattern pattern = ClientPattern.of(text);
+        source.responseSize().add(pattern.sizeBytes());
+        return pattern.compile();
     }
 
     private boolean matches(ListTransactionsRequestData asked, TransactionDescription transaction) {

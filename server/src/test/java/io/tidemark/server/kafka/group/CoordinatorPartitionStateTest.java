@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class CoordinatorPartitionStateTest {
-    private final CoordinatorPartitionState partition =
-            new CoordinatorPartitionState(0, new MemoryBudget("offsets", 1));
+    private final CoordinatorPartitionState partition = new CoordinatorPartitionState(
+            0, new GroupBudgets(new MemoryBudget("offsets", 1), new MemoryBudget("members", 1)));
     private final List<String> reported = new ArrayList<>();
 
     @Test

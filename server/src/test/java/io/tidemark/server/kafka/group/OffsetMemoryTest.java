@@ -40,4 +40,18 @@ final class OffsetMemoryTest {
         memory.clear();
         assertThat(budget.usedBytes()).isZero();
     }
+
+    @Test
+    void groupAndOpenTransactionsAreCountedBesideTheOffset() {
+        memory.apply(OFFSET);
+        long committed = budget.usedBytes();
+        assertThat(committed).isEqualTo(memory.sizeOf("g") + GroupSize.GROUP_BYTES);
+
+        memory.addPending(7, OFFSET);
+        assertThat(memory.hasRoomForPending()).isFalse();
+        memory.removePending(7);
+
+        assertThat(memory.hasRoomForPending()).isTrue();
+        assertThat(budget.usedBytes()).isEqualTo(committed);
+    }
 }

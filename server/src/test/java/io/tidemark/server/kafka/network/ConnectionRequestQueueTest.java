@@ -86,7 +86,8 @@ final class ConnectionRequestQueueTest {
                 releasedRequests++;
             }
         };
-        return new PendingRequest(context, request, fieldsPerRequest, new MemoryBudget("responses", 1), receive);
+        return new PendingRequest(
+                context, request, fieldsPerRequest, new ResponseMemory(new MemoryBudget("responses", 1), 1), receive);
     }
 
     private void complete(int request, KafkaReply reply) {

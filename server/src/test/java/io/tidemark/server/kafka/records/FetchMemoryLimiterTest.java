@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.concurrent.MemoryBudget;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class FetchMemoryLimiterTest {
@@ -13,9 +15,9 @@ final class FetchMemoryLimiterTest {
 
     @Test
     void smallBufferIsReusedOnlyAfterItsRelease() {
-        FetchMemoryLimiter.Reservation first = memory.reserve(100).orElseThrow();
+        FetchMemoryLimiter.Reservation first = memory.reserve(100);
         ByteBuffer unsent = first.allocate(100).putInt(0, 1);
-        FetchMemoryLimiter.Reservation second = memory.reserve(200).orElseThrow();
+        FetchMemoryLimiter.Reservation second = memory.reserve(200);
         second.allocate(100).putInt(0, 2);
         assertThat(unsent.getInt(0)).isEqualTo(1);
 
@@ -31,7 +33,7 @@ final class FetchMemoryLimiterTest {
 
     @Test
     void allocateForReadReturnsAHeapBufferOnceTheReservationIsUsedUp() {
-        FetchMemoryLimiter.Reservation reserved = memory.reserve(100).orElseThrow();
+        FetchMemoryLimiter.Reservation reserved = memory.reserve(100);
 
         assertThat(reserved.allocateForRead(150).isDirect()).isTrue();
         assertThat(reserved.allocateForRead(1).isDirect()).isFalse();
@@ -40,24 +42,38 @@ final class FetchMemoryLimiterTest {
 
     @Test
     void bufferLargerThanItsReservationCountsFullyTowardTheLimitUntilReleased() {
-        FetchMemoryLimiter small = new FetchMemoryLimiter(new MemoryBudget("records", 100));
-        FetchMemoryLimiter.Reservation reserved = small.reserve(1).orElseThrow();
-        ByteBuffer unused = reserved.allocateForRead(100);
+        FetchMemoryLimiter.Reservation reserved = memory.reserve(1);
+        ByteBuffer unused = reserved.allocateForRead(2 * ANSWER_BYTES);
         reserved.fitToBuffers();
-        assertThat(small.reserve(1)).isEmpty();
 
+        FetchMemoryLimiter.Reservation next = memory.reserve(1);
+        assertThat(next.allocateForRead(ANSWER_BYTES).capacity()).isZero();
+        assertThat(next.lacksRoom()).isTrue();
         reserved.release();
-        assertThat(small.reserve(1)).isPresent();
+        assertThat(next.allocateForRead(ANSWER_BYTES).capacity()).isEqualTo(ANSWER_BYTES);
+        next.release();
+    }
+
+    @Test
+    void reservationsShrinkAsTheMemoryFillsAndASmallOneAlwaysFits() {
+        List<Long> sizes = Stream.generate(() -> memory.reserve(ANSWER_BYTES).sizeBytes())
+                .limit(100)
+                .toList();
+
+        assertThat(sizes).startsWith(4L << 20, 3L << 20).endsWith((long) FetchMemoryLimiter.SMALL_BYTES);
+        FetchMemoryLimiter.Reservation small = memory.reserve(ANSWER_BYTES);
+        assertThat(small.allocateForRead(100).capacity()).isEqualTo(100);
+        small.release();
     }
 
     @Test
     void largeBufferKeepsItsContentWhileOthersAreAllocatedAndReleased() {
-        FetchMemoryLimiter.Reservation unsent = memory.reserve(ANSWER_BYTES).orElseThrow();
+        FetchMemoryLimiter.Reservation unsent = memory.reserve(ANSWER_BYTES);
         ByteBuffer records = unsent.allocate(ANSWER_BYTES / 4).putInt(0, -1);
 
         // If released buffers leaked, this loop would need 80 GB.
         for (int i = 0; i < 10_000; i++) {
-            FetchMemoryLimiter.Reservation sent = memory.reserve(ANSWER_BYTES).orElseThrow();
+            FetchMemoryLimiter.Reservation sent = memory.reserve(ANSWER_BYTES);
             sent.allocate(ANSWER_BYTES).putInt(0, i);
             sent.release();
         }

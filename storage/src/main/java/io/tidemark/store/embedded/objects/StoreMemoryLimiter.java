@@ -14,17 +14,21 @@ public final class StoreMemoryLimiter {
     private final long maxItemBytes;
     private final AtomicLong usedBytes = new AtomicLong();
 
-    /**
-     * Creates the limit for a heap of this size. Object writes are rejected once the stores use 1/2 of the heap. Item
-     * writes are allowed up to 5/8, so that topics can still be deleted.
-     */
-    StoreMemoryLimiter(long heapBytes) {
-        this.maxObjectBytes = heapBytes / 2;
-        this.maxItemBytes = maxObjectBytes + heapBytes / 8;
+    /** Item writes are allowed above the limit for objects, so that topics can still be deleted. */
+    private StoreMemoryLimiter(long maxObjectBytes, long maxItemBytes) {
+        this.maxObjectBytes = maxObjectBytes;
+        this.maxItemBytes = maxItemBytes;
     }
 
+    /** Creates a limit of 1/2 of the heap for objects, and of 5/8 for items. */
     public static StoreMemoryLimiter ofThisProcess() {
-        return new StoreMemoryLimiter(Runtime.getRuntime().maxMemory());
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        return new StoreMemoryLimiter(heapBytes / 2, heapBytes / 2 + heapBytes / 8);
+    }
+
+    /** Creates a limit whose last sixteenth is only for items. */
+    public static StoreMemoryLimiter of(long limitBytes) {
+        return new StoreMemoryLimiter(limitBytes - limitBytes / 16, limitBytes);
     }
 
     /**

@@ -1,0 +1,37 @@
+package io.tidemark.server.http;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Counts the event streams, or the long polls. If all places are taken, a user who has only a few still gets one. So
+ * one user cannot lock out the others. Thread-safe.
+ */
+final class WaitingRequests {
+    private final int places;
+    private final Map<String, Integer> byUser = new HashMap<>();
+    private int count;
+
+    WaitingRequests(int places) {
+        this.places = places;
+    }
+
+    synchronized boolean tryAdd(String user) {
+        boolean fits = count < places || (count < 2 * places && byUser.getOrDefault(user, 0) < places / 8);
+        if (fits) {
+            count++;
+            byUser.merge(user, 1, Integer::sum);
+        }
+        return fits;
+    }
+
+    synchronized void remove(String user) {
+        count--;
+        byUser.merge(user, -1, Integer::sum);
+        byUser.remove(user, 0);
+    }
+
+    synchronized int count() {
+        return count;
+    }
+}

@@ -1,0 +1,68 @@
+package io.tidemark.server.kafka.group;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupCurrentMemberAssignmentKey;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupMemberMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmentMemberKey;
+import org.apache.kafka.coordinator.group.generated.StreamsGroupCurrentMemberAssignmentKey;
+import org.apache.kafka.coordinator.group.generated.StreamsGroupMemberMetadataKey;
+import org.apache.kafka.coordinator.group.generated.StreamsGroupTargetAssignmentMemberKey;
+
+/** A member of a group of the new protocols. Three records in {@code __consumer_offsets} describe it. */
+record GroupMember(String groupId, String memberId, boolean isStreams) {
+    /** Returns the member that a record describes, if it describes one. */
+    static Optional<GroupMember> of(ApiMessage key) {
+        if (key instanceof ConsumerGroupCurrentMemberAssignmentKey member) {
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), false));
+        }
+        if (key instanceof ConsumerGroupTargetAssignmentMemberKey member) {
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), false));
+        }
+        if (key instanceof ConsumerGroupMemberMetadataKey member) {
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), false));
+        }
+        if (key instanceof StreamsGroupCurrentMemberAssignmentKey member) {
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), true));
+        }
+        if (key instanceof StreamsGroupTargetAssignmentMemberKey member) {
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), true));
+        }
+        if (key instanceof StreamsGroupMemberMetadataKey member) {
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), true));
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the key of the record that is written first and deleted last. */
+    ApiMessage metadataKey() {
+        return keys().get(2);
+    }
+
+    /** Returns the records that remove this member, in the order that the coordinator demands. */
+    List<CoordinatorRecord> tombstones() {
+        return keys().stream().map(CoordinatorRecord::tombstone).toList();
+    }
+
+    List<ApiMessage> keys() {
+        return isStreams
+                ? List.of(
+                        new StreamsGroupCurrentMemberAssignmentKey()
+                                .setGroupId(groupId)
+                                .setMemberId(memberId),
+                        new StreamsGroupTargetAssignmentMemberKey()
+                                .setGroupId(groupId)
+                                .setMemberId(memberId),
+                        new StreamsGroupMemberMetadataKey().setGroupId(groupId).setMemberId(memberId))
+                : List.of(
+                        new ConsumerGroupCurrentMemberAssignmentKey()
+                                .setGroupId(groupId)
+                                .setMemberId(memberId),
+                        new ConsumerGroupTargetAssignmentMemberKey()
+                                .setGroupId(groupId)
+                                .setMemberId(memberId),
+                        new ConsumerGroupMemberMetadataKey().setGroupId(groupId).setMemberId(memberId));
+    }
+}

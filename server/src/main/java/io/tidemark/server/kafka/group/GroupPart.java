@@ -1,0 +1,165 @@
+package io.tidemark.server.kafka.group;
+
+import io.tidemark.server.kafka.network.ClientPattern;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidRegularExpression;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupCurrentMemberAssignmentValue;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupMemberMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupRegularExpressionValue;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmentMemberValue;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmentMemberValue.TopicPartition;
+import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
+import org.apache.kafka.coordinator.group.generated.StreamsGroupCurrentMemberAssignmentValue;
+import org.apache.kafka.coordinator.group.generated.StreamsGroupTargetAssignmentMemberValue;
+import org.apache.kafka.coordinator.group.generated.StreamsGroupTopologyValue;
+
+/**
+ * An estimate of what Kafka's coordinator keeps for one record of a group, or will keep for one request.
+ *
+ * @param bytes the memory beside assignments
+ * @param assignmentBytes the memory for partitions that are assigned already
+ * @param topics the names in a subscription
+ * @param pattern the regular expression of a subscription, or an empty string
+ * @param subtopologies the source topics of each subtopology of a Streams application
+ */
+record GroupPart(
+        long bytes, long assignmentBytes, List<String> topics, String pattern, List<List<String>> subtopologies) {
+    /** An assigned partition is in the target and in the current assignment, and in an index of each. */
+    static final int PARTITION_BYTES = 200;
+
+    /** A topic of a subscription or an assignment, with its entries in the group's maps. */
+    static final int TOPIC_BYTES = 200;
+
+    private static final int RECORD_BYTES = 400;
+
+    /** A text or an array is in the request or record, in the coordinator, and in the keys of this estimate. */
+    private static final int COPIES = 3;
+
+    static GroupPart ofBytes(long bytes) {
+        return new GroupPart(bytes, 0, List.of(), "", List.of());
+    }
+
+    /** Returns the part for a record that is no offset and no tombstone. */
+    static GroupPart of(ApiMessage key, ApiMessage value) {
+        long bytes = RECORD_BYTES + COPIES * sizeOf(key);
+        if (value instanceof ConsumerGroupTargetAssignmentMemberValue target) {
+            return assigned(bytes, target.topicPartitions().stream().map(TopicPartition::partitions));
+        }
+        if (value instanceof ConsumerGroupCurrentMemberAssignmentValue current) {
+            return assigned(
+                    bytes,
+                    Stream.of(current.assignedPartitions(), current.partitionsPendingRevocation())
+                            .flatMap(List::stream)
+                            .map(TopicPartitions::partitions));
+        }
+        if (value instanceof StreamsGroupTargetAssignmentMemberValue target) {
+            return assigned(
+                    bytes,
+                    Stream.of(target.activeTasks(), target.standbyTasks(), target.warmupTasks())
+                            .flatMap(List::stream)
+                            .map(StreamsGroupTargetAssignmentMemberValue.TaskIds::partitions));
+        }
+        if (value instanceof StreamsGroupCurrentMemberAssignmentValue current) {
+            return assigned(
+                    bytes,
+                    Stream.of(current.activeTasks(), current.standbyTasks(), current.activeTasksPendingRevocation())
+                            .flatMap(List::stream)
+                            .map(StreamsGroupCurrentMemberAssignmentValue.TaskIds::partitions));
+        }
+        if (value instanceof ConsumerGroupRegularExpressionValue resolved) {
+            return new GroupPart(bytes, (long) resolved.topics().size() * TOPIC_BYTES, List.of(), "", List.of());
+        }
+        if (value instanceof GroupMetadataValue classic) {
+            return ofBytes(bytes
+                    + classic.members().stream()
+                            .mapToLong(member -> member.assignment().length)
+                            .sum());
+        }
+        bytes += COPIES * sizeOf(value);
+        if (value instanceof ConsumerGroupMemberMetadataValue member) {
+            String pattern = Objects.requireNonNullElse(member.subscribedTopicRegex(), "");
+            List<String> topics = member.subscribedTopicNames();
+            return new GroupPart(
+                    bytes + (long) topics.size() * TOPIC_BYTES + patternBytes(pattern), 0, topics, pattern, List.of());
+        }
+        if (value instanceof StreamsGroupTopologyValue topology) {
+            // A topology has many short lists and names.
+            return new GroupPart(
+                    bytes + 16 * sizeOf(value),
+                    0,
+                    List.of(),
+                    "",
+                    topology.subtopologies().stream().map(GroupPart::sources).toList());
+        }
+        return ofBytes(bytes);
+    }
+
+    /**
+     * Returns the part for a member of a classic group.
+     *
+     * @param textChars the length of its ids
+     * @param metadata its subscription for each protocol that it offers
+     */
+    static GroupPart ofClassicMember(int textChars, List<byte[]> metadata) {
+        long bytes = 3L * RECORD_BYTES + (long) COPIES * textChars;
+        int topics = 0;
+        for (byte[] subscription : metadata) {
+            bytes += TOPIC_BYTES + subscription.length;
+            topics = Math.max(topics, topicCount(subscription));
+        }
+        // The coordinator parses the names of the topics, but shares them within a group.
+        return ofBytes(bytes + (long) topics * TOPIC_BYTES / 2);
+    }
+
+    /** A consumer's subscription begins with a version and the number of its topics. Each name has at least 2 bytes. */
+    private static int topicCount(byte[] subscription) {
+        int count = subscription.length < Short.BYTES + Integer.BYTES
+                ? 0
+                : ByteBuffer.wrap(subscription).getInt(Short.BYTES);
+        return count >= 0 && count <= subscription.length / Short.BYTES ? count : 0;
+    }
+
+    private static GroupPart assigned(long bytes, Stream<List<Integer>> partitionsOfTopics) {
+        long both = partitionsOfTopics
+                .mapToLong(partitions -> TOPIC_BYTES + (long) partitions.size() * PARTITION_BYTES)
+                .sum();
+        return new GroupPart(bytes, both / 2, List.of(), "", List.of());
+    }
+
+    private static List<String> sources(StreamsGroupTopologyValue.Subtopology subtopology) {
+        return Stream.concat(
+                        subtopology.sourceTopics().stream(),
+                        subtopology.repartitionSourceTopics().stream().map(StreamsGroupTopologyValue.TopicInfo::name))
+                .toList();
+    }
+
+    private static long patternBytes(String pattern) {
+        try {
+            return pattern.isEmpty() ? 0 : ClientPattern.of(pattern).sizeBytes();
+        } catch (InvalidRegularExpression storedByEarlierRelease) {
+            return 0;
+        }
+    }
+
+    private static long sizeOf(ApiMessage message) {
+        return message.size(new ObjectSerializationCache(), message.highestSupportedVersion());
+    }
+
+    boolean subscribes() {
+        return !topics.isEmpty() || !pattern.isEmpty() || !subtopologies.isEmpty();
+    }
+
+    GroupPart withBytes(long newBytes) {
+        return new GroupPart(newBytes, assignmentBytes, topics, pattern, subtopologies);
+    }
+
+    GroupPart withTopics(List<String> newTopics) {
+        return new GroupPart(bytes, assignmentBytes, newTopics, pattern, subtopologies);
+    }
+}

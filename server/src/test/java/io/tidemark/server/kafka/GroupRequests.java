@@ -1,0 +1,57 @@
+package io.tidemark.server.kafka;
+
+import io.tidemark.store.ConditionWaiter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+
+/** Sends the requests of group members without a client library, which would need threads for each member. */
+record GroupRequests(RawClient client) {
+    private static final Set<Errors> RETRIABLE =
+            Set.of(Errors.NOT_COORDINATOR, Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.COORDINATOR_NOT_AVAILABLE);
+
+    static ConsumerGroupHeartbeatRequestData joining(String group) {
+        return new ConsumerGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId("member")
+                .setRebalanceTimeoutMs(60_000)
+                .setTopicPartitions(List.of());
+    }
+
+    /** Joins a group of the new protocol. */
+    Errors join(String group, List<String> topics) {
+        return errorOf(joining(group).setSubscribedTopicNames(topics));
+    }
+
+    Errors errorOf(ApiMessage request) {
+        return call(request).errorCounts().keySet().iterator().next();
+    }
+
+    /** Sends a request again until the coordinator is there. */
+    AbstractResponse call(ApiMessage request) {
+        return ConditionWaiter.until(
+                () -> {
+                    AbstractResponse response = callOnce(request);
+                    if (response.errorCounts().containsKey(Errors.NOT_COORDINATOR)) {
+                        callOnce(new FindCoordinatorRequestData().setCoordinatorKeys(List.of("any")));
+                    }
+                    return response;
+                },
+                response -> Collections.disjoint(response.errorCounts().keySet(), RETRIABLE));
+    }
+
+    private AbstractResponse callOnce(ApiMessage request) {
+        try {
+            return client.call(RawClient.request(request));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
