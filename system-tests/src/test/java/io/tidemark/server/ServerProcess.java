@@ -155,7 +155,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** Sends SIGKILL, and waits until the process has ended. */
-    void kill() throws InterruptedException {
+    public void kill() throws InterruptedException {
         process.destroyForcibly();
         status();
     }
