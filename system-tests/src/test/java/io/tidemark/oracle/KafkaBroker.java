@@ -37,7 +37,8 @@ public final class KafkaBroker {
             // The broker looks for segments to compact every 100 ms, so that tests do not wait long for a compaction.
             Map.entry("log.cleaner.backoff.ms", "100"),
             // The broker checks retention only once a day, so never during a test. Tests call deleteOldSegments
-            // instead.
+            // instead. By default, its first check would come 30 seconds after its start.
+            Map.entry("log.initial.task.delay.ms", "86400000"),
             Map.entry("log.retention.check.interval.ms", "86400000"),
             Map.entry("num.io.threads", "2"),
             Map.entry("num.network.threads", "1"),
