@@ -173,10 +173,10 @@ class LoginFloodIT {
                     new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData().setResources(List.of(limit)))
                             .build());
 
-            // A quarter of the heap has room for 426 times 96 KiB. Java reports a little less than the whole heap.
+            // An eighth of the heap has room for 213 times 96 KiB. Java reports a little less than the whole heap.
             assertThat(Integer.parseInt(
                             response.data().results().get(0).configs().get(0).value()))
-                    .isBetween(350, 426);
+                    .isBetween(175, 213);
         }
     }
 
