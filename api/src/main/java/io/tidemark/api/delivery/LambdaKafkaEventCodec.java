@@ -2,7 +2,6 @@ package io.tidemark.api.delivery;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -123,10 +122,8 @@ public final class LambdaKafkaEventCodec {
         JsonNode failures;
         try {
             failures = field(body, "batchItemFailures");
-        } catch (JsonProcessingException e) {
-            return new Answer.Failed(Optional.empty(), "the answer is not JSON: " + shown(body));
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return new Answer.Failed(Optional.empty(), "the answer is not JSON: " + shown(body));
         }
         if (failures.isMissingNode() || failures.isNull() || (failures.isArray() && failures.isEmpty())) {
             return new Answer.Handled();

@@ -120,6 +120,7 @@ class LambdaKafkaEventCodecTest {
     @ValueSource(
             strings = {
                 "<html>",
+                "\0\0\0\0taken for UTF-32",
                 "{\"batchItemFailures\":true}",
                 "{\"batchItemFailures\":[{}]}",
                 "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-1\",\"offset\":16}}]}",

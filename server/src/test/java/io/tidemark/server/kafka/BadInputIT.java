@@ -28,6 +28,9 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
@@ -312,6 +315,16 @@ final class BadInputIT {
             MetadataResponse metadata = (MetadataResponse) client.call(new MetadataRequest(data, (short) 12));
 
             assertThat(metadata.data().topics()).hasSize(1);
+        }
+    }
+
+    @Test
+    void streamsTopologyThatRepeatsAnIdIsInvalid() throws IOException {
+        StreamsGroupHeartbeatRequestData join = new StreamsGroupHeartbeatRequestData()
+                .setTopology(new Topology().setSubtopologies(List.of(new Subtopology(), new Subtopology())));
+        try (RawClient client = client()) {
+            assertThat(client.call(RawClient.request(join)).errorCounts())
+                    .containsOnlyKeys(Errors.STREAMS_INVALID_TOPOLOGY);
         }
     }
 

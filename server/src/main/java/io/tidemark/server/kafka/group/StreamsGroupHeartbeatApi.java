@@ -47,6 +47,7 @@ final class StreamsGroupHeartbeatApi {
     CompletableFuture<AbstractResponse> answer(
             RunningCoordinator coordinator, StreamsGroupHeartbeatRequest request, ClientRequestContext source) {
         if (request.data().topology() != null) {
+            requireDistinctIds(request.data().topology().subtopologies());
             List<String> used = request.data().topology().subtopologies().stream()
                     .flatMap(StreamsGroupHeartbeatApi::topicNames)
                     .distinct()
@@ -76,6 +77,13 @@ final class StreamsGroupHeartbeatApi {
                             return new StreamsGroupHeartbeatResponse(result.data());
                         },
                         workers);
+    }
+
+    /** Kafka's coordinator takes a repeated id for a failure of its own. */
+    private static void requireDistinctIds(List<Subtopology> subtopologies) {
+        if (subtopologies.stream().map(Subtopology::subtopologyId).distinct().count() < subtopologies.size()) {
+            throw new StreamsInvalidTopologyException("Each subtopology needs an id of its own.");
+        }
     }
 
     private static Stream<String> topicNames(Subtopology subtopology) {
