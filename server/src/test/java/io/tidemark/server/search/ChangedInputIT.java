@@ -1,0 +1,69 @@
+package io.tidemark.server.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.server.StartupException;
+import io.tidemark.server.access.SecureServer;
+import io.tidemark.server.http.ChangedHttpRequests;
+import io.tidemark.server.kafka.ChangedKafkaRequests;
+import io.tidemark.server.search.Findings.Outcome;
+import io.tidemark.store.SeededTestRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends changed copies of valid input to a server, as its admin. The valid requests are those of the tests of
+ * permissions, which must cover every type of request and every route.
+ */
+final class ChangedInputIT {
+    private static final int COPIES = Integer.getInteger("tidemark.copies", SeededTestRunner.size(2, 40));
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void changedInputCausesNoUnexpectedErrorNoHangAndNoHugeAllocation() throws InterruptedException {
+        SeededTestRunner.forEach(1, 2, seed -> {
+            try {
+                search(seed);
+            } catch (IOException | StartupException e) {
+                throw new AssertionError(e);
+            }
+        });
+    }
+
+    private void search(long seed) throws IOException, StartupException {
+        try (SecureServer server = SecureServer.start(
+                        Files.createDirectory(directory.resolve("seed-" + seed)),
+                        options -> options.withMaintenanceInterval(Optional.empty()));
+                Findings findings = new Findings();
+                ChangedKafkaRequests kafka = new ChangedKafkaRequests(server, new Mutator(seed), findings);
+                ChangedHttpRequests http = new ChangedHttpRequests(server, new Mutator(seed), findings)) {
+            http.sendBatches(10 * COPIES);
+            Map<Outcome, Integer> batches = findings.takeOutcomes();
+            http.sendRequests(COPIES);
+            Map<Outcome, Integer> routes = findings.takeOutcomes();
+            kafka.send(COPIES);
+            Map<Outcome, Integer> requests = findings.takeOutcomes();
+            http.maintain();
+
+            System.out.printf("seed %d: batches %s, HTTP %s, Kafka %s%n", seed, batches, routes, requests);
+            assertThat(findings.all()).isEmpty();
+            assertReachesTheHandlers(batches);
+            assertReachesTheHandlers(routes);
+            assertReachesTheHandlers(requests);
+        }
+    }
+
+    /** A search finds nothing if all its input is refused at the door, or if it changes nothing. */
+    private static void assertReachesTheHandlers(Map<Outcome, Integer> outcomes) {
+        int accepted = outcomes.getOrDefault(Outcome.ACCEPTED, 0);
+        int refused = outcomes.getOrDefault(Outcome.REFUSED, 0);
+        assertThat(Math.min(accepted, refused)).as("%s", outcomes).isGreaterThan((accepted + refused) / 20);
+    }
+}
