@@ -72,7 +72,8 @@ class RandomGrowingLogsIT {
         Run(long seed, Reader reader) {
             this.random = new Random(seed * 1_000_003 + reader.name().hashCode());
             this.reader = reader;
-            this.kind = List.of(Kind.LOG, Kind.CSV, Kind.JSONL).get(Math.floorMod(seed + reader.ordinal(), 3));
+            this.kind = List.of(Kind.LOG, Kind.CSV, Kind.JSONL)
+                    .get(Math.floorMod(seed + List.of(Reader.values()).indexOf(reader), 3));
             this.name = kind == Kind.CSV ? "app.csv" : "app.log";
             this.lineEnd = random.nextInt(3) == 0 ? "\r\n" : "\n";
             this.rig = new LoadRig(SERVER.url(), directory, 1 + random.nextInt(3));
