@@ -42,6 +42,11 @@ final class ClientPace {
     /** A narrow client gets enough answers to send a batch for each of its partitions in this time. */
     private static final Duration NARROW_ROUND = Duration.ofMillis(1_250);
 
+    /** Requests are <i>spaced</i> unless they follow each other this many times faster than the client's records. */
+    private static final int CLUMP_DENSITY = 16;
+
+    private static final int SPACED_SERIES = 3;
+
     private static final int MAX_COUNTED_PARTITIONS = 2_048;
 
     private final Duration interval;
@@ -52,6 +57,8 @@ final class ClientPace {
     private int unansweredAtLastArrival;
     private int promptInARow;
     private boolean followsAnswer;
+    private Instant lastArrival = Instant.EPOCH;
+    private int spacedInARow;
     private Optional<Instant> lastAnswer = Optional.empty();
 
     /** Whether the client has never had several partitions in a request, nor more requests than a window. */
@@ -99,6 +106,9 @@ final class ClientPace {
         boolean isExempt = isPrompt && promptInARow == PROMPT_SERIES;
         promptInARow = isPrompt ? Math.min(promptInARow + 1, PROMPT_SERIES) : 0;
         unanswered++;
+        boolean isSpaced = now.isAfter(lastArrival.plusNanos(probe.nanosBetweenRecords() / CLUMP_DENSITY));
+        spacedInARow = isSpaced ? Math.min(spacedInARow + 1, SPACED_SERIES) : 0;
+        lastArrival = now;
         isNarrow &= wantsAnswer && unanswered <= FULL_WINDOW_REQUESTS;
         int window = Math.max(unanswered, unansweredAtLastArrival);
         unansweredAtLastArrival = unanswered;
@@ -110,15 +120,30 @@ final class ClientPace {
         forgetFlushed();
         held.add(request);
         request.bytes().forEach((partition, bytes) -> heldBytes.merge(partition, (long) bytes, Long::sum));
-        probe.sent(now, request.records(), waits);
+        probe.sent(now, request.records(), waits, isLikeAStream(now));
         isNarrow &= request.bytes().size() <= 1;
         if (isNarrow) {
             request.bytes().keySet().forEach(this::countPartition);
         }
         if (!isNarrow || unanswered == FULL_WINDOW_REQUESTS) {
             fullWindowTick = probe.tick();
-            probe.setGrowsSlowly(isNarrow && partitionCount() > 2 * FULL_WINDOW_REQUESTS);
+            probe.setGrowsSlowly(growsSlowly());
         }
+    }
+
+    /** Callers that wait for their answers send in clumps, soon after the flush. A stream sends at any time. */
+    private boolean isLikeAStream(Instant now) {
+        long intervalMs = Math.max(1, interval.toMillis());
+        if (2 * Math.floorMod(now.toEpochMilli(), intervalMs) >= intervalMs) {
+            Instant since = now.minusMillis(intervalMs / 4);
+            return unanswered > 1 || lastAnswer.filter(since::isBefore).isEmpty();
+        }
+        // A full window hides the rest of the tick. A narrow client fills it at once with partitions that have waited.
+        return unanswered == FULL_WINDOW_REQUESTS && (spacedInARow == SPACED_SERIES || growsSlowly());
+    }
+
+    private boolean growsSlowly() {
+        return isNarrow && partitionCount() > 2 * FULL_WINDOW_REQUESTS;
     }
 
     private void countPartition(PartitionId partition) {

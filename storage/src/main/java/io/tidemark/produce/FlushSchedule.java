@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides when the requests of Kafka connections are flushed, and whether a commit waits. All partitions are due once in
- * each commit interval. The partitions of a client that this would slow are due earlier. Does no I/O, and has no
- * thread. Not thread-safe.
+ * Decides when the requests of Kafka connections are flushed, and whether a commit waits. All partitions are due at each
+ * <i>tick</i>, which is a multiple of the commit interval on the wall clock. The partitions of a client that this would
+ * slow are due earlier. Does no I/O, and has no thread. Not thread-safe.
  */
 final class FlushSchedule {
     /** A shorter wait saves no flush, and a timer cannot keep it. */
@@ -137,7 +137,7 @@ final class FlushSchedule {
             planEarlyFlush(request);
         } else {
             queue.makeAllDueExcept(Set.of());
-            beginInterval();
+            beginInterval(untilTickAfter(0));
         }
     }
 
@@ -168,6 +168,10 @@ final class FlushSchedule {
         long nowMs = clock.millis();
         long inTickMs = Math.floorMod(nowMs, intervalMs);
         long part = inTickMs * flushes / intervalMs + 1;
+        if (part == flushes && flushedInBulk.isEmpty()) {
+            // This is the regular flush.
+            return;
+        }
         long waitMs = (part * intervalMs + flushes - 1) / flushes - inTickMs;
         long dueMs = nowMs + waitMs;
         if (!earlyFlushes.containsKey(dueMs)) {
@@ -183,15 +187,26 @@ final class FlushSchedule {
         earlyFlushes.remove(dueMs);
     }
 
-    private void beginInterval() {
+    private void beginInterval(Duration length) {
         isIntervalRunning = true;
-        timer.after(timing.interval(), this::endInterval);
+        timer.after(length, this::endInterval);
+    }
+
+    /** Returns the length of an interval that follows another one. Any thread may call this. */
+    Duration nextInterval() {
+        // The timer of the last interval can run a little before the clock shows its tick.
+        return untilTickAfter(timing.interval().toMillis() / 10);
+    }
+
+    private Duration untilTickAfter(long leastMs) {
+        long intervalMs = Math.max(1, timing.interval().toMillis());
+        return Duration.ofMillis(leastMs + intervalMs - Math.floorMod(clock.millis() + leastMs, intervalMs));
     }
 
     private void endInterval() {
         isIntervalRunning = false;
         if (queue.makeAllDueExcept(flushedInBulk) || !flushedInBulk.isEmpty()) {
-            beginInterval();
+            beginInterval(nextInterval());
         }
         flushedInBulk.clear();
     }
@@ -202,7 +217,7 @@ final class FlushSchedule {
      */
     boolean transactionEnds(String transactionalId) {
         TransactionPace transaction = transaction(transactionalId);
-        transaction.commits.sent(clock.instant(), 1, !transaction.hasBatches);
+        transaction.commits.sent(clock.instant(), 1, !transaction.hasBatches, /* isLikeAStream= */ true);
         transaction.commits.answered(clock.instant(), 1);
         boolean waits = transaction.hasBatches ? transaction.hasWaited : !transaction.commits.isReleased();
         transaction.hasBatches = false;

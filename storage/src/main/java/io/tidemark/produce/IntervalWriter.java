@@ -99,10 +99,10 @@ public final class IntervalWriter {
             Clock clock) {
         this.append = append;
         this.queue = append.queue();
-        this.markers = coordinator.newMarkerQueue(timing.interval(), scheduler);
         this.timing = timing;
         this.scheduler = scheduler;
         this.schedule = new FlushSchedule(timing, clock, queue, this::runStepLater);
+        this.markers = coordinator.newMarkerQueue(schedule::nextInterval, scheduler);
     }
 
     private void runStepLater(Duration delay, Runnable step) {

@@ -8,28 +8,27 @@ import java.time.Instant;
  * flushed several times in an interval. The client stays released while it sends clearly more than its <i>base</i>,
  * which is what it sent in an interval while it was held.
  *
- * <p>Time is counted in <i>ticks</i>, the multiples of the interval on the wall clock. So all servers release a client
- * at once, and released clients share their flushes. A wrong clock changes only when a request is flushed. Does no I/O.
- * Not thread-safe.
+ * <p>Time is counted in <i>ticks</i>, the multiples of the interval on the wall clock. Eight ticks are a <i>round</i>.
+ * All servers probe in the first half of a round, and measure in the second half. A caller that uses several servers
+ * gains only if all release it. A wrong clock changes only when a request is flushed. Does no I/O. Not thread-safe.
  */
 final class SpeedProbe {
-    /** A client is measured for this many ticks before a probe. */
     private static final int MEASURED_TICKS = 4;
+    private static final int ROUND_TICKS = 2 * MEASURED_TICKS;
 
     /** A client whose batches grow slowly is held this long. Before, it sends less than it would in the long run. */
     private static final int TICKS_OF_SLOW_GROWTH = 12;
 
-    /** Probes begin at multiples of this. */
-    private static final int SHORT_GAP_TICKS = 8;
-
-    /** After a probe without gain, they begin only at multiples of this, until the base is halved or doubled. */
+    /** A client that gives no reason for a probe is probed at multiples of this. */
     static final int LONG_GAP_TICKS = 256;
 
-    /** This many doubtful probes are repeated after the short gap. */
-    private static final int MAX_RETRIES = 2;
+    /** A client that stalls in each tick is taken for a timer after so many probes without gain. */
+    private static final int MAX_STALL_PROBES = 4;
 
-    /** A probe that shows no gain at all ends after this many ticks. A longer one is doubtful. */
-    private static final int CLEAR_PROBE_TICKS = 3;
+    private static final int MAX_REPEATS = 2;
+
+    /** A probe waits so many ticks for the client's first records. */
+    private static final int MAX_SILENT_TICKS = 3;
 
     /** A release of this length was no chance. Its end does not delay the next probe. */
     private static final int LONG_RELEASE_TICKS = 32;
@@ -52,6 +51,9 @@ final class SpeedProbe {
     /** With this gain and the full credit, the requests of a client do not wait at all. */
     private static final double CLEAR_GAIN = 2;
 
+    /** A client with a lower gain is measured again in every second round. */
+    private static final double CERTAIN_GAIN = 3;
+
     private static final double MAX_CREDIT = 8;
     private static final double FIRST_CREDIT_RECORDS = 2;
 
@@ -64,20 +66,23 @@ final class SpeedProbe {
     private final long intervalMs;
     private long tick;
     private long recordsInTick;
+    private long recordsInLastTick;
+    private long recordsInHalfRound;
     private long unansweredRecords;
 
     // What is measured before a probe.
+    private Measurement measured = new Measurement();
+    private Measurement lastRound = new Measurement();
+    private Measurement firstHalf = new Measurement();
     private boolean growsSlowly;
     private long activeTicks;
-    private long measuredRecords;
     private long peak;
     private long earlierPeak;
 
     // The current release, or the last one.
     private boolean isReleased;
     private long ticksSinceChange;
-    private boolean hasSentInRelease;
-    private boolean isDoubtful;
+    private boolean mayHaveCollected;
     private double base;
     private double gain;
     private double credit;
@@ -85,19 +90,52 @@ final class SpeedProbe {
     // The probes without gain since the last long release.
     private double lowestFailedBase = Double.MAX_VALUE;
     private double highestFailedBase;
-    private int retriesLeft = MAX_RETRIES;
+    private int stallProbes;
+    private int repeatsLeft;
+    private boolean isRepeatDue;
+
+    // Whether the current series of probes had a tick with gain, and a probe that ended with credit.
+    private boolean hasGained;
+    private boolean hasPassed;
+
+    /** What a client has sent in half a round. */
+    private static final class Measurement {
+        private long records;
+        private long peak;
+        private int busyTicks;
+        private boolean isLikeAStream;
+
+        boolean isBusy() {
+            return busyTicks >= MEASURED_TICKS - 1;
+        }
+
+        /**
+         * Returns whether the client <i>stalls</i>: it sends soon after each flush, and then nothing. A client that waits
+         * for its answers does so, but a timer can look the same. A few callers do not reach each server in each tick.
+         */
+        boolean stalls() {
+            return !isLikeAStream && records > 0 && (isBusy() || peak <= SMALL_BASE);
+        }
+    }
 
     SpeedProbe(Duration interval) {
         this.intervalMs = Math.max(1, interval.toMillis());
     }
 
-    /** @param waits false if the records are flushed at once anyway, or if the client wants no answer */
-    void sent(Instant now, long records, boolean waits) {
+    /**
+     * @param waits false if the records are flushed at once anyway, or if the client wants no answer
+     * @param isLikeAStream whether a client that waits for its answers would hardly have sent at this moment
+     */
+    void sent(Instant now, long records, boolean waits, boolean isLikeAStream) {
         advance(now);
+        measured.busyTicks += recordsInTick == 0 ? 1 : 0;
         recordsInTick += records;
+        recordsInHalfRound += records;
         unansweredRecords += records;
         if (waits) {
-            measuredRecords += records;
+            measured.records += records;
+            measured.peak = Math.max(measured.peak, unansweredRecords);
+            measured.isLikeAStream |= isLikeAStream;
             peak = Math.max(peak, unansweredRecords);
         }
     }
@@ -114,6 +152,11 @@ final class SpeedProbe {
 
     boolean isReleased() {
         return isReleased;
+    }
+
+    /** Returns the mean time between the client's records, if it is a stream. */
+    long nanosBetweenRecords() {
+        return intervalMs * 1_000_000 / Math.max(1, Math.max(recordsInLastTick, unansweredRecords));
     }
 
     /** Returns the number of the tick in which the client was last seen. */
@@ -152,12 +195,15 @@ final class SpeedProbe {
         activeTicks = peak + earlierPeak > 0 ? activeTicks + 1 : 0;
         if (isReleased) {
             judge();
-        } else if (tick % SHORT_GAP_TICKS == 0 && isMeasured()) {
-            probeIfDue();
+        } else if (tick % ROUND_TICKS == 0 && isMeasured()) {
+            beginRound();
         }
+        recordsInLastTick = recordsInTick;
         recordsInTick = 0;
         if (tick % MEASURED_TICKS == 0) {
-            measuredRecords = 0;
+            firstHalf = measured;
+            measured = new Measurement();
+            recordsInHalfRound = 0;
         }
         if (tick % PEAK_TICKS == 0) {
             earlierPeak = peak;
@@ -166,57 +212,117 @@ final class SpeedProbe {
     }
 
     private boolean isMeasured() {
-        return growsSlowly
-                ? Math.min(activeTicks, ticksSinceChange) >= TICKS_OF_SLOW_GROWTH
-                : activeTicks >= MEASURED_TICKS;
+        if (growsSlowly) {
+            return Math.min(activeTicks, ticksSinceChange) >= TICKS_OF_SLOW_GROWTH;
+        }
+        // A stream needs some ticks to reach its rate, and a short connection is not worth a probe.
+        return activeTicks >= (measured.stalls() ? MEASURED_TICKS : ROUND_TICKS);
     }
 
-    private void probeIfDue() {
-        double mean = (double) measuredRecords / MEASURED_TICKS;
-        base = Math.max(1, Math.max(mean, PEAK_SHARE * (double) Math.max(peak, earlierPeak)));
-        boolean hasFailedBefore = base <= 2 * highestFailedBase && 2 * base >= lowestFailedBase;
+    private void beginRound() {
         // A single caller may have spent all these ticks waiting for other servers.
-        boolean isSilent = measuredRecords == 0 && base > SMALL_BASE;
-        if (isSilent || (hasFailedBefore && tick % LONG_GAP_TICKS != 0)) {
+        boolean isSilent = measured.records == 0;
+        boolean stalls = measured.stalls() || (isSilent && lastRound.stalls());
+        boolean isSteady = measured.isBusy() && firstHalf.isBusy();
+        if (measured.stalls() && (isSteady || !lastRound.isLikeAStream)) {
+            // The older peaks are no bursts. They belong to a habit that the client has given up.
+            peak = isSteady ? measured.peak : Math.max(measured.peak, firstHalf.peak);
+            earlierPeak = 0;
+        }
+        lastRound = measured;
+        stallProbes = stalls ? stallProbes : 0;
+        double mean = (double) measured.records / MEASURED_TICKS;
+        base = Math.max(1, Math.max(mean, PEAK_SHARE * (double) Math.max(peak, earlierPeak)));
+        if (isSilent && base > SMALL_BASE) {
             return;
         }
-        // A probe needs all servers of the client. Another one may have seen the client too late to take part.
-        isDoubtful = base <= SMALL_BASE || activeTicks == MEASURED_TICKS;
+        if (stalls && stallProbes < MAX_STALL_PROBES) {
+            release(MAX_REPEATS);
+            if (measured.isBusy()) {
+                // This is hardly chance. So neither one bad tick nor one bad probe must end the release.
+                stallProbes++;
+                credit = Math.max(credit, 1);
+                isRepeatDue = true;
+            }
+            isRepeatDue |= highestFailedBase == 0;
+        } else if (isRepeatDue) {
+            release(repeatsLeft - 1);
+        } else if (highestFailedBase == 0) {
+            release(MAX_REPEATS);
+            // Another server may have seen the new client too late to take part.
+            isRepeatDue = base <= 2 * SMALL_BASE || activeTicks == ROUND_TICKS;
+        } else if (base > 2 * highestFailedBase || 2 * base < lowestFailedBase || tick % LONG_GAP_TICKS == 0) {
+            release(0);
+        }
+    }
+
+    /** @param repeats how often the probe is repeated if it fails after some gain */
+    private void release(int repeats) {
+        repeatsLeft = repeats;
+        hasGained &= isRepeatDue;
+        isRepeatDue = false;
         isReleased = true;
         ticksSinceChange = 0;
-        hasSentInRelease = false;
+        mayHaveCollected = base > SMALL_BASE;
         credit = Math.max(credit, FIRST_CREDIT_RECORDS / base);
     }
 
     private void judge() {
-        if (!hasSentInRelease && ticksSinceChange < CLEAR_PROBE_TICKS) {
-            // The first tick with records proves nothing. The client may still have waited for a regular flush, and
-            // then
-            // it sends what it has collected meanwhile.
-            hasSentInRelease = recordsInTick > 0;
+        if (mayHaveCollected && ticksSinceChange < MAX_SILENT_TICKS) {
+            // The first tick with records proves nothing. The client may only send what it has collected before.
+            mayHaveCollected = recordsInTick == 0;
             return;
         }
         boolean isPause = recordsInTick == 0 && credit >= MAX_CREDIT / 2;
         if (!isPause) {
             gain = (double) recordsInTick / base;
             credit = Math.min(credit + gain - MIN_GAIN, MAX_CREDIT);
+            hasGained |= gain > MIN_GAIN;
         }
-        if (credit <= 0 || (tick + MEASURED_TICKS) % CYCLE_TICKS == 0) {
-            hold();
+        if (credit <= 0) {
+            holdWithoutGain();
+        } else if ((tick + MEASURED_TICKS) % CYCLE_TICKS == 0) {
+            forgetFailures();
+            holdUntilNextRound();
+        } else if (isGainInDoubt()) {
+            credit = Math.min(credit, MAX_CREDIT / base);
+            holdUntilNextRound();
         }
     }
 
-    private void hold() {
-        if (credit > 0 || ticksSinceChange >= LONG_RELEASE_TICKS) {
-            lowestFailedBase = Double.MAX_VALUE;
-            highestFailedBase = 0;
-            retriesLeft = MAX_RETRIES;
-        } else if (retriesLeft > 0 && (isDoubtful || ticksSinceChange > CLEAR_PROBE_TICKS)) {
-            retriesLeft--;
-        } else {
-            lowestFailedBase = Math.min(lowestFailedBase, base);
-            highestFailedBase = Math.max(highestFailedBase, base);
+    /** A small gain can come from a wrong base, or from a probe on only one of the client's servers. */
+    private boolean isGainInDoubt() {
+        boolean isTimeToMeasure =
+                (tick + MEASURED_TICKS) % (2 * ROUND_TICKS) == 0 || (ticksSinceChange == MEASURED_TICKS && !hasPassed);
+        return isTimeToMeasure && (double) recordsInHalfRound < CERTAIN_GAIN * base * MEASURED_TICKS;
+    }
+
+    private void holdUntilNextRound() {
+        hasPassed = true;
+        isRepeatDue = true;
+        repeatsLeft++;
+        hold();
+    }
+
+    private void holdWithoutGain() {
+        lowestFailedBase = Math.min(lowestFailedBase, base);
+        highestFailedBase = Math.max(highestFailedBase, base);
+        if (ticksSinceChange >= LONG_RELEASE_TICKS) {
+            forgetFailures();
         }
+        isRepeatDue |= hasGained && repeatsLeft > 0;
+        hasPassed &= isRepeatDue;
+        hold();
+    }
+
+    private void forgetFailures() {
+        lowestFailedBase = Double.MAX_VALUE;
+        highestFailedBase = 0;
+        stallProbes = 0;
+        repeatsLeft = MAX_REPEATS;
+    }
+
+    private void hold() {
         gain = credit > 0 ? gain : 0;
         isReleased = false;
         ticksSinceChange = 0;

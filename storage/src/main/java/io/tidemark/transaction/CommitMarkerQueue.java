@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Writes the commit markers of many transactions once in each commit interval, with one head update for each partition.
@@ -29,7 +30,7 @@ public final class CommitMarkerQueue {
     private final TransactionStateUpdater updater;
     private final TransactionFinalizer finalizer;
     private final Executor storeCalls;
-    private final Duration interval;
+    private final Supplier<Duration> nextInterval;
     private final Scheduler scheduler;
 
     // The fields below are guarded by this.
@@ -44,13 +45,13 @@ public final class CommitMarkerQueue {
             TransactionStateUpdater updater,
             TransactionFinalizer finalizer,
             Executor storeCalls,
-            Duration interval,
+            Supplier<Duration> nextInterval,
             Scheduler scheduler) {
         this.coordinator = coordinator;
         this.updater = updater;
         this.finalizer = finalizer;
         this.storeCalls = storeCalls;
-        this.interval = interval;
+        this.nextInterval = nextInterval;
         this.scheduler = scheduler;
     }
 
@@ -104,7 +105,7 @@ public final class CommitMarkerQueue {
         waiting.clear();
         isIntervalRunning = !taken.isEmpty() && !isStopping;
         if (isIntervalRunning) {
-            scheduler.schedule(interval, () -> write(takeAll()));
+            scheduler.schedule(nextInterval.get(), () -> write(takeAll()));
         }
         return taken;
     }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -162,8 +163,8 @@ public final class TransactionCoordinator {
     }
 
     /** Creates a queue that writes the commit markers of many transactions together, once in each interval. */
-    public CommitMarkerQueue newMarkerQueue(Duration interval, Scheduler scheduler) {
-        return new CommitMarkerQueue(this, updater, completion, environment.executor(), interval, scheduler);
+    public CommitMarkerQueue newMarkerQueue(Supplier<Duration> nextInterval, Scheduler scheduler) {
+        return new CommitMarkerQueue(this, updater, completion, environment.executor(), nextInterval, scheduler);
     }
 
     /** Handles Kafka's DescribeTransactions for one id. Returns TRANSACTIONAL_ID_NOT_FOUND for an unknown id. */

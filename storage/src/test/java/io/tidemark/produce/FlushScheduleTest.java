@@ -25,7 +25,11 @@ import io.tidemark.produce.ModelledApplications.Application;
 import io.tidemark.produce.ModelledProducer.Library;
 import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,13 +39,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Counts the records that modelled clients get written, and the writes that they cause. Each case runs with three
- * intervals, on one server and on two. {@code benchmarks/aws-bill.sh} measures real clients.
+ * intervals, on one server and on two; the quick run has only the default of the Terraform module, and a
+ * part of the clients. {@code benchmarks/aws-bill.sh} measures real clients.
  */
 final class FlushScheduleTest {
-    private static final int HOUR_MS = 3_600_000;
-
     /** Long enough to hide the four intervals in which a released client is measured again. */
     private static final int COUNTED_INTERVALS = 20;
+
+    private static final boolean IS_QUICK = !SeededTestRunner.THOROUGH
+            && Long.getLong("tidemark.seeds") == null
+            && Long.getLong("tidemark.seed") == null;
+    private static final List<Integer> INTERVALS_MS = IS_QUICK ? List.of(250) : List.of(250, 500, 1_000);
+    private static final List<Integer> SERVERS = IS_QUICK ? List.of(2) : List.of(1, 2);
+
+    /** The quick run cuts the hour short. */
+    private static final int HOUR_MS = IS_QUICK ? 100_000 : 3_600_000;
+
+    private final Map<Integer, Double> freeRates = new HashMap<>();
+
+    /** Threads that share a producer, and wait for each answer. */
+    record Callers(Library library, int threads, IntToDoubleFunction work) {
+        Application alone() {
+            return callers(library, threads, work);
+        }
+    }
 
     private record Setup(int intervalMs, int servers, long seed) {
         ModelledCluster start(Application application) {
@@ -55,23 +76,37 @@ final class FlushScheduleTest {
         void run(Setup setup);
     }
 
-    static List<Named<Application>> clientsThatWaitForAnswers() {
-        List<Named<Application>> all = new ArrayList<>();
+    static List<Named<Callers>> allCallers() {
+        List<Named<Callers>> all = new ArrayList<>();
         for (Named<Library> library :
                 List.of(named("Java", JAVA), named("no linger", JAVA_WITHOUT_LINGER), named("KafkaJS", KAFKAJS))) {
             for (int threads : List.of(1, 2, 8, 32)) {
                 String name = library.getName() + ", " + threads + " callers";
-                all.add(named(name, callers(library.getPayload(), threads, record -> 0)));
-                all.add(named(name + ", work after each", callers(library.getPayload(), threads, record -> 30)));
+                all.add(named(name, new Callers(library.getPayload(), threads, record -> 0)));
+                all.add(named(name + ", work after each", new Callers(library.getPayload(), threads, record -> 30)));
                 all.add(named(
                         name + ", work after every tenth",
-                        callers(library.getPayload(), threads, record -> record % 10 == 0 ? 30 : 0)));
+                        new Callers(library.getPayload(), threads, record -> record % 10 == 0 ? 30 : 0)));
             }
         }
-        for (int partitions : List.of(1, 6, 100)) {
+        return sample(all, 5);
+    }
+
+    /** Returns all elements, or for the quick run one in so many. */
+    private static <T> List<T> sample(List<T> all, int step) {
+        return IntStream.range(0, all.size())
+                .filter(i -> !IS_QUICK || i % step == 0)
+                .mapToObj(all::get)
+                .toList();
+    }
+
+    static List<Named<Application>> clientsThatWaitForAnswers() {
+        List<Named<Application>> all = new ArrayList<>();
+        allCallers().forEach(each -> all.add(named(each.getName(), each.getPayload().alone())));
+        for (int partitions : sample(List.of(6, 100, 1), 2)) {
             all.add(named("lists, " + partitions + " partitions", lists(JAVA, partitions, 1)));
             all.add(named("lists in one request, " + partitions + " partitions", lists(KAFKAJS, partitions, 1)));
-            for (int compression : List.of(1, 3, 30)) {
+            for (int compression : sample(List.of(1, 3, 30), 2)) {
                 all.add(named(
                         "backlog compressed by " + compression + ", " + partitions + " partitions",
                         backlog(JAVA, partitions, compression)));
@@ -112,18 +147,16 @@ final class FlushScheduleTest {
     @ParameterizedTest
     @MethodSource({"clientsThatWaitForAnswers", "lessUsualClients"})
     void clientSoonGetsHalfOfItsRateWithoutAnInterval(Application application) throws InterruptedException {
-        double[] freeRates = {freeRate(application, 1), freeRate(application, 2)};
-        forEachSetup(setup -> assertSoonHasHalf(setup.start(application), setup, freeRates[setup.servers() - 1]));
+        forEachSetup(setup -> assertSoonHasHalf(setup.start(application), setup, application));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2, 8})
     void callersOnFourServersSoonGetHalfOfTheirRate(int threads) throws InterruptedException {
         Application application = callers(JAVA, threads, record -> 0);
-        double freeRate = freeRate(application, 4);
-        SeededTestRunner.forEach(3, 3, seed -> {
+        SeededTestRunner.forEach(3, 20, seed -> {
             Setup setup = new Setup(250, 4, seed);
-            assertSoonHasHalf(setup.start(application), setup, freeRate);
+            assertSoonHasHalf(setup.start(application), setup, application);
         });
     }
 
@@ -133,7 +166,6 @@ final class FlushScheduleTest {
             throws InterruptedException {
         Library library = new Library(5, 5, batchBytes, false);
         Application alone = backlog(library, partitions, 10);
-        double[] freeRates = {freeRate(alone, 1), freeRate(alone, 2)};
         forEachSetup(setup -> {
             ModelledCluster cluster = setup.start(idle -> {});
             ModelledProducer producer = new ModelledProducer(cluster, library, partitions);
@@ -142,35 +174,47 @@ final class FlushScheduleTest {
 
             startBacklog(producer, library, partitions, 10);
 
-            assertSoonHasHalf(cluster, setup, freeRates[setup.servers() - 1]);
+            assertSoonHasHalf(cluster, setup, alone);
         });
     }
 
-    @Test
-    void callersOnAConnectionThatHasStreamedAtTheirRateGetHalfOfItAfterTheLongGap() throws InterruptedException {
-        Application alone = callers(JAVA, 8, record -> 30);
-        double[] freeRates = {freeRate(alone, 1), freeRate(alone, 2)};
+    /** The seed chooses the rate of the stream: that of the callers while they are held, or far more or less. */
+    @ParameterizedTest
+    @MethodSource("allCallers")
+    void callersOnAConnectionThatHasStreamedSoonGetHalfOfTheirRate(Callers callers) throws InterruptedException {
         forEachSetup(setup -> {
-            ModelledCluster cluster = setup.start(idle -> {});
-            ModelledProducer producer = new ModelledProducer(cluster, JAVA, 6);
-            startStream(cluster, producer, SMALL_RECORD_BYTES, poisson(8_000.0 / setup.intervalMs()), 100_000);
-            cluster.run(100_000);
-
-            startCallers(cluster, producer, 8, record -> 30);
-            cluster.run(SpeedProbe.LONG_GAP_TICKS * setup.intervalMs());
-
-            assertSoonHasHalf(cluster, setup, freeRates[setup.servers() - 1]);
+            double factor = List.of(0.1, 1.0, 4.0, 0.6).get((int) (setup.seed() / 10_000 % 4));
+            assertSoonHasHalfAfterStream(callers, setup, factor, 60 * setup.intervalMs());
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 8})
+    void callersOnAConnectionThatHasStreamedAtTheirRateForAnHourSoonGetHalfOfIt(int threads)
+            throws InterruptedException {
+        forEachSetup(
+                setup -> assertSoonHasHalfAfterStream(new Callers(JAVA, threads, record -> 30), setup, 1, HOUR_MS));
+    }
+
+    private void assertSoonHasHalfAfterStream(Callers callers, Setup setup, double rateFactor, int streamMs) {
+        ModelledCluster cluster = setup.start(idle -> {});
+        ModelledProducer producer = new ModelledProducer(cluster, callers.library(), 6);
+        double recordsPerSecond = rateFactor * callers.threads() * 1_000 / setup.intervalMs();
+        startStream(cluster, producer, SMALL_RECORD_BYTES, poisson(recordsPerSecond), streamMs);
+        cluster.run(streamMs);
+
+        startCallers(cluster, producer, callers.threads(), callers.work());
+
+        assertSoonHasHalf(cluster, setup, callers.alone());
     }
 
     @Test
     void callersKeepHalfOfTheirRateWhileTheyAreMeasuredAgainAndAgain() throws InterruptedException {
         Application application = callers(JAVA, 1, record -> 30);
-        double freeRate = freeRate(application, 2);
         forEachSetup(setup -> {
             ModelledCluster cluster = setup.start(application);
             for (int i = 0; i < 10; i++) {
-                assertSoonHasHalf(cluster, setup, freeRate);
+                assertSoonHasHalf(cluster, setup, application);
             }
         });
     }
@@ -180,7 +224,9 @@ final class FlushScheduleTest {
         return (double) new Setup(0, servers, 1).start(application).run(4_000).records / 4_000;
     }
 
-    private static void assertSoonHasHalf(ModelledCluster cluster, Setup setup, double freeRate) {
+    /** @param alone what the client does now; the same in all calls of a test */
+    private void assertSoonHasHalf(ModelledCluster cluster, Setup setup, Application alone) {
+        double freeRate = freeRates.computeIfAbsent(setup.servers(), servers -> freeRate(alone, servers));
         cluster.run(Math.max(10_000, 20 * setup.intervalMs()));
         int ms = COUNTED_INTERVALS * setup.intervalMs();
         assertThat((double) cluster.run(ms).records / ms / freeRate)
@@ -222,6 +268,7 @@ final class FlushScheduleTest {
         return List.of(
                 named("timer of 100 ms", streams(JAVA, 10, 24, 1_000, timer(100, 1))),
                 named("timer of 250 ms", streams(JAVA, 10, 24, 1_000, timer(250, 1))),
+                named("20 records every 280 ms", streams(JAVA, 10, 24, 1_000, timer(280, 20))),
                 named("50 records each second", streams(JAVA, 10, 24, 1_000, timer(1_000, 50))),
                 named("50 records every 5 seconds", streams(JAVA, 10, 24, 1_000, timer(5_000, 50))),
                 named("50 producers with 2 records a second", streams(JAVA, 50, 24, 1_000, poisson(2))),
@@ -232,7 +279,7 @@ final class FlushScheduleTest {
     @ParameterizedTest
     @MethodSource("irregularClients")
     void irregularTrafficCostsLessThanHalfMore(Application application) {
-        assertCostsAtMost(1.5, application, SeededTestRunner.size(2, 10));
+        assertCostsAtMost(1.5, application, SeededTestRunner.size(1, 10));
     }
 
     /** Five batches in an interval are too few for this client. So it is bulk at times, and a probe can find a gain. */
@@ -241,19 +288,16 @@ final class FlushScheduleTest {
         assertCostsAtMost(2, streams(JAVA, 1, 1, 4_000, poisson(100)), SeededTestRunner.size(2, 10));
     }
 
-    /** Each connection is probed once. The longer the interval is, the larger is that part of its life. */
-    @ParameterizedTest
-    @CsvSource({"250, 1.4", "500, 1.6", "1000, 1.9"})
-    void connectionsOfTenSecondsPayForOneProbe(int intervalMs, double factor) {
-        for (int servers = 1; servers <= 2; servers++) {
-            assertThat(costFactor(ModelledApplications::startShortConnections, intervalMs, servers, 1))
-                    .isLessThanOrEqualTo(factor);
-        }
+    @Test
+    void connectionsOfTenSecondsCostLessThanHalfMore() {
+        assertCostsAtMost(1.5, ModelledApplications::startShortConnections, SeededTestRunner.size(1, 3));
+        assertThat(costFactor(ModelledApplications::startShortConnections, 250, 1, 1))
+                .isLessThanOrEqualTo(1.4);
     }
 
     private static void assertCostsAtMost(double factor, Application application, int runs) {
-        for (int intervalMs : List.of(250, 500, 1_000)) {
-            for (int servers = 1; servers <= 2; servers++) {
+        for (int intervalMs : INTERVALS_MS) {
+            for (int servers : SERVERS) {
                 assertThat(costFactor(application, intervalMs, servers, runs))
                         .as("%d ms, %d servers", intervalMs, servers)
                         .isLessThanOrEqualTo(factor);
@@ -279,11 +323,10 @@ final class FlushScheduleTest {
         return cluster.run(SpeedProbe.LONG_GAP_TICKS * intervalMs).bill;
     }
 
-    /** A probe can miss a gain by chance. With {@code -Dtidemark.seeds=10}, a few of some thousand runs show that. */
     private static void forEachSetup(Case test) throws InterruptedException {
-        SeededTestRunner.forEach(1, 1, seed -> {
-            for (int intervalMs : List.of(250, 500, 1_000)) {
-                for (int servers = 1; servers <= 2; servers++) {
+        SeededTestRunner.forEach(1, 10, seed -> {
+            for (int intervalMs : INTERVALS_MS) {
+                for (int servers : SERVERS) {
                     test.run(new Setup(intervalMs, servers, seed * 10_000 + intervalMs + servers));
                 }
             }

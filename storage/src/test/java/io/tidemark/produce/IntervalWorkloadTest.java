@@ -11,6 +11,7 @@ import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
 import io.tidemark.transaction.InitProducerIdParameters;
@@ -27,46 +28,81 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Counts the requests that ten producers with random arrivals cause. The producers are a model of Kafka's Java client,
+ * Counts the requests that workloads 1 to 4 of docs/cost.md cause. The producers are a model of Kafka's Java client,
  * in simulated time. {@code benchmarks/aws-bill.sh} measures the same workloads with real clients.
  */
 final class IntervalWorkloadTest {
-    private static final int PRODUCERS = 10;
     private static final int WINDOW = 5;
     private static final Duration LINGER = Duration.ofMillis(5);
     private static final Duration TRANSACTION = Duration.ofMillis(100);
-    private static final int INTERVALS = 10;
+    private static final int WARM_UP_INTERVALS = 24;
+
+    /** Two rounds of probes, and the updates between two seals. */
+    private static final int COUNTED_INTERVALS = 16;
+
+    // Dollars for a million.
+    private static final double UPLOAD_DOLLARS = 5;
+    private static final double UPDATE_DOLLARS = 0.625;
 
     private final Random random = new Random(26);
     private int requests;
 
+    private record Writes(long uploads, long updates) {
+        double dollars() {
+            return uploads * UPLOAD_DOLLARS + updates * UPDATE_DOLLARS;
+        }
+    }
+
+    /**
+     * An old connection is probed once in a long gap. So this counts some intervals before such a probe, and as many with
+     * it. The quick run has fewer of the producers, and partitions in proportion.
+     */
     @ParameterizedTest
-    @CsvSource({"1000, 24, false", "5000, 100, false", "1000, 24, true"})
-    void busyProducersCauseOneFlushInEachIntervalAndAreHardlyEverPrompt(
-            int recordsPerSecond, int partitions, boolean transactional) throws InterruptedException {
+    @CsvSource({"1, 11, 6, false", "10, 100, 24, false", "10, 500, 100, false", "10, 100, 24, true"})
+    void producersCauseOneFlushInEachIntervalAndProbesAddAtMost8Percent(
+            int allProducers, int recordsPerSecond, int allPartitions, boolean transactional)
+            throws InterruptedException {
+        int producerCount = SeededTestRunner.size(Math.min(allProducers, 2), allProducers);
+        int partitions = allPartitions * producerCount / allProducers;
         SimulatedServer server = new SimulatedServer(partitions, INTERVAL);
-        // From this time, the run ends before the first probe. FlushScheduleTest counts what probes cost.
-        server.env.passes(INTERVAL);
-        List<Producer> producers = IntStream.range(0, PRODUCERS)
+        long tick = server.env.now().toEpochMilli() / INTERVAL.toMillis();
+        server.env.passes(INTERVAL.multipliedBy(
+                Math.floorMod(-tick - WARM_UP_INTERVALS - COUNTED_INTERVALS, SpeedProbe.LONG_GAP_TICKS)));
+        List<Producer> producers = IntStream.range(0, producerCount)
                 .mapToObj(number -> new Producer(server, partitions, number, transactional))
                 .toList();
-        double recordsPerLinger = recordsPerSecond * LINGER.toMillis() / 1_000.0 / PRODUCERS;
+        List<Writes> counted = new ArrayList<>();
+        List<Long> probedRequests = new ArrayList<>();
 
         server.run(() -> {
-            for (long i = 0; i < INTERVAL.multipliedBy(INTERVALS).dividedBy(LINGER); i++) {
-                producers.forEach(producer -> producer.step(poisson(recordsPerLinger)));
-                server.time.sleep(LINGER);
+            for (int intervals : List.of(WARM_UP_INTERVALS, COUNTED_INTERVALS, COUNTED_INTERVALS)) {
+                long uploads = server.uploads();
+                long updates = appendsAndMarkers(server);
+                for (long i = 0; i < INTERVAL.multipliedBy(intervals).dividedBy(LINGER); i++) {
+                    producers.forEach(
+                            producer -> producer.step(poisson(recordsPerSecond * LINGER.toMillis() / 1_000.0)));
+                    server.time.sleep(LINGER);
+                }
+                counted.add(new Writes(server.uploads() - uploads, appendsAndMarkers(server) - updates));
+                probedRequests.add(server.writer.earlyRequests(EarlyFlushCause.PROBE));
             }
         });
 
         assertThat(requests).isGreaterThan(100);
         assertThat(server.writer.promptRequests() * 100).isLessThan(requests);
-        assertThat(server.uploads()).isBetween(INTERVALS / 2L, INTERVALS + 1L);
-        long updatesPerPartition = transactional ? 2 * (INTERVALS + 1) : INTERVALS + 1;
+        Writes held = counted.get(1);
+        assertThat(held.uploads()).isBetween(COUNTED_INTERVALS / 2L, COUNTED_INTERVALS + 1L);
+        assertThat(held.updates()).isLessThanOrEqualTo(partitions * (COUNTED_INTERVALS + 1L) * (transactional ? 2 : 1));
+        assertThat(probedRequests.get(2)).isGreaterThan(probedRequests.get(1));
+        double ofLongGap = held.dollars() * SpeedProbe.LONG_GAP_TICKS / COUNTED_INTERVALS;
+        assertThat(counted.get(2).dollars() - held.dollars()).isLessThanOrEqualTo(0.08 * ofLongGap);
+    }
+
+    private static long appendsAndMarkers(SimulatedServer server) {
         long seals = server.calls.calls().stream()
                 .filter(call -> call.kind() == CallType.PUT && call.key().contains("B#"))
                 .count();
-        assertThat(server.headUpdates() - seals).isLessThanOrEqualTo(partitions * updatesPerPartition);
+        return server.headUpdates() - seals;
     }
 
     private int poisson(double mean) {
@@ -88,6 +124,7 @@ final class IntervalWorkloadTest {
         private Optional<CompletableFuture<ResultOrError<EndTransactionResult>>> commit = Optional.empty();
         private ProducerEpoch producer;
         private Instant begun;
+        private int recordsForNextTransaction;
 
         Producer(SimulatedServer server, int partitions, int number, boolean transactional) {
             this.server = server;
@@ -112,8 +149,10 @@ final class IntervalWorkloadTest {
                 Arrays.fill(sequences, 0);
             }
             boolean isSending = transactionalId.isEmpty() || server.env.now().isBefore(begun.plus(TRANSACTION));
+            recordsForNextTransaction += newRecords;
             if (isSending) {
-                random.ints(newRecords, 0, buffered.length).forEach(partition -> buffered[partition]++);
+                random.ints(recordsForNextTransaction, 0, buffered.length).forEach(partition -> buffered[partition]++);
+                recordsForNextTransaction = 0;
             }
             if (Arrays.stream(buffered).sum() > 0 && unanswered.size() < WINDOW) {
                 send();

@@ -257,7 +257,7 @@ final class ModelledCluster {
         private void endMarkerInterval() {
             isMarkerIntervalRunning = !commits.isEmpty();
             if (isMarkerIntervalRunning) {
-                after(intervalMs, this::endMarkerInterval);
+                after((double) schedule.nextInterval().toMillis(), this::endMarkerInterval);
             }
             writeMarkers(commits);
             commits.clear();

@@ -114,7 +114,7 @@ final class SharedCommitMarkersTest {
             value(server.await(server.end(open.get(1).end(false, true))));
             value(server.await(server.end(open.get(2).end(true, false))));
 
-            assertThat(server.env.now()).isEqualTo(TopicEnvironment.START);
+            assertThat(server.time.elapsed()).isZero();
         });
         assertThat(server.env.head(0).transactions().open()).isEmpty();
     }
@@ -127,7 +127,7 @@ final class SharedCommitMarkersTest {
         server.run(() -> {
             open.forEach(each -> value(server.await(server.end(each.end(true, true)))));
 
-            assertThat(server.env.now()).isEqualTo(TopicEnvironment.START);
+            assertThat(server.time.elapsed()).isZero();
         });
         assertAllCommittedOnce(open);
     }

@@ -39,6 +39,8 @@ final class SimulatedServer {
 
     SimulatedServer(int partitions, Duration interval) {
         this.env = TopicEnvironment.inMemory(partitions);
+        // Tests begin at a tick, so that their first interval is a whole one.
+        env.passes(Duration.ofMillis(Math.floorMod(-TopicEnvironment.START_MS, Math.max(1, interval.toMillis()))));
         this.time = new VirtualTime(env.clock()::advance);
         this.calls = new FaultInjector().beforeEach((call, number) -> {
             if (call.kind() == CallType.PUT_OBJECT) {

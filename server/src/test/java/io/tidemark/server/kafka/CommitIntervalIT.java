@@ -34,18 +34,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the commit interval over the network. An interval of an hour shows that a request does not wait for it. */
+/** Tests the commit interval over the network. An interval of ten years shows that a request does not wait for it. */
 final class CommitIntervalIT {
     private static final String TOPIC = "orders";
     private static final String PARSED_REQUESTS = "kafka_parsed_requests";
     private static final short VERSION_WITH_TOPIC_NAMES = 9;
-    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration YEARS = Duration.ofDays(3_650);
 
     private final FaultInjector calls = new FaultInjector();
 
     @Test
     void stoppingServerFlushesAndAnswersTheRequestsThatWait() throws Exception {
-        try (TestServer server = start(HOUR);
+        try (TestServer server = start(YEARS);
                 RawClient client = new RawClient(server.port())) {
             assertThat(offset(client, client.send(produce())))
                     .as("an idle server")
@@ -63,7 +63,7 @@ final class CommitIntervalIT {
     /** librdkafka without idempotence sends a small request for each partition, and does not wait for answers. */
     @Test
     void serverKeepsReadingWhileHundredsOfRequestsOfAConnectionWait() throws Exception {
-        try (TestServer server = start(HOUR);
+        try (TestServer server = start(YEARS);
                 RawClient client = new RawClient(server.port())) {
             offset(client, client.send(produce()));
             long uploads = calls.count(CallType.PUT_OBJECT);
@@ -84,7 +84,7 @@ final class CommitIntervalIT {
     @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd"})
     void compressedBacklogOfAJavaProducerDoesNotWait(String codec) throws Exception {
         AtomicInteger acknowledged = new AtomicInteger();
-        try (TestServer server = start(HOUR)) {
+        try (TestServer server = start(YEARS)) {
             KafkaProducer<String, String> producer =
                     server.producer(Map.of("compression.type", codec, "linger.ms", 10_000));
             try {
