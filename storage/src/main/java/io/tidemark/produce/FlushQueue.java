@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,7 @@ final class FlushQueue implements FlushSchedule.Queue {
     private final boolean isLocal;
     private final RuntimeEnvironment environment;
     private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer();
+    private final AtomicBoolean isThrottled = new AtomicBoolean();
 
     // All fields below are guarded by this.
     private final Map<PartitionId, Deque<Entry>> waiting = new LinkedHashMap<>();
@@ -97,6 +99,7 @@ final class FlushQueue implements FlushSchedule.Queue {
         for (PendingBatch batch : request.batches()) {
             waiting.computeIfAbsent(batch.partition(), id -> new ArrayDeque<>()).add(new Entry(batch, request));
             waitingBytes += batch.sizeBytes();
+            batch.onThrottled(() -> isThrottled.set(true));
         }
     }
 
@@ -148,6 +151,11 @@ final class FlushQueue implements FlushSchedule.Queue {
                 .sorted(OBJECT_ORDER)
                 .forEach(due::add);
         return !waiting.isEmpty();
+    }
+
+    @Override
+    public boolean takeThrottled() {
+        return isThrottled.getAndSet(false);
     }
 
     /** Runs a flush on this thread, if one is due and an upload is free. */

@@ -24,6 +24,13 @@ final class FlushSchedule {
     /** A shorter wait saves no flush, and a timer cannot keep it. */
     private static final long MIN_WAIT_MS = 2;
 
+    private static final double STRETCH_AFTER_THROTTLING = 1.5;
+    private static final double STRETCH_AFTER_QUIET_FLUSH = 0.95;
+    private static final double MAX_STRETCH = 8;
+
+    /** While the interval is stretched, no client gets more flushes in it. */
+    private static final int MAX_STRETCHED_FLUSHES = 16;
+
     private static final int MAX_TRANSACTIONAL_IDS = 10_000;
 
     private final Timing timing;
@@ -44,6 +51,7 @@ final class FlushSchedule {
     private final Map<EarlyFlushCause, Long> earlyRequests = new EnumMap<>(EarlyFlushCause.class);
     private boolean isIntervalRunning;
     private boolean isStopping;
+    private volatile double stretch = 1;
 
     /** The batches that wait. */
     interface Queue {
@@ -51,6 +59,9 @@ final class FlushSchedule {
 
         /** Makes all other partitions due. Returns whether any batch waits, also in a skipped partition. */
         boolean makeAllDueExcept(Set<PartitionId> skipped);
+
+        /** Returns whether a store has throttled an append since the last call. */
+        boolean takeThrottled();
     }
 
     /** Runs a step of the schedule after a delay, and then flushes what is due. */
@@ -63,12 +74,14 @@ final class FlushSchedule {
         private final ClientPace client;
         private final Sender sender;
         private final ClientPace.Arrival arrival;
+        private final boolean mayWait;
         private long records;
 
-        private Request(ClientPace client, Sender sender, ClientPace.Arrival arrival) {
+        private Request(ClientPace client, Sender sender, ClientPace.Arrival arrival, boolean mayWait) {
             this.client = client;
             this.sender = sender;
             this.arrival = arrival;
+            this.mayWait = mayWait;
         }
 
         /** Returns how many requests the client seems to send without waiting for an answer. */
@@ -107,7 +120,7 @@ final class FlushSchedule {
 
     /** Returns false if the request will be flushed at once, whatever it contains. */
     boolean mayWait(Request request) {
-        return timing.hasInterval() && !request.arrival.isExempt();
+        return request.mayWait;
     }
 
     /**
@@ -120,19 +133,22 @@ final class FlushSchedule {
         ClientPace client = request.client;
         boolean waits = mayWait(request) && !isUrgent && !isStopping;
         request.records = batches.records();
-        client.hold(clock.instant(), batches, waits && request.sender.wantsAnswer());
+        boolean isPrompt = timing.hasInterval() && request.arrival.isExempt();
+        client.hold(clock.instant(), batches, waits && !isPrompt && request.sender.wantsAnswer());
         request.sender.transactionalId().map(this::transaction).ifPresent(transaction -> {
             transaction.hasBatches = true;
-            transaction.hasWaited |= waits && !client.probe().isReleased();
+            transaction.hasWaited |= waits && !isPrompt && !client.probe().isReleased();
         });
+        if (isPrompt) {
+            count(request, EarlyFlushCause.PROMPT);
+        }
         if (!waits) {
-            if (timing.hasInterval() && request.arrival.isExempt()) {
-                count(request, EarlyFlushCause.PROMPT);
-            }
             client.release().forEach(queue::makeDue);
+        } else if (isPrompt) {
+            planFlushes(client, Integer.MAX_VALUE);
         } else if (client.isBulk(batches)) {
             count(request, EarlyFlushCause.BULK);
-            flushBulk(client.release());
+            flushBulk(client);
         } else if (isIntervalRunning) {
             planEarlyFlush(request);
         } else {
@@ -143,9 +159,19 @@ final class FlushSchedule {
 
     void answered(Request request) {
         request.client.answered(clock.instant(), request.records);
+        if (timing.hasInterval() && !isIntervalRunning && !isStopping && queue.takeThrottled()) {
+            // Prompt and bulk clients alone begin no interval.
+            stretch = STRETCH_AFTER_THROTTLING;
+            beginInterval(nextInterval());
+        }
     }
 
-    private void flushBulk(Set<PartitionId> partitions) {
+    private void flushBulk(ClientPace client) {
+        if (isStretched()) {
+            planFlushes(client, Integer.MAX_VALUE);
+            return;
+        }
+        Set<PartitionId> partitions = client.release();
         partitions.forEach(queue::makeDue);
         if (isIntervalRunning) {
             flushedInBulk.addAll(partitions);
@@ -153,14 +179,18 @@ final class FlushSchedule {
     }
 
     private void planEarlyFlush(Request request) {
-        ClientPace client = request.client;
-        int narrow = client.flushesOfNarrowWindow();
-        int flushes = Math.max(narrow, client.probe().flushesPerInterval());
-        if (flushes == 1) {
-            return;
+        int narrow = request.client.flushesOfNarrowWindow();
+        int flushes = Math.max(narrow, request.client.probe().flushesPerInterval());
+        if (flushes > 1) {
+            count(request, flushes == narrow ? EarlyFlushCause.NARROW : EarlyFlushCause.PROBE);
+            planFlushes(request.client, flushes);
         }
-        count(request, flushes == narrow ? EarlyFlushCause.NARROW : EarlyFlushCause.PROBE);
-        long intervalMs = timing.interval().toMillis();
+    }
+
+    /** Divides the interval into so many parts, and makes the client's requests due at the end of the current one. */
+    private void planFlushes(ClientPace client, int wanted) {
+        int flushes = isStretched() ? Math.min(wanted, MAX_STRETCHED_FLUSHES) : wanted;
+        long intervalMs = stretchedMs();
         if (intervalMs < MIN_WAIT_MS * flushes) {
             client.release().forEach(queue::makeDue);
             return;
@@ -168,7 +198,7 @@ final class FlushSchedule {
         long nowMs = clock.millis();
         long inTickMs = Math.floorMod(nowMs, intervalMs);
         long part = inTickMs * flushes / intervalMs + 1;
-        if (part == flushes && flushedInBulk.isEmpty()) {
+        if (part == flushes && !isStretched() && flushedInBulk.isEmpty()) {
             // This is the regular flush.
             return;
         }
@@ -194,6 +224,9 @@ final class FlushSchedule {
 
     /** Returns the length of an interval that follows another one. Any thread may call this. */
     Duration nextInterval() {
+        if (isStretched()) {
+            return Duration.ofMillis(stretchedMs());
+        }
         // The timer of the last interval can run a little before the clock shows its tick.
         return untilTickAfter(timing.interval().toMillis() / 10);
     }
@@ -205,10 +238,27 @@ final class FlushSchedule {
 
     private void endInterval() {
         isIntervalRunning = false;
-        if (queue.makeAllDueExcept(flushedInBulk) || !flushedInBulk.isEmpty()) {
+        stretch = queue.takeThrottled()
+                ? Math.min(stretch * STRETCH_AFTER_THROTTLING, MAX_STRETCH)
+                : Math.max(stretch * STRETCH_AFTER_QUIET_FLUSH, 1);
+        // A stretched interval goes on without batches, so that it can shrink again.
+        if (queue.makeAllDueExcept(flushedInBulk) || !flushedInBulk.isEmpty() || (isStretched() && !isStopping)) {
             beginInterval(nextInterval());
         }
         flushedInBulk.clear();
+    }
+
+    /** Returns how many times longer than its setting the interval is, because a store throttles. Thread-safe. */
+    double stretch() {
+        return stretch;
+    }
+
+    private boolean isStretched() {
+        return stretch > 1;
+    }
+
+    private long stretchedMs() {
+        return Math.round(stretch * (double) timing.interval().toMillis());
     }
 
     /**

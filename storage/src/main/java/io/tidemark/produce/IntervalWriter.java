@@ -284,6 +284,11 @@ public final class IntervalWriter {
         return schedule.earlyRequests(cause);
     }
 
+    /** Returns how many times longer than its setting the interval is, because a store throttles appends. */
+    public double stretch() {
+        return schedule.stretch();
+    }
+
     /**
      * Flushes all that waits, and lets no later request wait. For a server that stops.
      *

@@ -34,6 +34,7 @@ final class PendingBatch {
     private OffloadedState offloaded = new OffloadedState(0, Optional.empty());
     private Optional<ConfirmedTransaction> confirmed = Optional.empty();
     private Optional<ProducerAndTransactionNumber> firstSeenTransaction;
+    private Runnable onThrottled = () -> {};
     private boolean isSentAgain;
     private boolean outcomeUnknown;
     private boolean isDuplicate;
@@ -46,6 +47,15 @@ final class PendingBatch {
         this.content = content;
         this.client = client;
         this.firstSeenTransaction = client.leader().flatMap(ProduceRequest.Leader::transaction);
+    }
+
+    void onThrottled(Runnable listener) {
+        onThrottled = listener;
+    }
+
+    /** Notes that a store has throttled a call for this batch. */
+    void throttled() {
+        onThrottled.run();
     }
 
     /** The fields of the {@link ProduceRequest} that apply to all its batches. */

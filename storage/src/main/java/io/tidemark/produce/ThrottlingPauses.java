@@ -37,6 +37,7 @@ final class ThrottlingPauses {
         if (!isThrottled(failure)) {
             return false;
         }
+        batches.forEach(PendingBatch::throttled);
         Duration longest = batches.stream()
                 .map(PendingBatch::deadline)
                 .filter(deadline -> !deadline.hasPassed(environment.clock()))

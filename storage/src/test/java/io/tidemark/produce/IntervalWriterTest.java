@@ -19,8 +19,11 @@ import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.FaultInjector.Loss;
+import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
@@ -189,6 +192,47 @@ final class IntervalWriterTest {
                 }
             }
         });
+    }
+
+    @Test
+    void throttlingStretchesTheIntervalUpToEightTimesAndAnIdleServerShrinksItAgain() throws InterruptedException {
+        AtomicBoolean isThrottling = new AtomicBoolean(true);
+        server.calls.withCause(Kind.THROTTLED).fail(call -> call.isHeadUpdate() && isThrottling.get());
+        server.run(() -> {
+            var answer = server.send("a", 0, plain("v", 1));
+            server.time.sleep(INTERVAL.plusMillis(1));
+            assertThat(server.writer.stretch()).isEqualTo(1.5);
+            server.time.sleep(Duration.ofSeconds(15));
+            assertThat(server.writer.stretch()).isEqualTo(8);
+            isThrottling.set(false);
+            value(server.await(answer));
+        });
+
+        assertThat(server.writer.stretch()).isEqualTo(1);
+    }
+
+    @Test
+    void promptClientGetsFewerFlushesAfterThrottling() throws InterruptedException {
+        SimulatedServer slow = new SimulatedServer(1, Duration.ofSeconds(10));
+        List<Duration> waits = new ArrayList<>();
+        slow.run(() -> {
+            for (int i = 0; i < 12; i++) {
+                if (i == 8) {
+                    slow.calls.withCause(Kind.THROTTLED).lose(StoreCall::isHeadUpdate, 1, Loss.NO_EFFECT);
+                    value(slow.await(slow.send("a", 0, plain("v", 1))));
+                    Instant end = slow.env.now().plusSeconds(10);
+                    while (slow.env.now().isBefore(end)) {
+                        value(slow.await(slow.send("a", 0, plain("v", 1))));
+                    }
+                }
+                Instant sent = slow.env.now();
+                value(slow.await(slow.send("a", 0, plain("v", 1))));
+                waits.add(Duration.between(sent, slow.env.now()));
+            }
+        });
+
+        assertThat(waits.get(7)).isEqualTo(UPLOAD);
+        assertThat(waits.get(11)).as("1/16 of 15 seconds").isBetween(Duration.ofMillis(937), Duration.ofMillis(938));
     }
 
     @Test

@@ -205,6 +205,11 @@ final class ModelledCluster {
             return !waiting.isEmpty();
         }
 
+        @Override
+        public boolean takeThrottled() {
+            return false;
+        }
+
         private void flushIfDue() {
             if (due.isEmpty() || uploads == MAX_UPLOADS) {
                 return;

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka;
 
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.Tidemark;
 import io.tidemark.cluster.ServerRegistry;
@@ -49,6 +50,7 @@ import org.slf4j.LoggerFactory;
 /** Server for Kafka clients. Serves the log of a {@link Tidemark} object. */
 public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaServer.class);
+    private static final Logger HEALTH = LoggerFactory.getLogger(ClusterMembership.HEALTH_LOGGER);
 
     private static final int BROKER_ID = 1;
 
@@ -107,6 +109,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         this.writer = tidemark.newIntervalWriter(environment.schedulerOn(appenders));
         this.earlyClients = new EarlyClients(environment.clock());
         this.timer = environment.newScheduler("kafka-timer", 1);
+        timer.repeat(Duration.ofMinutes(1), this::reportStretch);
         this.groups = new EmbeddedGroupCoordinator(
                 tidemark, servers, settings, workers, timer, groupMemory, rules.map(AccessRules::plugin), environment);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(
@@ -282,7 +285,20 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         return writer.earlyRequests(cause);
     }
 
+    private void reportStretch() {
+        if (writer.stretch() > 1) {
+            // An alarm of the Terraform module counts this message.
+            HEALTH.warn("the stores throttle appends, so the commit interval is stretched");
+        }
+    }
+
     public void addMetricsTo(PrometheusRegistry registry) {
+        GaugeWithCallback.builder()
+                .name("tidemark_commit_interval_stretch_ratio")
+                .help("How many times longer than its setting the commit interval is, because the stores throttle"
+                        + " appends. From 1 to 8")
+                .callback(gauge -> gauge.call(writer.stretch()))
+                .register(registry);
         CounterWithCallback.builder()
                 .name("tidemark_produce_prompt_requests_total")
                 .help("Produce requests that did not wait for the commit interval, because their client waits for each"

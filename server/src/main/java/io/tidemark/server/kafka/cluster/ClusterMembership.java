@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * increments a counter in the table. Thread-safe.
  */
 public final class ClusterMembership implements AutoCloseable {
-    /** The logger of the line with which a server says once a minute that it is healthy. */
+    /** The logger of the lines that alarms count. A server says once a minute that it is healthy, or throttled. */
     public static final String HEALTH_LOGGER = "io.tidemark.server.health";
 
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
