@@ -1,5 +1,6 @@
 package io.tidemark.produce;
 
+import io.tidemark.produce.IntervalWriter.Sender;
 import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,10 +97,12 @@ final class ClientPace {
      *
      * @param otherAnswer when the server last answered the client's transactional id, maybe on another connection
      */
-    Arrival arrived(Instant now, boolean wantsAnswer, Optional<Instant> otherAnswer, Duration promptWindow) {
+    Arrival arrived(Instant now, Sender sender, Optional<Instant> otherAnswer, Duration promptWindow) {
         Instant since = now.minus(promptWindow);
         followsAnswer = lastAnswer.filter(at -> !at.isBefore(since)).isPresent();
-        boolean isPrompt = wantsAnswer
+        // A lane with one busy partition looks prompt, although its client streams.
+        boolean isPrompt = sender.wantsAnswer()
+                && !sender.isOnLane()
                 && unanswered == 0
                 && (followsAnswer
                         || otherAnswer.filter(at -> !at.isBefore(since)).isPresent());
@@ -109,7 +112,7 @@ final class ClientPace {
         boolean isSpaced = now.isAfter(lastArrival.plusNanos(probe.nanosBetweenRecords() / CLUMP_DENSITY));
         spacedInARow = isSpaced ? Math.min(spacedInARow + 1, SPACED_SERIES) : 0;
         lastArrival = now;
-        isNarrow &= wantsAnswer && unanswered <= FULL_WINDOW_REQUESTS;
+        isNarrow &= sender.wantsAnswer() && unanswered <= FULL_WINDOW_REQUESTS;
         int window = Math.max(unanswered, unansweredAtLastArrival);
         unansweredAtLastArrival = unanswered;
         return new Arrival(isExempt, window);
@@ -127,7 +130,7 @@ final class ClientPace {
         }
         if (!isNarrow || unanswered == FULL_WINDOW_REQUESTS) {
             fullWindowTick = probe.tick();
-            probe.setGrowsSlowly(growsSlowly());
+            probe.setGrowsSlowly(isNarrow && partitionCount() > 2 * FULL_WINDOW_REQUESTS);
         }
     }
 
@@ -139,11 +142,7 @@ final class ClientPace {
             return unanswered > 1 || lastAnswer.filter(since::isBefore).isEmpty();
         }
         // A full window hides the rest of the tick. A narrow client fills it at once with partitions that have waited.
-        return unanswered == FULL_WINDOW_REQUESTS && (spacedInARow == SPACED_SERIES || growsSlowly());
-    }
-
-    private boolean growsSlowly() {
-        return isNarrow && partitionCount() > 2 * FULL_WINDOW_REQUESTS;
+        return unanswered == FULL_WINDOW_REQUESTS && (spacedInARow == SPACED_SERIES || (isNarrow && partitionCount() >= SPACED_SERIES));
     }
 
     private void countPartition(PartitionId partition) {

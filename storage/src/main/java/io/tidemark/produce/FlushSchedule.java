@@ -112,10 +112,8 @@ final class FlushSchedule {
     /** Notes a request before it is validated. Call {@link #answered} for each. */
     Request arrived(ClientPace client, Sender sender) {
         Optional<Instant> otherAnswer = sender.transactionalId().flatMap(id -> transaction(id).lastAnswer);
-        return new Request(
-                client,
-                sender,
-                client.arrived(clock.instant(), sender.wantsAnswer(), otherAnswer, timing.promptWindow()));
+        ClientPace.Arrival arrival = client.arrived(clock.instant(), sender, otherAnswer, timing.promptWindow());
+        return new Request(client, sender, arrival, timing.hasInterval() && (!arrival.isExempt() || isStretched()));
     }
 
     /** Returns false if the request will be flushed at once, whatever it contains. */

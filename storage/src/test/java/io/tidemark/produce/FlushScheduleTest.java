@@ -249,6 +249,18 @@ final class FlushScheduleTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"100, 25", "128, 32"})
+    void idempotentLibrdkafkaWithLanesWaitsLessThanTwoIntervalsAndCostsLittleMore(int partitions, int lanes)
+            throws InterruptedException {
+        Application application =
+                streams(IDEMPOTENT_LIBRDKAFKA.withLanes(lanes), 1, partitions, SMALL_RECORD_BYTES, poisson(300));
+        forEachSetup(setup -> assertThat(setup.start(application).run(20_000).medianWaitMs())
+                .as("%s", setup)
+                .isLessThan(2 * setup.intervalMs()));
+        assertCostsAtMost(1.5, application, SeededTestRunner.size(1, 3));
+    }
+
     static List<Named<Application>> workloads() {
         return List.of(
                 named("1", streams(JAVA, 1, 6, 500, poisson(11))),

@@ -372,6 +372,17 @@ final class IntervalWriterTest {
     }
 
     @Test
+    void requestOnALaneIsNeverPrompt() throws InterruptedException {
+        IntervalWriter.Sender sender = new IntervalWriter.Sender(
+                "a", Optional.empty(), /* wantsAnswer= */ true, /* isOnLane= */ true, cause -> {});
+        server.run(() -> IntStream.range(0, 8)
+                .forEach(i -> server.await(server.writer.produce(sender, 0, () -> toPartitions(plain("v", 1), 0)))));
+
+        assertThat(server.writer.promptRequests()).isZero();
+        assertThat(server.values(0)).hasSize(8);
+    }
+
+    @Test
     void requestForAnImmediateTopicDoesNotWaitAndTakesAlongTheEarlierOnesOfItsConnection() throws InterruptedException {
         TopicPartition schemas = new TopicPartition(new TopicName("_schemas"), 0);
         server.env.create(schemas.topic(), 1);

@@ -57,9 +57,15 @@ final class ModelledCluster {
     static final class Counts {
         long records;
         double longestWaitMs;
+        private final List<Double> waitsMs = new ArrayList<>();
 
         /** The price of the writes. Only its ratio to that of an equally long run has a meaning. */
         double bill;
+
+        /** Records that the application has sent together count once. */
+        double medianWaitMs() {
+            return waitsMs.stream().sorted().skip(waitsMs.size() / 2).findFirst().orElseThrow();
+        }
     }
 
     /** One batch of a request. */
@@ -101,6 +107,7 @@ final class ModelledCluster {
 
     void acknowledged(int records, double sentAt) {
         counts.records += records;
+        counts.waitsMs.add(now - sentAt);
         counts.longestWaitMs = Math.max(counts.longestWaitMs, now - sentAt);
     }
 
@@ -130,9 +137,9 @@ final class ModelledCluster {
         private final ClientPace pace = new ClientPace(Duration.ofMillis(intervalMs));
         private final Deque<Request> unanswered = new ArrayDeque<>();
 
-        Connection(Server server, Optional<String> transactionalId) {
+        Connection(Server server, Optional<String> transactionalId, boolean isOnLane) {
             this.server = server;
-            this.sender = new IntervalWriter.Sender("", transactionalId, !holdsEverything);
+            this.sender = new IntervalWriter.Sender("", transactionalId, !holdsEverything, isOnLane, cause -> {});
         }
 
         void send(List<Batch> batches, Runnable whenAnswered) {
@@ -171,8 +178,8 @@ final class ModelledCluster {
                     }));
         }
 
-        Connection connect(Optional<String> transactionalId) {
-            return new Connection(this, transactionalId);
+        Connection connect(Optional<String> transactionalId, boolean isOnLane) {
+            return new Connection(this, transactionalId, isOnLane);
         }
 
         private void receive(Request request, List<Batch> batches) {

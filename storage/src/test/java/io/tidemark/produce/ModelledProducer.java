@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /** A Kafka client library in a {@link ModelledCluster}: it collects records, and sends them in requests. */
 final class ModelledProducer {
@@ -25,11 +26,19 @@ final class ModelledProducer {
      * @param window the most unanswered requests on a connection
      * @param hasOnePartitionInARequest such a library takes a random partition. That gives the waits of librdkafka.
      */
-    record Library(double lingerMs, int window, int batchBytes, boolean hasOnePartitionInARequest) {
+    record Library(double lingerMs, int window, int batchBytes, boolean hasOnePartitionInARequest, int lanes) {
         static final Library JAVA = new Library(5, 5, 16_384, false);
         static final Library JAVA_WITHOUT_LINGER = new Library(0, 5, 16_384, false);
         static final Library KAFKAJS = new Library(0, Integer.MAX_VALUE, MAX_REQUEST_BYTES, false);
         static final Library IDEMPOTENT_LIBRDKAFKA = new Library(5, 5, 1_000_000, true);
+
+        Library(double lingerMs, int window, int batchBytes, boolean hasOnePartitionInARequest) {
+            this(lingerMs, window, batchBytes, hasOnePartitionInARequest, 1);
+        }
+
+        Library withLanes(int count) {
+            return new Library(lingerMs, window, batchBytes, hasOnePartitionInARequest, count);
+        }
     }
 
     private final ModelledCluster cluster;
@@ -60,7 +69,10 @@ final class ModelledProducer {
         this.keys = new Random(cluster.random.nextLong());
         this.choices = new Random(cluster.random.nextLong());
         this.coordinator = cluster.servers.get(choices.nextInt(cluster.servers.size()));
-        this.brokers = cluster.servers.stream().map(Broker::new).toList();
+        this.brokers = IntStream.range(0, library.lanes())
+                .boxed()
+                .flatMap(lane -> cluster.servers.stream().map(Broker::new))
+                .toList();
     }
 
     /** @param factor how many times smaller a batch becomes */
@@ -115,7 +127,7 @@ final class ModelledProducer {
         private boolean isLingering;
 
         Broker(ModelledCluster.Server server) {
-            this.connection = server.connect(transactionalId);
+            this.connection = server.connect(transactionalId, library.lanes() > 1);
         }
 
         void linger() {

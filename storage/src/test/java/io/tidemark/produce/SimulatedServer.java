@@ -68,7 +68,7 @@ final class SimulatedServer {
                 new IntervalWriter.Sender(
                         connection,
                         request.transactionalId(),
-                        true,
+                        true, /* isOnLane= */ false,
                         cause -> earlyFlushes.add(connection + " " + cause)),
                 sizeBytes,
                 () -> request);

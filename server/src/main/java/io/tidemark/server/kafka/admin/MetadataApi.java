@@ -9,6 +9,7 @@ import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
+import io.tidemark.server.kafka.cluster.Lanes;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
@@ -55,7 +56,9 @@ public final class MetadataApi {
                                 source.permissions(), request.data().includeClusterAuthorizedOperations())
                         .ofCluster());
         List<Broker> brokers = servers.all();
-        brokers.forEach(broker -> response.brokers().add(broker.metadata()));
+        Lanes lanes = Lanes.of(source.clientId());
+        brokers.forEach(
+                broker -> lanes.of(broker).forEach(lane -> response.brokers().add(lane.metadata())));
         bootstrapBroker(brokers, source).ifPresent(broker -> response.brokers().add(broker.metadata()));
         if (request.isAllTopics()) {
             source.responseSize().allTopics(topics).stream()
@@ -77,7 +80,23 @@ public final class MetadataApi {
         response.topics().stream()
                 .filter(topic -> topic.errorCode() != Errors.TOPIC_AUTHORIZATION_FAILED.code())
                 .forEach(topic -> topic.setTopicAuthorizedOperations(operations.ofTopic(topic.name())));
+        if (lanes.wanted() > 1) {
+            response.topics().forEach(topic -> moveToLanes(topic, brokers, lanes));
+        }
         return new MetadataResponse(response, request.version());
+    }
+
+    private static void moveToLanes(MetadataResponseTopic topic, List<Broker> brokers, Lanes lanes) {
+        for (MetadataResponsePartition partition : topic.partitions()) {
+            List<Integer> replicas = partition.replicaNodes().stream()
+                    .map(id -> brokers.stream()
+                            .filter(broker -> broker.id() == id)
+                            .findFirst()
+                            .map(broker -> lanes.id(broker, partition.partitionIndex()))
+                            .orElse(id))
+                    .toList();
+            partition.setLeaderId(replicas.get(0)).setReplicaNodes(replicas).setIsrNodes(replicas);
+        }
     }
 
     /**

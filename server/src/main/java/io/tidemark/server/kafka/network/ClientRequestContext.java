@@ -4,6 +4,7 @@ import io.tidemark.api.invocation.Permissions;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.server.kafka.permission.RequestPermissions;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -30,6 +31,10 @@ public record ClientRequestContext(
         BooleanSupplier isHeartbeatOverdue) {
     public String connectionId() {
         return context.connectionId;
+    }
+
+    public Optional<String> clientId() {
+        return Optional.ofNullable(context.clientId());
     }
 
     /** Returns the checks for topics that this request creates on the side. They are those of CreateTopics. */

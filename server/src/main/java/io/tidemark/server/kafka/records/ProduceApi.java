@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.EarlyFlushCause;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.record.Bytes;
@@ -11,6 +12,8 @@ import io.tidemark.record.RecordError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.cost.EarlyClients;
+import io.tidemark.server.kafka.cluster.Broker;
+import io.tidemark.server.kafka.cluster.Lanes;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.permission.EntryPermissions;
@@ -20,9 +23,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequiredAcksException;
@@ -47,11 +50,14 @@ public final class ProduceApi {
     private final TopicNameResolver topics;
     private final IntervalWriter writer;
     private final EarlyClients earlyClients;
+    private final Supplier<Broker> self;
+    private final LaneAdvice laneAdvice = new LaneAdvice();
 
-    public ProduceApi(Tidemark tidemark, IntervalWriter writer, EarlyClients earlyClients) {
+    public ProduceApi(Tidemark tidemark, IntervalWriter writer, EarlyClients earlyClients, Supplier<Broker> self) {
         this.topics = new TopicNameResolver(tidemark.topics());
         this.writer = writer;
         this.earlyClients = earlyClients;
+        this.self = self;
     }
 
     public CompletableFuture<KafkaReply> handle(ProduceRequest request, ClientRequestContext source) {
@@ -59,19 +65,25 @@ public final class ProduceApi {
             throw new InvalidRequiredAcksException("acks is " + request.acks() + ", but must be -1, 0 or 1.");
         }
         List<ResultOrError<PartitionBatch>> checked = new ArrayList<>();
+        Lanes lanes = Lanes.of(source.clientId());
         IntervalWriter.Sender sender = new IntervalWriter.Sender(
                 source.connectionId(),
                 Optional.ofNullable(request.transactionalId()),
                 request.acks() != ACKS_NONE,
-                cause -> earlyClients.add(
-                        Objects.requireNonNullElse(source.context().clientId(), ""),
-                        source.context().clientAddress(),
-                        cause));
+                lanes.wanted() > 1 && lanes.count(self.get()) > 1,
+                cause -> flushedEarly(source, cause));
         return writer.produce(sender, sizeBytes(request), () -> {
                     checked.addAll(check(request, source.entries()));
                     return toLog(request, checked, source);
                 })
                 .thenApply(produced -> reply(request, checked.iterator(), produced.iterator()));
+    }
+
+    private void flushedEarly(ClientRequestContext source, EarlyFlushCause cause) {
+        earlyClients.add(source.clientId().orElse(""), source.context().clientAddress(), cause);
+        if (cause == EarlyFlushCause.NARROW) {
+            laneAdvice.needsMoreLanes(source.clientId(), self.get());
+        }
     }
 
     private static io.tidemark.produce.ProduceRequest toLog(

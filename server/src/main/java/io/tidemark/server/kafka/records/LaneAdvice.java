@@ -1,0 +1,38 @@
+package io.tidemark.server.kafka.records;
+
+import io.tidemark.server.kafka.cluster.Broker;
+import io.tidemark.server.kafka.cluster.Lanes;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs once for each client id that {@link Lanes} would make faster and cheaper. Thread-safe. */
+final class LaneAdvice {
+    /** Client ids can be random. So a server gives up after this many. */
+    private static final int MAX_LINES = 100;
+
+    private static final int MAX_LOGGED_CHARACTERS = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LaneAdvice.class);
+
+    // Hash codes, because an id can be large.
+    private final Set<Integer> advised = new HashSet<>();
+
+    /** Notes that a client needs early flushes, because it has too few requests in flight for its partitions. */
+    synchronized void needsMoreLanes(Optional<String> clientId, Broker server) {
+        String id = clientId.orElse("");
+        if (Lanes.of(clientId).count(server) == Lanes.MAX
+                || advised.size() >= MAX_LINES
+                || !advised.add(id.hashCode())) {
+            return;
+        }
+        LOG.warn(
+                "a client sends one partition in each request, so it waits long and causes many writes. Add lanes=N to"
+                        + " its client.id, with N a quarter of its partitions and at most {}{}, clientId={}",
+                Lanes.MAX,
+                new Lanes(2).count(server) == 1 ? ". The server must --advertise a host name for that" : "",
+                id.substring(0, Math.min(id.length(), MAX_LOGGED_CHARACTERS)).replaceAll("\\P{Print}", "?"));
+    }
+}
