@@ -48,10 +48,14 @@ final class ClientPace {
 
     private static final int SPACED_SERIES = 3;
 
+    /** A client that was flushed early gets no pause for so many ticks. It could have a backlog. */
+    private static final int TICKS_WITHOUT_PAUSE = 4;
+
     private static final int MAX_COUNTED_PARTITIONS = 2_048;
 
     private final Duration interval;
     private final SpeedProbe probe;
+    private final StreamPauses pauses;
     private final Deque<Batches> held = new ArrayDeque<>();
     private final Map<PartitionId, Long> heldBytes = new LinkedHashMap<>();
     private int unanswered;
@@ -64,6 +68,12 @@ final class ClientPace {
 
     /** Whether the client has never had several partitions in a request, nor more requests than a window. */
     private boolean isNarrow = true;
+
+    /** Whether requests have overlapped like those of a stream, since the client last had none unanswered. */
+    private boolean isStreaming;
+
+    private boolean mayEverPause = true;
+    private long firstTickWithPause;
 
     private final BitSet partitionsInCycle = new BitSet(0);
     private int partitionsInLastCycle;
@@ -89,6 +99,7 @@ final class ClientPace {
     ClientPace(Duration interval) {
         this.interval = interval;
         this.probe = new SpeedProbe(interval);
+        this.pauses = new StreamPauses(interval);
     }
 
     /**
@@ -113,6 +124,9 @@ final class ClientPace {
         spacedInARow = isSpaced ? Math.min(spacedInARow + 1, SPACED_SERIES) : 0;
         lastArrival = now;
         isNarrow &= sender.wantsAnswer() && unanswered <= FULL_WINDOW_REQUESTS;
+        // With more requests in flight, no record misses a flush. A transaction must not wait longer.
+        mayEverPause &= unanswered <= FULL_WINDOW_REQUESTS && sender.transactionalId().isEmpty();
+        pauses.requestArrived(now);
         int window = Math.max(unanswered, unansweredAtLastArrival);
         unansweredAtLastArrival = unanswered;
         return new Arrival(isExempt, window);
@@ -123,7 +137,9 @@ final class ClientPace {
         forgetFlushed();
         held.add(request);
         request.bytes().forEach((partition, bytes) -> heldBytes.merge(partition, (long) bytes, Long::sum));
-        probe.sent(now, request.records(), waits, isLikeAStream(now));
+        boolean isLikeAStream = isLikeAStream(now);
+        isStreaming = unanswered > 1 && (isStreaming || isLikeAStream);
+        probe.sent(now, request.records(), waits, isLikeAStream);
         isNarrow &= request.bytes().size() <= 1;
         if (isNarrow) {
             request.bytes().keySet().forEach(this::countPartition);
@@ -136,6 +152,9 @@ final class ClientPace {
 
     /** Callers that wait for their answers send in clumps, soon after the flush. A stream sends at any time. */
     private boolean isLikeAStream(Instant now) {
+        if (pauses.hasResumed()) {
+            return unanswered > 1 && spacedInARow > 0;
+        }
         long intervalMs = Math.max(1, interval.toMillis());
         if (2 * Math.floorMod(now.toEpochMilli(), intervalMs) >= intervalMs) {
             Instant since = now.minusMillis(intervalMs / 4);
@@ -161,6 +180,25 @@ final class ClientPace {
         lastAnswer = Optional.of(now);
         probe.answered(now, records);
         forgetFlushed();
+    }
+
+    /** Returns how long the client should send nothing after the answer that it gets now. */
+    Duration pause(Instant now, Optional<Instant> nextFlush) {
+        boolean mayPause = mayEverPause && !probe.isReleased() && probe.tick() >= firstTickWithPause;
+        if (isStreaming && mayPause && nextFlush.isPresent()) {
+            return pauses.begin(now, nextFlush.get());
+        }
+        pauses.skip();
+        return Duration.ZERO;
+    }
+
+    /** Notes that the client has sent a request that must not wait. Its next one must not wait in a pause either. */
+    void neverPause() {
+        mayEverPause = false;
+    }
+
+    void flushedEarly() {
+        firstTickWithPause = probe.tick() + TICKS_WITHOUT_PAUSE;
     }
 
     private void forgetFlushed() {

@@ -50,6 +50,7 @@ final class FlushSchedule {
 
     private final Map<EarlyFlushCause, Long> earlyRequests = new EnumMap<>(EarlyFlushCause.class);
     private boolean isIntervalRunning;
+    private Instant nextFlush = Instant.EPOCH;
     private boolean isStopping;
     private volatile double stretch = 1;
 
@@ -155,13 +156,18 @@ final class FlushSchedule {
         }
     }
 
-    void answered(Request request) {
+    /** Notes the answer to a request, and returns how long its client should then send nothing. */
+    Duration answered(Request request) {
         request.client.answered(clock.instant(), request.records);
         if (timing.hasInterval() && !isIntervalRunning && !isStopping && queue.takeThrottled()) {
             // Prompt and bulk clients alone begin no interval.
             stretch = STRETCH_AFTER_THROTTLING;
             beginInterval(nextInterval());
         }
+        Instant now = clock.instant();
+        // A flush that seems more than two intervals away shows a jump of the clock.
+        boolean isFlushNear = isIntervalRunning && !isStopping && nextFlush.isBefore(now.plusMillis(2 * stretchedMs()));
+        return request.client.pause(now, isFlushNear && nextFlush.isAfter(now) ? Optional.of(nextFlush) : Optional.empty());
     }
 
     private void flushBulk(ClientPace client) {
@@ -217,6 +223,7 @@ final class FlushSchedule {
 
     private void beginInterval(Duration length) {
         isIntervalRunning = true;
+        nextFlush = clock.instant().plus(length);
         timer.after(length, this::endInterval);
     }
 
@@ -290,6 +297,11 @@ final class FlushSchedule {
 
     void count(Request request, EarlyFlushCause cause) {
         earlyRequests.merge(cause, 1L, Long::sum);
+        if (cause == EarlyFlushCause.IMMEDIATE) {
+            request.client.neverPause();
+        } else if (cause != EarlyFlushCause.PROBE) {
+            request.client.flushedEarly();
+        }
         // A refused request has no records, and causes no write.
         if (request.records > 0) {
             request.sender.onEarlyFlush().accept(cause);

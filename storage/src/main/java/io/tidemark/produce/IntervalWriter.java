@@ -84,6 +84,7 @@ public final class IntervalWriter {
         private final List<Received> unread = new ArrayList<>();
         private long unreadBytes;
         private long gatheredGroups;
+        private Duration pause = Duration.ZERO;
 
         /** Whether a thread validates and queues the requests. Only one does, so they keep their order. */
         private boolean hasReader;
@@ -251,11 +252,19 @@ public final class IntervalWriter {
 
     private synchronized void forget(Connection connection, Received received) {
         unanswered.remove(received);
-        schedule.answered(received.scheduled());
+        connection.pause = schedule.answered(received.scheduled());
         if (connection.pace.isIdle()) {
             busy.remove(received.sender().connectionId());
             idle.put(received.sender().connectionId(), connection);
         }
+    }
+
+    /** Returns how long a connection should send nothing after the answer that it has just got. */
+    public synchronized Duration pause(String connectionId) {
+        return Optional.ofNullable(busy.get(connectionId))
+                .or(() -> idle.get(connectionId))
+                .map(connection -> connection.pause)
+                .orElse(Duration.ZERO);
     }
 
     /**

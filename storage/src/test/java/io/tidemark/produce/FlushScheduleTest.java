@@ -276,6 +276,45 @@ final class FlushScheduleTest {
         assertCostsAtMost(1.08, application, SeededTestRunner.size(1, 3));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 6, 11", "10, 24, 100", "2, 100, 500"})
+    void medianWaitOfAStreamIsBelow400MsAtAnIntervalOf500Ms(int producers, int partitions, int recordsPerSecond)
+            throws InterruptedException {
+        Application application = streams(JAVA, producers, partitions, 1_000, poisson(recordsPerSecond));
+        SeededTestRunner.forEach(1, 10, seed -> {
+            for (int servers = 1; servers <= 2; servers++) {
+                assertThat(medianWaitMs(new Setup(500, servers, seed).start(application)))
+                        .as("%d servers", servers)
+                        .isLessThan(400);
+            }
+        });
+    }
+
+    @Test
+    void clientThatResumes80MsLateGetsALongerLead() {
+        ModelledCluster cluster = new Setup(500, 1, 1).start(idle -> {});
+        ModelledProducer producer = new ModelledProducer(cluster, JAVA, 24);
+        producer.delayAfterPauses(80);
+        startStream(cluster, producer, 1_000, poisson(100), FOREVER);
+
+        assertThat(medianWaitMs(cluster)).isLessThan(400);
+    }
+
+    @Test
+    void clientWithoutALimitOfRequestsIsNotPaused() {
+        ModelledCluster cluster = new Setup(500, 1, 1).start(idle -> {});
+        ModelledProducer producer = new ModelledProducer(cluster, KAFKAJS, 24);
+        producer.delayAfterPauses(10_000);
+        startStream(cluster, producer, 1_000, poisson(100), FOREVER);
+
+        assertThat(cluster.run(20_000).longestWaitMs).isLessThan(700);
+    }
+
+    private static double medianWaitMs(ModelledCluster cluster) {
+        cluster.run(10_000);
+        return cluster.run(20_000).medianWaitMs();
+    }
+
     static List<Named<Application>> irregularClients() {
         return List.of(
                 named("timer of 100 ms", streams(JAVA, 10, 24, 1_000, timer(100, 1))),

@@ -235,6 +235,35 @@ final class IntervalWriterTest {
         assertThat(waits.get(11)).as("1/16 of 15 seconds").isBetween(Duration.ofMillis(937), Duration.ofMillis(938));
     }
 
+    @ParameterizedTest
+    @CsvSource({"500, stream, 390", "250, stream, 0", "500, immediate, 0", "500, bulk, 0", "500, caller, 0"})
+    void onlyAStreamIsPausedUntilShortlyBeforeTheNextFlush(int intervalMs, String kind, int pauseMs)
+            throws InterruptedException {
+        Duration interval = Duration.ofMillis(intervalMs);
+        SimulatedServer pausing = new SimulatedServer(2, interval);
+        TopicPartition schemas = new TopicPartition(new TopicName("_schemas"), 0);
+        pausing.env.create(schemas.topic(), 1);
+        pausing.makeCommitsImmediate(schemas.topic());
+        PartitionBatch first = switch (kind) {
+            case "immediate" -> new PartitionBatch(schemas, plain("v", 1));
+            case "bulk" -> new PartitionBatch(TopicEnvironment.partition(0), kibibytes(512));
+            default -> new PartitionBatch(TopicEnvironment.partition(0), plain("v", 1));
+        };
+        pausing.run(() -> {
+            pausing.becomeBusy();
+            var unused = pausing.send("a", new ProduceRequest(Optional.empty(), List.of(first)));
+            pausing.time.sleep(interval.dividedBy(2));
+            if (!kind.equals("caller")) {
+                var overlapped = pausing.send("a", 1, plain("v", 1));
+                pausing.time.sleep(Duration.ofMillis(10));
+                pausing.await(pausing.send("a", 1, plain("v", 1)));
+                pausing.await(overlapped);
+            }
+        });
+
+        assertThat(pausing.writer.pause("a")).isEqualTo(Duration.ofMillis(pauseMs));
+    }
+
     @Test
     void largeBatchIsFlushedEarly() throws InterruptedException {
         assertFlushedEarly(() -> send("a", 1, kibibytes(512)));

@@ -16,6 +16,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.DoubleConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -113,12 +114,13 @@ final class ModelledCluster {
 
     private static final class Request {
         private final Connection connection;
-        private final Runnable whenAnswered;
+        private final DoubleConsumer whenAnswered;
         private final FlushSchedule.Request scheduled;
         private int waiting;
         private int unfinished;
+        private double pauseMs;
 
-        Request(Connection connection, FlushSchedule.Request scheduled, int batches, Runnable whenAnswered) {
+        Request(Connection connection, FlushSchedule.Request scheduled, int batches, DoubleConsumer whenAnswered) {
             this.connection = connection;
             this.scheduled = scheduled;
             this.whenAnswered = whenAnswered;
@@ -142,7 +144,8 @@ final class ModelledCluster {
             this.sender = new IntervalWriter.Sender("", transactionalId, !holdsEverything, isOnLane, cause -> {});
         }
 
-        void send(List<Batch> batches, Runnable whenAnswered) {
+        /** @param whenAnswered gets the pause that the server asks for */
+        void send(List<Batch> batches, DoubleConsumer whenAnswered) {
             after(NETWORK_MS, () -> {
                 Request request =
                         new Request(this, server.schedule.arrived(pace, sender), batches.size(), whenAnswered);
@@ -153,7 +156,8 @@ final class ModelledCluster {
 
         private void answerInOrder() {
             while (!unanswered.isEmpty() && unanswered.getFirst().unfinished == 0) {
-                after(NETWORK_MS, unanswered.removeFirst().whenAnswered);
+                Request first = unanswered.removeFirst();
+                after(NETWORK_MS, () -> first.whenAnswered.accept(first.pauseMs));
             }
         }
     }
@@ -242,7 +246,8 @@ final class ModelledCluster {
 
         private void finish(Queued queued) {
             if (--queued.request().unfinished == 0) {
-                schedule.answered(queued.request().scheduled);
+                Duration pause = schedule.answered(queued.request().scheduled);
+                queued.request().pauseMs = holdsEverything ? 0 : (double) pause.toMillis();
                 queued.request().connection.answerInOrder();
             }
         }

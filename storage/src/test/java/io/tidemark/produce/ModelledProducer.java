@@ -51,6 +51,7 @@ final class ModelledProducer {
     private final List<Broker> brokers;
     private final Set<PartitionId> inTransaction = new HashSet<>();
     private double compression = 1;
+    private double delayAfterPauseMs;
     private int unacknowledged;
     private Runnable whenFlushed = () -> {};
 
@@ -78,6 +79,11 @@ final class ModelledProducer {
     /** @param factor how many times smaller a batch becomes */
     void compressBy(double factor) {
         compression = factor;
+    }
+
+    /** Lets the client resume so much too late after each pause, as if it were far away. */
+    void delayAfterPauses(double ms) {
+        delayAfterPauseMs = ms;
     }
 
     /** Sends a record with a random key. */
@@ -125,6 +131,7 @@ final class ModelledProducer {
         private final Map<PartitionId, Deque<Records>> unsent = new LinkedHashMap<>();
         private int inFlight;
         private boolean isLingering;
+        private double pauseEnd;
 
         Broker(ModelledCluster.Server server) {
             this.connection = server.connect(transactionalId, library.lanes() > 1);
@@ -141,7 +148,7 @@ final class ModelledProducer {
         }
 
         private void drain() {
-            while (!unsent.isEmpty() && inFlight < library.window()) {
+            while (!unsent.isEmpty() && inFlight < library.window() && cluster.now() >= pauseEnd) {
                 sendRequest();
             }
         }
@@ -159,7 +166,7 @@ final class ModelledProducer {
                 requestBytes += batches.get(i).storedBytes();
             }
             inFlight++;
-            connection.send(batches, () -> answered(taken));
+            connection.send(batches, pauseMs -> answered(taken, pauseMs));
         }
 
         private ModelledCluster.Batch takeBatch(PartitionId partition, List<Records> taken) {
@@ -178,7 +185,12 @@ final class ModelledProducer {
                     partition, count, BATCH_HEADER_BYTES + bytes, BATCH_HEADER_BYTES + (int) (bytes / compression));
         }
 
-        private void answered(List<Records> taken) {
+        private void answered(List<Records> taken, double pauseMs) {
+            // librdkafka ignores pauses.
+            if (pauseMs > 0 && !library.hasOnePartitionInARequest()) {
+                pauseEnd = Math.max(pauseEnd, cluster.now() + (pauseMs + delayAfterPauseMs));
+                cluster.after(pauseMs + delayAfterPauseMs, this::drain);
+            }
             inFlight--;
             unacknowledged -= taken.size();
             if (!isLingering) {

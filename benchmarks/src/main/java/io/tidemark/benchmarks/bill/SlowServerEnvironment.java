@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import org.apache.kafka.common.utils.Time;
 
-/** A server's environment whose flush timers run in slow motion, like the clock of its log. All else is real. */
+/** A server's environment whose flush timers and pauses run in slow motion, like the clock of its log. All else is real. */
 final class SlowServerEnvironment implements ServerEnvironment {
     private final ServerEnvironment real = SystemEnvironment.create();
     private final SlowMotion time;
@@ -34,6 +34,11 @@ final class SlowServerEnvironment implements ServerEnvironment {
                 scheduler.schedule(time.real(delay), task);
             }
         };
+    }
+
+    @Override
+    public Duration forClient(Duration duration) {
+        return time.real(duration);
     }
 
     @Override

@@ -34,6 +34,11 @@ public interface ServerEnvironment {
         storage().sleeper().sleep(duration);
     }
 
+    /** Returns how long a time on the log's clock lasts for a client. Only a simulation with real clients changes it. */
+    default Duration forClient(Duration duration) {
+        return duration;
+    }
+
     /** Completes the future with the value, unless it is complete before the timeout. Returns the same future. */
     <T> CompletableFuture<T> completeOnTimeout(CompletableFuture<T> future, T value, Duration timeout);
 

@@ -134,6 +134,24 @@ final class CommitIntervalIT {
     }
 
     @Test
+    void streamingJavaProducerIsPausedAndLosesNothing() throws Exception {
+        try (TestServer server = start(Duration.ofMillis(300));
+                KafkaProducer<String, String> producer = server.producer(Map.of())) {
+            AtomicInteger sent = new AtomicInteger();
+
+            ConditionWaiter.holds("the producer reports a pause", () -> {
+                var unused = producer.send(new ProducerRecord<>(TOPIC, "v" + sent.incrementAndGet()));
+                return producer.metrics().entrySet().stream()
+                        .anyMatch(metric -> metric.getKey().name().equals("produce-throttle-time-max")
+                                && (double) metric.getValue().metricValue() > 0);
+            });
+
+            assertThat(producer.send(new ProducerRecord<>(TOPIC, "last")).get().offset())
+                    .isEqualTo(sent.get());
+        }
+    }
+
+    @Test
     void transactionsAreReadOnceTheirWaitingMarkersAreWritten() throws Exception {
         try (TestServer server = start(Duration.ofMillis(100));
                 KafkaProducer<String, String> producer = server.producer(Map.of("transactional.id", "t"));

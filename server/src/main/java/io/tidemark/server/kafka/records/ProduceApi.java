@@ -17,6 +17,7 @@ import io.tidemark.server.kafka.cluster.Lanes;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.permission.EntryPermissions;
+import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.nio.ByteBuffer;
@@ -47,17 +48,22 @@ public final class ProduceApi {
     private static final int ACKS_ALL = -1;
     private static final short VERSION_WITH_ABORTABLE = 11;
 
+    /** From this version on, a client sends nothing for the throttle time of an answer (KIP-219). */
+    private static final short VERSION_WITH_PAUSES = 6;
+
     private final TopicNameResolver topics;
     private final IntervalWriter writer;
     private final EarlyClients earlyClients;
     private final Supplier<Broker> self;
+    private final ServerEnvironment environment;
     private final LaneAdvice laneAdvice = new LaneAdvice();
 
-    public ProduceApi(Tidemark tidemark, IntervalWriter writer, EarlyClients earlyClients, Supplier<Broker> self) {
+    public ProduceApi(Tidemark tidemark, IntervalWriter writer, EarlyClients earlyClients, Supplier<Broker> self, ServerEnvironment environment) {
         this.topics = new TopicNameResolver(tidemark.topics());
         this.writer = writer;
         this.earlyClients = earlyClients;
         this.self = self;
+        this.environment = environment;
     }
 
     public CompletableFuture<KafkaReply> handle(ProduceRequest request, ClientRequestContext source) {
@@ -76,7 +82,13 @@ public final class ProduceApi {
                     checked.addAll(check(request, source.entries()));
                     return toLog(request, checked, source);
                 })
-                .thenApply(produced -> reply(request, checked.iterator(), produced.iterator()));
+                .thenApply(produced -> reply(request, checked.iterator(), produced.iterator(), pauseMs(request, source)));
+    }
+
+    private int pauseMs(ProduceRequest request, ClientRequestContext source) {
+        return request.version() < VERSION_WITH_PAUSES
+                ? 0
+                : (int) environment.forClient(writer.pause(source.connectionId())).toMillis();
     }
 
     private void flushedEarly(ClientRequestContext source, EarlyFlushCause cause) {
@@ -139,8 +151,9 @@ public final class ProduceApi {
     private static KafkaReply reply(
             ProduceRequest request,
             Iterator<ResultOrError<PartitionBatch>> batches,
-            Iterator<ResultOrError<BatchAppendResult>> produced) {
-        ProduceResponseData response = new ProduceResponseData();
+            Iterator<ResultOrError<BatchAppendResult>> produced,
+            int pauseMs) {
+        ProduceResponseData response = new ProduceResponseData().setThrottleTimeMs(pauseMs);
         boolean hasErrors = false;
         for (TopicProduceData topic : request.data().topicData()) {
             TopicProduceResponse appended =
