@@ -43,3 +43,36 @@ resource "aws_cloudwatch_metric_alarm" "no_healthy_server" {
   # Otherwise it would fire while the first servers start.
   depends_on = [aws_ecs_service.server, aws_cloudwatch_log_metric_filter.server_healthy]
 }
+
+# A server logs this line once a minute while its metric tidemark_commit_interval_stretch_ratio is above 1.
+resource "aws_cloudwatch_log_metric_filter" "server_throttled" {
+  count = local.with_server_alarm ? 1 : 0
+
+  name           = "${local.server_name}-throttled"
+  log_group_name = aws_cloudwatch_log_group.server[0].name
+  pattern        = "{ $.message = \"the stores throttle appends, so the commit interval is stretched\" }"
+
+  metric_transformation {
+    namespace = local.healthy_metric.namespace
+    name      = "${local.server_name}-throttled"
+    value     = "1"
+  }
+}
+
+resource "aws_cloudwatch_metric_alarm" "throttled_appends" {
+  count = local.with_server_alarm ? 1 : 0
+
+  alarm_name          = "${var.name}-throttled-appends"
+  alarm_description   = "For fifteen minutes, the stores have throttled appends, and Kafka producers wait longer"
+  namespace           = local.healthy_metric.namespace
+  metric_name         = aws_cloudwatch_log_metric_filter.server_throttled[0].metric_transformation[0].name
+  statistic           = "Sum"
+  period              = 300
+  evaluation_periods  = 3
+  threshold           = 1
+  comparison_operator = "GreaterThanOrEqualToThreshold"
+  treat_missing_data  = "notBreaching"
+  alarm_actions       = var.alarm_topic_arns
+  ok_actions          = var.alarm_topic_arns
+  tags                = local.tags
+}

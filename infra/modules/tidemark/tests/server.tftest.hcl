@@ -93,6 +93,15 @@ run "defaults" {
 
   assert {
     condition = (
+      aws_cloudwatch_metric_alarm.throttled_appends[0].treat_missing_data == "notBreaching"
+      && aws_cloudwatch_metric_alarm.throttled_appends[0].metric_name
+      == aws_cloudwatch_log_metric_filter.server_throttled[0].metric_transformation[0].name
+    )
+    error_message = "The alarm for throttled appends must count the server's log lines, and be quiet without them."
+  }
+
+  assert {
+    condition = (
       output.server_url == "https://kafka.tidemark.internal:8080"
       && alltrue([for text in output.server_client_settings : startswith(text, "bootstrap.servers=kafka.tidemark.internal:9092\n")])
     )
