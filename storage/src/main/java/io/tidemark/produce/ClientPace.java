@@ -43,10 +43,15 @@ final class ClientPace {
     /** A narrow client gets enough answers to send a batch for each of its partitions in this time. */
     private static final Duration NARROW_ROUND = Duration.ofMillis(1_250);
 
-    /** Requests are <i>spaced</i> unless they follow each other this many times faster than the client's records. */
-    private static final int CLUMP_DENSITY = 16;
+    // As parts of the mean time between the client's records.
+    private static final double LEAST_SPACE_OF_FIRST_RECORD = 1.0 / 16;
+    private static final double LEAST_SPACE_OF_LATER_RECORD = 0.5;
 
-    private static final int SPACED_SERIES = 3;
+    /** The first request of a window brings what the client has collected. All others must be spaced. */
+    private static final int SPACED_SERIES = FULL_WINDOW_REQUESTS - 1;
+
+    /** With a short interval, callers can need more than half of it for an upload and their work. */
+    private static final long MAX_ROUND_TRIP_MS = 150;
 
     /** A client that was flushed early gets no pause for so many ticks. It could have a backlog. */
     private static final int TICKS_WITHOUT_PAUSE = 4;
@@ -64,6 +69,7 @@ final class ClientPace {
     private boolean followsAnswer;
     private Instant lastArrival = Instant.EPOCH;
     private int spacedInARow;
+    private boolean followsFullBatch;
     private Optional<Instant> lastAnswer = Optional.empty();
 
     /** Whether the client has never had several partitions in a request, nor more requests than a window. */
@@ -120,9 +126,6 @@ final class ClientPace {
         boolean isExempt = isPrompt && promptInARow == PROMPT_SERIES;
         promptInARow = isPrompt ? Math.min(promptInARow + 1, PROMPT_SERIES) : 0;
         unanswered++;
-        boolean isSpaced = now.isAfter(lastArrival.plusNanos(probe.nanosBetweenRecords() / CLUMP_DENSITY));
-        spacedInARow = isSpaced ? Math.min(spacedInARow + 1, SPACED_SERIES) : 0;
-        lastArrival = now;
         isNarrow &= sender.wantsAnswer() && unanswered <= FULL_WINDOW_REQUESTS;
         // With more requests in flight, no record misses a flush. A transaction must not wait longer.
         mayEverPause &= unanswered <= FULL_WINDOW_REQUESTS && sender.transactionalId().isEmpty();
@@ -137,6 +140,11 @@ final class ClientPace {
         forgetFlushed();
         held.add(request);
         request.bytes().forEach((partition, bytes) -> heldBytes.merge(partition, (long) bytes, Long::sum));
+        // After a full batch, the next request brings the rest of what a stream has collected.
+        boolean isSpaced = followsFullBatch || isSpaced(now, request.records());
+        spacedInARow = isSpaced ? Math.min(spacedInARow + 1, SPACED_SERIES) : 0;
+        followsFullBatch = request.bytes().values().stream().anyMatch(bytes -> bytes >= FULL_BATCH_BYTES);
+        lastArrival = now;
         boolean isLikeAStream = isLikeAStream(now);
         isStreaming = unanswered > 1 && (isStreaming || isLikeAStream);
         probe.sent(now, request.records(), waits, isLikeAStream);
@@ -150,18 +158,25 @@ final class ClientPace {
         }
     }
 
+    /** Returns whether a stream could have made these records since the last request. Its first one can come early. */
+    private boolean isSpaced(Instant now, long records) {
+        double share = LEAST_SPACE_OF_FIRST_RECORD + LEAST_SPACE_OF_LATER_RECORD * (double) (records - 1);
+        return now.isAfter(lastArrival.plusNanos((long) (share * (double) probe.nanosBetweenRecords())));
+    }
+
     /** Callers that wait for their answers send in clumps, soon after the flush. A stream sends at any time. */
     private boolean isLikeAStream(Instant now) {
         if (pauses.hasResumed()) {
             return unanswered > 1 && spacedInARow > 0;
         }
         long intervalMs = Math.max(1, interval.toMillis());
-        if (2 * Math.floorMod(now.toEpochMilli(), intervalMs) >= intervalMs) {
+        long lateMs = Math.max(intervalMs / 2, Math.min(MAX_ROUND_TRIP_MS, intervalMs * 3 / 5));
+        if (Math.floorMod(now.toEpochMilli(), intervalMs) >= lateMs) {
             Instant since = now.minusMillis(intervalMs / 4);
-            return unanswered > 1 || lastAnswer.filter(since::isBefore).isEmpty();
+            return lastAnswer.filter(since::isBefore).isEmpty();
         }
         // A full window hides the rest of the tick. A narrow client fills it at once with partitions that have waited.
-        return unanswered == FULL_WINDOW_REQUESTS && (spacedInARow == SPACED_SERIES || (isNarrow && partitionCount() >= SPACED_SERIES));
+        return unanswered == FULL_WINDOW_REQUESTS && (spacedInARow == SPACED_SERIES || (isNarrow && partitionCount() > 1));
     }
 
     private void countPartition(PartitionId partition) {
