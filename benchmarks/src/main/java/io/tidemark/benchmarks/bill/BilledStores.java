@@ -12,6 +12,9 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
@@ -23,9 +26,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Stores in memory that answer as slowly as AWS, and add the price of each request to its cause. Thread-safe. */
@@ -54,8 +56,12 @@ final class BilledStores implements AutoCloseable {
     private final ItemStore meteredItems = new MeteredItemStore(store.items(), meter);
     private final ObjectStore meteredObjects = new MeteredObjectStore(store.objects(), meter);
     private final Map<Cause, Price> dollars = new EnumMap<>(Cause.class);
-    private final Semaphore uploadsBegun = new Semaphore(0);
     private volatile Phase phase = Phase.TRAFFIC;
+
+    // Guarded by this.
+    private OptionalDouble unitsPerSecond = OptionalDouble.empty();
+    private double unitsLeft;
+    private long refillNanos;
 
     enum Phase {
         TRAFFIC,
@@ -86,10 +92,34 @@ final class BilledStores implements AutoCloseable {
         return taken;
     }
 
-    /** Waits until an upload to S3 begins, but not longer than {@code max}. */
-    void awaitUpload(Duration max) throws InterruptedException {
-        uploadsBegun.drainPermits();
-        boolean unused = uploadsBegun.tryAcquire(time.real(max).toNanos(), TimeUnit.NANOSECONDS);
+    synchronized long writeUnits() {
+        return meter.reading().itemWrites().writeUnits();
+    }
+
+    /** Throttles writes to the table above this rate. Unlike DynamoDB, it saves unused units for only one second. */
+    synchronized void limitWriteUnits(OptionalDouble perSecond) {
+        unitsPerSecond = perSecond;
+        unitsLeft = perSecond.orElse(0);
+        refillNanos = time.nanos();
+    }
+
+    private <T> T write(Cause cause, Supplier<T> request) {
+        return call(cause, ITEM, () -> {
+            unitsPerSecond.ifPresent(this::checkUnitsLeft);
+            long before = writeUnits();
+            T result = request.get();
+            unitsLeft -= (double) (writeUnits() - before);
+            return result;
+        });
+    }
+
+    private void checkUnitsLeft(double perSecond) {
+        long now = time.nanos();
+        unitsLeft = Math.min(perSecond, unitsLeft + perSecond * (double) (now - refillNanos) / 1e9);
+        refillNanos = now;
+        if (unitsLeft < 1) {
+            throw new StoreUnavailableException(Effect.NONE, Kind.THROTTLED, "the table has no write units left");
+        }
     }
 
     private <T> T call(Cause cause, Duration delay, Supplier<T> request) {
@@ -189,24 +219,23 @@ final class BilledStores implements AutoCloseable {
         public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
             // A merge puts one index entry for each segment.
             Cause cause = phase == Phase.MERGE ? Cause.MERGED_PARTITIONS : cause(key, true);
-            return call(cause, ITEM, () -> meteredItems.put(key, item, conditions));
+            return write(cause, () -> meteredItems.put(key, item, conditions));
         }
 
         @Override
         public ConditionalWriteResult<Item> delete(ItemKey key, List<ItemCondition> conditions) {
-            return call(cause(key, true), ITEM, () -> meteredItems.delete(key, conditions));
+            return write(cause(key, true), () -> meteredItems.delete(key, conditions));
         }
 
         @Override
         public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
-            return call(cause(key, update), ITEM, () -> meteredItems.update(key, update));
+            return write(cause(key, update), () -> meteredItems.update(key, update));
         }
     }
 
     private final class Bucket implements ObjectStore {
         @Override
         public boolean putIfAbsent(String key, Bytes content) {
-            uploadsBegun.release();
             return call(cause(Cause.UPLOADS, false), OBJECT_PUT, () -> meteredObjects.putIfAbsent(key, content));
         }
 

@@ -1,21 +1,27 @@
 package io.tidemark.benchmarks.bill;
 
-import io.tidemark.benchmarks.bill.Workload.Sender;
-import java.io.BufferedReader;
+import io.tidemark.benchmarks.bill.Workload.Arrivals;
+import io.tidemark.benchmarks.bill.Workload.Backlog;
+import io.tidemark.benchmarks.bill.Workload.Callers;
+import io.tidemark.benchmarks.bill.Workload.Commits;
+import io.tidemark.benchmarks.bill.Workload.Library;
+import io.tidemark.benchmarks.bill.Workload.Lists;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -47,12 +53,17 @@ final class Clients {
 
     private static final Duration TRANSACTION = Duration.ofMillis(100);
     private static final Duration WORK = Duration.ofMillis(30);
+    private static final Duration SHORT_CONNECTION = Duration.ofSeconds(10);
+    private static final Duration TIMER = Duration.ofSeconds(1);
+    private static final double BURST_SECONDS = 1;
+    private static final double BURST_PAUSE_SECONDS = 3;
     private static final int LIST_RECORDS = 1_000;
     private static final int KEY_BYTES = 8;
 
     /** The backlog of a bulk producer: enough for many full requests, and sent in a moment at the end of the run. */
     private static final int BULK_BUFFER_BYTES = 512 << 10;
 
+    private final Setup setup;
     private final Workload workload;
     private final String address;
     private final SlowMotion time;
@@ -61,7 +72,7 @@ final class Clients {
     private final List<Thread> producers = new ArrayList<>();
     private final List<Thread> consumers = new ArrayList<>();
     private final Map<Integer, Integer> assignedPartitions = new ConcurrentHashMap<>();
-    private volatile boolean isProducing = true;
+    private volatile boolean isProducing;
     private volatile boolean isConsuming = true;
 
     @FunctionalInterface
@@ -69,8 +80,9 @@ final class Clients {
         void run() throws ExecutionException, InterruptedException, IOException;
     }
 
-    Clients(Workload workload, String address, SlowMotion time, Tally tally) {
-        this.workload = workload;
+    Clients(Setup setup, String address, SlowMotion time, Tally tally) {
+        this.setup = setup;
+        this.workload = setup.workload();
         this.address = address;
         this.time = time;
         this.tally = tally;
@@ -97,11 +109,12 @@ final class Clients {
     }
 
     void startProducers() {
-        if (workload.sender() == Sender.LIBRDKAFKA || workload.sender() == Sender.IDEMPOTENT_LIBRDKAFKA) {
-            producers.add(start(this::runLibrdkafka));
+        isProducing = true;
+        if (workload.library() != Library.JAVA) {
+            producers.add(start(() -> new ScriptProducers(setup, time, tally).run(address, () -> isProducing)));
             return;
         }
-        for (int i = 0; i < (workload.sender() == Sender.SHARING ? 1 : workload.producers()); i++) {
+        for (int i = 0; i < workload.producers(); i++) {
             int number = i;
             producers.add(start(() -> produce(number)));
         }
@@ -145,7 +158,7 @@ final class Clients {
         Map<String, Object> config = config(CONSUMER_TIMERS);
         config.put("group.id", group);
         config.put("auto.offset.reset", "earliest");
-        if (workload.sender() == Sender.TRANSACTIONS) {
+        if (workload.has(Arrivals.TRANSACTIONS)) {
             config.put("isolation.level", "read_committed");
         }
         return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
@@ -154,7 +167,7 @@ final class Clients {
     private void consume(int number) {
         try (KafkaConsumer<byte[], byte[]> consumer =
                 consumer("group-" + number / workload.readers().members())) {
-            consumer.subscribe(List.of(TOPIC));
+            consumer.subscribe(List.of(TOPIC), new RebalanceGuard());
             while (isConsuming) {
                 tally.consumed(consumer.poll(Duration.ofMillis(500)).count());
                 assignedPartitions.put(number, consumer.assignment().size());
@@ -162,73 +175,128 @@ final class Clients {
         }
     }
 
-    private void produce(int number) throws ExecutionException, InterruptedException {
-        Map<String, Object> config = config(PRODUCER_TIMERS);
-        switch (workload.sender()) {
-            case TRANSACTIONS, COMMITTING_EACH -> config.put("transactional.id", "producer-" + number);
-            case BULK -> config.put("buffer.memory", BULK_BUFFER_BYTES);
-            case BULK_GZIP -> config.putAll(Map.of("buffer.memory", BULK_BUFFER_BYTES, "compression.type", "gzip"));
-            case BULK_ONE_IN_FLIGHT ->
-                config.putAll(Map.of("buffer.memory", BULK_BUFFER_BYTES, "max.in.flight.requests.per.connection", 1));
-            default -> {}
-        }
-        try (KafkaProducer<byte[], byte[]> producer =
-                new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
-            producer.partitionsFor(TOPIC);
-            if (config.containsKey("transactional.id")) {
-                producer.initTransactions();
+    /** Fails the run if a group does not stay as it is. */
+    private final class RebalanceGuard implements ConsumerRebalanceListener {
+        @Override
+        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+            if (isProducing) {
+                tally.failed(new IllegalStateException("a consumer has lost the partitions " + partitions));
             }
-            List<Thread> sharing = IntStream.range(1, workload.sender() == Sender.SHARING ? workload.producers() : 1)
-                    .mapToObj(thread -> start(() -> new JavaProducer(producer, thread).run()))
-                    .toList();
-            new JavaProducer(producer, number).run();
-            for (Thread thread : sharing) {
-                thread.join();
+        }
+
+        @Override
+        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
+    }
+
+    private void produce(int number) throws ExecutionException, InterruptedException {
+        if (workload.has(Arrivals.SHORT_CONNECTIONS)) {
+            time.sleep(SHORT_CONNECTION.multipliedBy(number).dividedBy(workload.producers()));
+        }
+        for (int seed = number; isProducing; seed += workload.producers()) {
+            try (KafkaProducer<byte[], byte[]> producer = connect(number)) {
+                JavaProducer first = new JavaProducer(producer, seed);
+                first.stream(setup.earlierRate(), setup.earlierStream());
+                List<Thread> sharing = IntStream.range(
+                                1, workload.habit() instanceof Callers callers ? callers.threads() : 1)
+                        .mapToObj(thread -> start(() -> new JavaProducer(producer, thread).run()))
+                        .toList();
+                first.run();
+                for (Thread thread : sharing) {
+                    thread.join();
+                }
             }
         }
     }
 
-    /** The loop of one producer. */
+    private KafkaProducer<byte[], byte[]> connect(int number) {
+        Map<String, Object> config = config(PRODUCER_TIMERS);
+        if (workload.has(Arrivals.TRANSACTIONS) || workload.habit() instanceof Commits) {
+            config.put("transactional.id", "producer-" + number);
+        }
+        if (workload.habit() instanceof Backlog backlog) {
+            config.put("buffer.memory", BULK_BUFFER_BYTES);
+            config.put("compression.type", backlog.codec());
+            config.put("max.in.flight.requests.per.connection", backlog.requestsInFlight());
+        }
+        if (!setup.wantsAnswers()) {
+            config.put("acks", "0");
+        }
+        KafkaProducer<byte[], byte[]> producer =
+                new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+        producer.partitionsFor(TOPIC);
+        if (config.containsKey("transactional.id")) {
+            producer.initTransactions();
+        }
+        return producer;
+    }
+
+    /** The loop of one thread. */
     private final class JavaProducer {
         private final KafkaProducer<byte[], byte[]> producer;
         private final int number;
         private final Random random;
+        private final double rate = (double) workload.rate() / workload.producers();
         private long nextArrivalNanos = time.nanos();
 
         JavaProducer(KafkaProducer<byte[], byte[]> producer, int number) {
             this.producer = producer;
             this.number = number;
-            this.random = new Random(number);
+            // Neighbouring seeds would begin with similar numbers.
+            this.random = new Random(new SplittableRandom(number).nextLong());
         }
 
+        /** Returns when the producers stop, or when a short connection ends. */
         void run() throws ExecutionException, InterruptedException {
-            if (workload.sender() == Sender.TRANSACTIONS) {
+            if (workload.has(Arrivals.SHORT_CONNECTIONS)) {
+                stream(rate, SHORT_CONNECTION);
+            } else if (workload.has(Arrivals.TRANSACTIONS)) {
                 runTransactions();
-            }
-            while (isProducing) {
-                switch (workload.sender()) {
-                    case WAITING, SHARING -> send().get();
-                    case WAITING_AND_WORKING -> {
-                        send().get();
-                        time.sleep(WORK);
-                    }
-                    case LISTS -> {
-                        for (Future<RecordMetadata> answer :
-                                Stream.generate(this::send).limit(LIST_RECORDS).toList()) {
-                            answer.get();
-                        }
-                    }
-                    case BULK, BULK_GZIP, BULK_ONE_IN_FLIGHT -> {
-                        Future<?> unused = send(new ProducerRecord<>(TOPIC, value));
-                    }
-                    case COMMITTING_EACH -> {
-                        producer.beginTransaction();
-                        Future<?> unused = send();
-                        producer.commitTransaction();
-                    }
-                    default -> sendNextArrival();
+            } else {
+                nextArrivalNanos += workload.isIrregular() ? random.nextLong(TIMER.toNanos()) : 0;
+                for (long step = 1; isProducing; step++) {
+                    sendNext(step);
                 }
             }
+        }
+
+        void stream(double recordsPerSecond, Duration length) {
+            long endNanos = nextArrivalNanos + length.toNanos();
+            while (isProducing && nextArrivalNanos < endNanos) {
+                sendNextArrival(recordsPerSecond);
+            }
+        }
+
+        private void sendNext(long step) throws ExecutionException, InterruptedException {
+            if (workload.habit() instanceof Callers callers) {
+                send().get();
+                if (callers.workEvery() > 0 && step % callers.workEvery() == 0) {
+                    time.sleep(WORK);
+                }
+            } else if (workload.habit() instanceof Lists) {
+                for (Future<RecordMetadata> answer :
+                        Stream.generate(this::send).limit(LIST_RECORDS).toList()) {
+                    answer.get();
+                }
+            } else if (workload.habit() instanceof Backlog) {
+                Future<?> unused = send(new ProducerRecord<>(TOPIC, value));
+            } else if (workload.habit() instanceof Commits) {
+                producer.beginTransaction();
+                Future<?> unused = send();
+                producer.commitTransaction();
+            } else if (workload.has(Arrivals.TIMER)) {
+                time.sleepUntil(nextArrivalNanos);
+                Future<?> unused = send();
+                nextArrivalNanos += step % Math.round(rate) == 0 ? TIMER.toNanos() : 0;
+            } else if (workload.has(Arrivals.BURSTS)) {
+                stream(rate * (BURST_SECONDS + BURST_PAUSE_SECONDS) / BURST_SECONDS, randomTime(BURST_SECONDS));
+                nextArrivalNanos += randomTime(BURST_PAUSE_SECONDS).toNanos();
+            } else {
+                sendNextArrival(rate);
+            }
+        }
+
+        private Duration randomTime(double meanSeconds) {
+            return Duration.ofNanos((long) (random.nextExponential() * meanSeconds * 1e9));
         }
 
         /** Records that arrive during a commit are sent at the start of the next transaction. */
@@ -241,7 +309,7 @@ final class Clients {
                 producer.beginTransaction();
                 long endNanos = time.nanos() + TRANSACTION.toNanos();
                 while (nextArrivalNanos < endNanos) {
-                    sendNextArrival();
+                    sendNextArrival(rate);
                 }
                 time.sleepUntil(endNanos);
                 producer.sendOffsetsToTransaction(
@@ -250,10 +318,10 @@ final class Clients {
             }
         }
 
-        private void sendNextArrival() {
+        private void sendNextArrival(double recordsPerSecond) {
             time.sleepUntil(nextArrivalNanos);
             Future<?> unused = send();
-            nextArrivalNanos += (long) (random.nextExponential() * 1e9 * workload.producers() / workload.rate());
+            nextArrivalNanos += randomTime(1 / recordsPerSecond).toNanos();
         }
 
         private Future<RecordMetadata> send() {
@@ -272,45 +340,6 @@ final class Clients {
                     tally.failed(failure);
                 }
             });
-        }
-    }
-
-    private void runLibrdkafka() throws IOException, InterruptedException {
-        Process python = new ProcessBuilder(
-                        System.getenv().getOrDefault("TIDEMARK_PYTHON", "/usr/bin/python3"),
-                        "benchmarks/librdkafka-producers.py",
-                        address,
-                        TOPIC,
-                        "--producers=" + workload.producers(),
-                        "--rate=" + workload.rate(),
-                        "--record-bytes=" + workload.recordBytes(),
-                        "--slow-motion=" + time.factor(),
-                        workload.sender() == Sender.IDEMPOTENT_LIBRDKAFKA ? "--idempotent" : "--no-idempotent")
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try (BufferedReader lines = python.inputReader(StandardCharsets.UTF_8)) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                count(line.split(" ", 2));
-                if (!isProducing) {
-                    python.getOutputStream().close();
-                }
-            }
-            if (python.waitFor() != 0) {
-                throw new IOException("librdkafka-producers.py has failed. It needs python3-confluent-kafka.");
-            }
-        } finally {
-            python.destroy();
-        }
-    }
-
-    private void count(String[] event) throws IOException {
-        switch (event[0]) {
-            case "sent" -> {
-                tally.sent();
-                time.wokeLate(Long.parseLong(event[1]));
-            }
-            case "acknowledged" -> tally.acknowledged(Long.parseLong(event[1]));
-            default -> throw new IOException(String.join(" ", event));
         }
     }
 }

@@ -74,10 +74,19 @@ final class SlowMotion implements InstantSource {
         return lateNanos.sumThenReset() / 1e6 / Math.max(1, waits.sumThenReset());
     }
 
+    void sleepUntil(Instant wake) {
+        sleepUntil(Duration.between(start, wake).toNanos());
+    }
+
+    /** Moves the clock forward. A thread that sleeps meanwhile wakes up late. */
+    synchronized void jump(Duration time) {
+        skipped = skipped.plus(time);
+    }
+
     /** Moves the clock forward. From now on, each sleep does so too, and returns at once. */
     synchronized void skip(Duration time) {
         skipsWaits = true;
-        skipped = skipped.plus(time);
+        jump(time);
     }
 
     boolean skipsWaits() {

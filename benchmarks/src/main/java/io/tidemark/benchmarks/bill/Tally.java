@@ -10,10 +10,14 @@ final class Tally {
     private long sent;
     private long acknowledged;
     private long consumed;
+    private long longestNanos;
     private Optional<Throwable> failure = Optional.empty();
 
     /** @param consumed the sum over all groups */
     record Counts(long sent, long acknowledged, long consumed) {}
+
+    /** @param longestMs of the whole run */
+    record Waits(double medianMs, double longestMs) {}
 
     synchronized void sent() {
         sent++;
@@ -21,6 +25,7 @@ final class Tally {
 
     synchronized void acknowledged(long afterNanos) {
         acknowledged++;
+        longestNanos = Math.max(longestNanos, afterNanos);
         acknowledgementNanos.add(afterNanos);
     }
 
@@ -40,10 +45,10 @@ final class Tally {
         return new Counts(sent, acknowledged, consumed);
     }
 
-    /** Returns the median time to the acknowledgements since the last call; 0 if there were none. */
-    synchronized double takeMedianMs() {
+    /** Returns the times to the acknowledgements since the last call; 0 if there were none. */
+    synchronized Waits takeWaits() {
         List<Long> sorted = acknowledgementNanos.stream().sorted().toList();
         acknowledgementNanos.clear();
-        return sorted.isEmpty() ? 0 : sorted.get(sorted.size() / 2) / 1e6;
+        return new Waits(sorted.isEmpty() ? 0 : sorted.get(sorted.size() / 2) / 1e6, longestNanos / 1e6);
     }
 }

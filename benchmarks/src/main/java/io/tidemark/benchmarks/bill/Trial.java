@@ -6,6 +6,8 @@ import io.tidemark.TidemarkSettings;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.benchmarks.bill.BilledStores.Phase;
 import io.tidemark.benchmarks.bill.Tally.Counts;
+import io.tidemark.benchmarks.bill.Workload.Arrivals;
+import io.tidemark.benchmarks.bill.Workload.Library;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
@@ -19,14 +21,17 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -35,19 +40,28 @@ import org.apache.kafka.clients.admin.Admin;
 
 /** One run of a workload: the traffic, and then the merge and the sweep that it causes. */
 final class Trial implements AutoCloseable {
-    /** A tail is sealed after this many updates, in all partitions at about the same time. */
+    /** A tail is sealed after this many updates. A probe is over after as many intervals. */
     private static final int FLUSHES_PER_SEAL = 16;
+
+    /** A server probes each streaming connection at the multiples of so many intervals. */
+    private static final int INTERVALS_PER_PROBE = 256;
 
     /** Longer than the time between two offset commits, so that the first commit of an idle group is over. */
     private static final Duration WARM_UP = Duration.ofSeconds(6);
 
-    private static final Duration WARM_UP_WITHOUT_READERS = Duration.ofSeconds(2);
+    private static final Duration WARM_UP_WITHOUT_INTERVAL = Duration.ofSeconds(3);
 
-    /** After so many intervals, the first probe of each connection is over, or has released it. */
-    private static final int WARM_UP_INTERVALS = 20;
+    /** A client that waits has this time to get its speed, or more with a long interval. */
+    private static final Duration WARM_UP_OF_WAITING_CLIENT = Duration.ofSeconds(10);
 
-    /** A run that fell behind measures again, because the machine may have been busy only for a moment. */
-    private static final int MAX_WINDOWS = 3;
+    /** After so many intervals, the first probes of a stream are over. At least as many are measured. */
+    private static final int STREAM_INTERVALS = 32;
+
+    /** After so many intervals, a client that waits must have its speed. At least as many are measured. */
+    private static final int WAITING_INTERVALS = 20;
+
+    /** A brief run of a stream warms up and measures for this part of the usual times. */
+    private static final int BRIEF_DIVISOR = 8;
 
     private static final Duration REAL_PATIENCE = Duration.ofMinutes(3);
     private static final Duration MAINTENANCE_BUDGET = Duration.ofMinutes(14);
@@ -62,24 +76,30 @@ final class Trial implements AutoCloseable {
     /** The records may deviate from the rate by this part. More records mean that a backlog is being cleared. */
     private static final double MAX_DEVIATION = 0.03;
 
+    private final Setup setup;
     private final Workload workload;
     private final Duration interval;
+    private final int divisor;
     private final SlowMotion time;
     private final BilledStores stores;
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<KafkaServer> servers = new ArrayList<>();
     private final Tally tally = new Tally();
     private final Map<Cause, Price> bill = new EnumMap<>(Cause.class);
     private final List<String> doubts = new ArrayList<>();
 
     /**
      * @param bill dollars per month
+     * @param writeUnits of the servers, per second
      * @param promptRequests the Produce requests that did not wait for the interval, per second
      * @param doubts why the figures cannot be trusted; empty if they can
      */
     record Result(
+            Setup setup,
             Map<Cause, Price> bill,
             double recordsPerSecond,
-            double medianAckMs,
+            Tally.Waits waits,
+            double writeUnits,
             double promptRequests,
             double latenessMs,
             List<String> doubts) {
@@ -88,52 +108,102 @@ final class Trial implements AutoCloseable {
         }
     }
 
-    Trial(Workload workload, Duration interval, int slowMotion) {
-        this.workload = workload;
-        this.interval = interval;
-        this.time = new SlowMotion(slowMotion);
+    Trial(Setup setup, boolean isBrief) {
+        this.setup = setup;
+        this.workload = setup.workload();
+        this.interval = setup.interval();
+        this.divisor = isBrief && !workload.isUnpaced() ? BRIEF_DIVISOR : 1;
+        this.time = new SlowMotion(setup.slowMotion());
         this.stores = new BilledStores(time);
     }
 
     Result run() throws IOException, InterruptedException {
         Tidemark tidemark = newProcess();
         tidemark.topics().create(new NewTopic(Clients.TOPIC, Optional.of(workload.partitions()), Map.of()));
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        BrokerSettings shared = new BrokerSettings(
-                false, TidemarkSettings.DEFAULT.maxTransactionTimeout(), Map.of(), false, Optional.of(address));
         Result result;
-        try (KafkaServer server =
-                KafkaServer.start(address, tidemark, "bill", shared, new SlowServerEnvironment(time))) {
-            Clients clients = new Clients(workload, server.bootstrapServers(), time, tally);
-            try {
-                clients.startConsumers();
-                await("the groups are balanced", clients::areGroupsBalanced);
-                clients.startProducers();
-                await(
-                        "a record is acknowledged",
-                        () -> workload.producers() == 0 || tally.counts().acknowledged() > 0);
-                time.sleep(warmUp());
-                result = measure(server);
-                for (int tries = 1; tries < MAX_WINDOWS && !doubts.isEmpty(); tries++) {
-                    result = measure(server);
-                }
-                clients.stopProducers();
-                await("each group has read each record once", this::isAllConsumed);
-            } finally {
-                clients.stopProducers();
-                clients.stopConsumers();
+        try {
+            while (servers.size() < setup.servers()) {
+                servers.add(startServer(servers.isEmpty() ? tidemark : newProcess()));
             }
-            billLagMonitor(server, tidemark);
+            await("the servers know each other", () -> servers.stream()
+                    .allMatch(server -> server.addresses().size() == setup.servers()));
+            result = runClients(new Clients(setup, servers.get(0).bootstrapServers(), time, tally));
+            stores.limitWriteUnits(OptionalDouble.empty());
+            billLagMonitor(servers.get(0), tidemark);
+        } finally {
+            servers.forEach(KafkaServer::close);
         }
         billMaintenance(Duration.ofNanos(
                 (long) (1e9 * tally.counts().acknowledged() / Math.max(1, result.recordsPerSecond()))));
         return result;
     }
 
+    private KafkaServer startServer(Tidemark tidemark) throws IOException {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        // Lanes need a host name.
+        String host = workload.library() == Library.LIBRDKAFKA_WITH_LANES ? "localhost" : "127.0.0.1";
+        BrokerSettings shared = new BrokerSettings(
+                false,
+                TidemarkSettings.DEFAULT.maxTransactionTimeout(),
+                Map.of(),
+                false,
+                Optional.of(InetSocketAddress.createUnresolved(host, 0)));
+        return KafkaServer.start(address, tidemark, "bill", shared, new SlowServerEnvironment(time));
+    }
+
+    private Result runClients(Clients clients) throws InterruptedException {
+        try {
+            clients.startConsumers();
+            await("the groups are balanced", clients::areGroupsBalanced);
+            Optional<Instant> plannedStart = isProbedRarely() ? Optional.of(jumpBeforeProbe()) : Optional.empty();
+            stores.limitWriteUnits(setup.writeUnits());
+            clients.startProducers();
+            await(
+                    "a record is acknowledged",
+                    () -> workload.producers() == 0 || tally.counts().acknowledged() > 0);
+            Instant start = plannedStart.orElseGet(
+                    () -> time.instant().plus(setup.earlierStream()).plus(warmUp()));
+            if (time.instant().plus(warmUp()).minus(interval).isAfter(start)) {
+                doubts.add("the producers have started too late");
+            }
+            time.sleepUntil(start);
+            Result result = measure();
+            clients.stopProducers();
+            await("each group has read each record once", this::isAllConsumed);
+            return result;
+        } finally {
+            clients.stopProducers();
+            clients.stopConsumers();
+        }
+    }
+
+    private boolean isProbedRarely() {
+        return workload.rate() > 0 && !interval.isZero();
+    }
+
+    /**
+     * Sets the clock so that the streams are probed right after the window. So a short run knows the price of a probe.
+     *
+     * @return the start of the window, which is shortly before a flush
+     */
+    private Instant jumpBeforeProbe() {
+        Duration startUp = Duration.ofSeconds(3).dividedBy(time.factor());
+        Instant start = time.instant().plus(startUp).plus(warmUp());
+        long probeMs = start.plus(window()).toEpochMilli() + interval.toMillis() / 20;
+        Duration jump = Duration.ofMillis(Math.floorMod(-probeMs, INTERVALS_PER_PROBE * interval.toMillis()));
+        time.jump(jump);
+        return start.plus(jump);
+    }
+
     private Duration warmUp() {
-        Duration least = workload.isUnpaced() ? WARM_UP_WITHOUT_READERS : WARM_UP;
-        Duration probed = interval.multipliedBy(workload.producers() == 0 ? 0 : WARM_UP_INTERVALS);
-        return probed.compareTo(least) > 0 ? probed : least;
+        return workload.isUnpaced()
+                ? atLeast(interval.isZero() ? WARM_UP_WITHOUT_INTERVAL : WARM_UP_OF_WAITING_CLIENT, WAITING_INTERVALS)
+                : atLeast(WARM_UP, workload.producers() == 0 ? 0 : STREAM_INTERVALS)
+                        .dividedBy(divisor);
+    }
+
+    private Duration atLeast(Duration least, int intervals) {
+        return Collections.max(List.of(least, interval.multipliedBy(intervals)));
     }
 
     private Tidemark newProcess() {
@@ -162,28 +232,24 @@ final class Trial implements AutoCloseable {
         return counts.consumed() == counts.sent() * workload.readers().groups();
     }
 
-    /** Measures from the start of one upload to the start of another, over a whole number of seals. */
-    private Result measure(KafkaServer server) throws InterruptedException {
-        bill.clear();
-        doubts.clear();
-        stores.awaitUpload(interval);
+    private Result measure() {
         long startNanos = time.nanos();
-        stores.takeDollars();
-        tally.takeMedianMs();
+        tally.takeWaits();
         time.takeLatenessMs();
-        long promptBefore = server.promptRequests();
+        long promptBefore = promptRequests();
         Counts before = tally.counts();
 
-        time.sleep(window().minus(interval.dividedBy(2)));
-        stores.awaitUpload(interval);
+        double probeShare = isProbedRarely() ? (double) FLUSHES_PER_SEAL / INTERVALS_PER_PROBE : 0;
+        double writeUnits = billTraffic(window(), 1 - probeShare);
+        if (isProbedRarely()) {
+            writeUnits += billTraffic(interval.multipliedBy(FLUSHES_PER_SEAL).dividedBy(divisor), probeShare);
+        }
 
-        Duration elapsed = Duration.ofNanos(time.nanos() - startNanos);
-        stores.takeDollars().forEach((cause, dollars) -> add(cause, dollars, period(cause, elapsed)));
         Counts after = tally.counts();
-        double seconds = elapsed.toNanos() / 1e9;
+        double seconds = (time.nanos() - startNanos) / 1e9;
         double latenessMs = time.takeLatenessMs();
         checkLateness(latenessMs);
-        if (workload.rate() > 0) {
+        if (workload.rate() > 0 && !workload.isIrregular()) {
             checkRecords("sent", after.sent() - before.sent(), seconds);
             checkRecords("acknowledged", after.acknowledged() - before.acknowledged(), seconds);
             checkRecords(
@@ -192,12 +258,27 @@ final class Trial implements AutoCloseable {
                     seconds);
         }
         return new Result(
+                setup,
                 bill,
                 (after.acknowledged() - before.acknowledged()) / seconds,
-                tally.takeMedianMs(),
-                (server.promptRequests() - promptBefore) / seconds,
+                tally.takeWaits(),
+                writeUnits,
+                (promptRequests() - promptBefore) / seconds,
                 latenessMs,
                 doubts);
+    }
+
+    /** Bills the requests of the next time, as this share of a month. Returns their part of the mean write units. */
+    private double billTraffic(Duration length, double share) {
+        stores.takeDollars();
+        long unitsBefore = stores.writeUnits();
+        time.sleep(length);
+        stores.takeDollars().forEach((cause, dollars) -> add(cause, dollars.times(share), period(cause, length)));
+        return share * (double) (stores.writeUnits() - unitsBefore) / (length.toNanos() / 1e9);
+    }
+
+    private long promptRequests() {
+        return servers.stream().mapToLong(KafkaServer::promptRequests).sum();
     }
 
     /** Returns how often the requests that were seen in the measured time recur. */
@@ -210,12 +291,16 @@ final class Trial implements AutoCloseable {
         };
     }
 
+    /** For streams, returns a whole number of seals that fits between two probes. */
     private Duration window() {
-        if (interval.isZero() || workload.rate() == 0) {
-            return workload.window();
+        if (!isProbedRarely()) {
+            return atLeast(workload.window(), WAITING_INTERVALS).dividedBy(divisor);
         }
-        long sealMs = interval.toMillis() * FLUSHES_PER_SEAL;
-        return Duration.ofMillis((workload.window().toMillis() + sealMs - 1) / sealMs * sealMs);
+        // A stretched interval makes the rate less even.
+        Duration least = atLeast(workload.window(), STREAM_INTERVALS * (setup.writeUnits().isPresent() ? 4 : 1));
+        Duration seal = interval.multipliedBy(FLUSHES_PER_SEAL);
+        long seals = Math.min(least.plus(seal).minusNanos(1).dividedBy(seal), INTERVALS_PER_PROBE / FLUSHES_PER_SEAL - 1);
+        return seal.multipliedBy(seals).dividedBy(divisor);
     }
 
     private void checkLateness(double latenessMs) {
@@ -226,10 +311,12 @@ final class Trial implements AutoCloseable {
         }
     }
 
-    /** Allows for random arrivals, by three standard deviations. */
+    /** Allows for random arrivals, by three standard deviations, and for records that a long wait moves to another window. */
     private void checkRecords(String what, long records, double seconds) {
         double expected = workload.rate() * seconds;
-        if (Math.abs(records - expected) > expected * MAX_DEVIATION + 3 * Math.sqrt(expected)) {
+        boolean waitsLong = workload.has(Arrivals.TRANSACTIONS) || setup.writeUnits().isPresent();
+        double moved = waitsLong ? 2.0 * workload.rate() * interval.toMillis() / 1_000 : 0;
+        if (Math.abs(records - expected) > expected * MAX_DEVIATION + 3 * Math.sqrt(expected) + moved) {
             doubts.add(String.format(Locale.ROOT, "%d of %.0f records were %s", records, expected, what));
         }
     }
@@ -269,7 +356,8 @@ final class Trial implements AutoCloseable {
             report = maintain(maintenance, steps);
             merges += report.done().getOrDefault(MaintenanceStepName.MERGE, 0);
         } while (!report.done().isEmpty() || report.leftDue() > 0);
-        if (workload.producers() > 0 && merges < workload.partitions()) {
+        // Records without keys need not reach each partition.
+        if (workload.producers() > 0 && merges < (workload.isUnpaced() ? 1 : workload.partitions())) {
             throw new IllegalStateException("only " + merges + " partitions were merged");
         }
         stores.begin(Phase.SWEEP);
