@@ -22,8 +22,8 @@ import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Handles FindCoordinator requests. Any server can coordinate any transaction. A consumer group is coordinated by the
- * server that leads the group's partition of {@code __consumer_offsets}.
+ * Handles FindCoordinator requests. All servers name the same coordinator for a transactional id. A consumer group is
+ * coordinated by the server that leads the group's partition of {@code __consumer_offsets}.
  */
 public final class FindCoordinatorApi {
     private static final int FIRST_VERSION_WITH_LIST = 4;
@@ -86,7 +86,7 @@ public final class FindCoordinatorApi {
         }
         return resource == ResourceType.GROUP
                 ? groups.apply(key).thenApply(found -> coordinator(key, found))
-                : CompletableFuture.completedFuture(coordinator(key, Optional.of(servers.any())));
+                : CompletableFuture.completedFuture(coordinator(key, Optional.of(servers.transactionCoordinator(key))));
     }
 
     private static Coordinator coordinator(String key, Optional<Broker> found) {

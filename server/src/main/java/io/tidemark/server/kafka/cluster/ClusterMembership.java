@@ -288,11 +288,12 @@ public final class ClusterMembership implements AutoCloseable {
         return new Broker(address.clusterId(), server.nodeId(), server.host(), server.port(), server.rack());
     }
 
-    /** Returns the server for work that any server can do: this one, unless it has left the list. */
-    public Broker any() {
-        List<Broker> all = all();
-        Broker self = self();
-        return all.contains(self) ? self : all.get(self.id() % all.size());
+    /**
+     * Chooses one of the live servers as the coordinator of a transactional id. Any server could do that work, but all
+     * make the same choice. KafkaJS asks before each request, and fails at a server that knows only an older transaction.
+     */
+    public Broker transactionCoordinator(String transactionalId) {
+        return choose(all(), transactionalId.hashCode());
     }
 
     /**
@@ -312,7 +313,10 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     private static Broker leader(List<Broker> servers, TopicId topic, int partition) {
-        int hash = 31 * topic.value().hashCode() + partition;
+        return choose(servers, 31 * topic.value().hashCode() + partition);
+    }
+
+    private static Broker choose(List<Broker> servers, int hash) {
         return servers.stream()
                 .max(Comparator.comparing(server -> mix(31 * hash + server.id())))
                 .orElseThrow();

@@ -121,6 +121,18 @@ final class ClusterMembershipTest {
     }
 
     @Test
+    void allServersNameTheSameCoordinatorForATransactionalId() {
+        Server a = join("a");
+        Server b = join("b");
+        time.advance(ofSeconds(1));
+        List<String> ids = IntStream.range(0, 20).mapToObj(i -> "t" + i).toList();
+
+        assertThat(ids.stream().map(a.list::transactionCoordinator).toList())
+                .isEqualTo(ids.stream().map(b.list::transactionCoordinator).toList())
+                .contains(a.list.self(), b.list.self());
+    }
+
+    @Test
     void serverThatLeavesSendsClientsToTheOthersAtOnce() {
         Server a = join("a");
         Server b = join("b");
@@ -130,7 +142,7 @@ final class ClusterMembershipTest {
         a.list.leave();
 
         assertThat(a.sees()).containsExactly("b");
-        assertThat(a.list.any()).isEqualTo(b.list.self());
+        assertThat(a.list.transactionCoordinator("t")).isEqualTo(b.list.self());
         assertThat(a.list.controllerId()).isEqualTo(2);
         assertThat(a.list.hasSuccessors()).isFalse();
     }
