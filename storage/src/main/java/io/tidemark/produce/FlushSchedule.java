@@ -31,6 +31,9 @@ final class FlushSchedule {
     /** While the interval is stretched, no client gets more flushes in it. */
     private static final int MAX_STRETCHED_FLUSHES = 16;
 
+    /** With an interval up to this, a pause gains little. */
+    private static final long LONGEST_MS_WITHOUT_PAUSES = 250;
+
     private static final int MAX_TRANSACTIONAL_IDS = 10_000;
 
     private final Timing timing;
@@ -165,9 +168,15 @@ final class FlushSchedule {
             beginInterval(nextInterval());
         }
         Instant now = clock.instant();
-        // A flush that seems more than two intervals away shows a jump of the clock.
-        boolean isFlushNear = isIntervalRunning && !isStopping && nextFlush.isBefore(now.plusMillis(2 * stretchedMs()));
-        return request.client.pause(now, isFlushNear && nextFlush.isAfter(now) ? Optional.of(nextFlush) : Optional.empty());
+        return request.client.pause(now, flushForPause(now));
+    }
+
+    private Optional<Instant> flushForPause(Instant now) {
+        if (!isIntervalRunning || isStopping || stretchedMs() <= LONGEST_MS_WITHOUT_PAUSES) {
+            return Optional.empty();
+        }
+        // A flush that is not within two intervals shows a jump of the clock.
+        return Optional.of(nextFlush).filter(at -> at.isAfter(now) && at.isBefore(now.plusMillis(2 * stretchedMs())));
     }
 
     private void flushBulk(ClientPace client) {

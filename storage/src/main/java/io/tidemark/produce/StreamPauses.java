@@ -9,9 +9,6 @@ import java.time.Instant;
  * Not thread-safe.
  */
 final class StreamPauses {
-    /** With an interval up to this, a pause gains little. */
-    private static final Duration LONGEST_INTERVAL_WITHOUT_PAUSES = Duration.ofMillis(250);
-
     private static final double SHORTEST_LEAD = 0.1;
     private static final double LEAD_AFTER_MISS = 2;
     private static final double LEAD_AFTER_HIT = 0.99;
@@ -44,9 +41,6 @@ final class StreamPauses {
 
     /** Returns the pause for an answer. It is zero if the flush is too near. */
     Duration begin(Instant now, Instant nextFlush) {
-        if (interval.compareTo(LONGEST_INTERVAL_WITHOUT_PAUSES) <= 0) {
-            return Duration.ZERO;
-        }
         start = now;
         flush = nextFlush;
         end = nextFlush.minusMillis((long) (lead * (double) interval.toMillis()));
