@@ -8,7 +8,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs once for each client id that {@link Lanes} would make faster and cheaper. Thread-safe. */
+/** Logs once for each client id that {@link Lanes} would make faster. Thread-safe. */
 final class LaneAdvice {
     /** Client ids can be random. So a server gives up after this many. */
     private static final int MAX_LINES = 100;
@@ -29,7 +29,7 @@ final class LaneAdvice {
             return;
         }
         LOG.warn(
-                "a client sends one partition in each request, so it waits long and causes many writes. Add lanes=N to"
+                "a client sends one partition in each request, so it waits long for its answers. Add lanes=N to"
                         + " its client.id, with N a quarter of its partitions and at most {}{}, clientId={}",
                 Lanes.MAX,
                 new Lanes(2).count(server) == 1 ? ". The server must --advertise a host name for that" : "",
