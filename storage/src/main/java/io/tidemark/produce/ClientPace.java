@@ -128,7 +128,8 @@ final class ClientPace {
         unanswered++;
         isNarrow &= sender.wantsAnswer() && unanswered <= FULL_WINDOW_REQUESTS;
         // With more requests in flight, no record misses a flush. A transaction must not wait longer.
-        mayEverPause &= unanswered <= FULL_WINDOW_REQUESTS && sender.transactionalId().isEmpty();
+        mayEverPause &=
+                unanswered <= FULL_WINDOW_REQUESTS && sender.transactionalId().isEmpty();
         pauses.requestArrived(now);
         int window = Math.max(unanswered, unansweredAtLastArrival);
         unansweredAtLastArrival = unanswered;
@@ -176,7 +177,8 @@ final class ClientPace {
             return lastAnswer.filter(since::isBefore).isEmpty();
         }
         // A full window hides the rest of the tick. A narrow client fills it at once with partitions that have waited.
-        return unanswered == FULL_WINDOW_REQUESTS && (spacedInARow == SPACED_SERIES || (isNarrow && partitionCount() > 1));
+        return unanswered == FULL_WINDOW_REQUESTS
+                && (spacedInARow == SPACED_SERIES || (isNarrow && partitionCount() > 1));
     }
 
     private void countPartition(PartitionId partition) {

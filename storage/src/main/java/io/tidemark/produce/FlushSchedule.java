@@ -211,12 +211,12 @@ final class FlushSchedule {
         long nowMs = clock.millis();
         long inTickMs = Math.floorMod(nowMs, intervalMs);
         long part = inTickMs * flushes / intervalMs + 1;
-        if (part == flushes && !isStretched() && flushedInBulk.isEmpty()) {
-            // This is the regular flush.
-            return;
-        }
         long waitMs = (part * intervalMs + flushes - 1) / flushes - inTickMs;
         long dueMs = nowMs + waitMs;
+        if (isIntervalRunning && flushedInBulk.isEmpty() && nextFlush.toEpochMilli() <= dueMs + MIN_WAIT_MS) {
+            // The regular flush comes in time.
+            return;
+        }
         if (!earlyFlushes.containsKey(dueMs)) {
             timer.after(Duration.ofMillis(waitMs), () -> flushEarly(dueMs));
         }

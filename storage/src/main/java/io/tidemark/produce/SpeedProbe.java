@@ -273,8 +273,8 @@ final class SpeedProbe {
             mayHaveCollected = recordsInTick == 0;
             return;
         }
-        boolean isPause = recordsInTick == 0 && credit >= MAX_CREDIT / 2;
-        if (!isPause) {
+        boolean isResting = recordsInTick == 0 && credit >= MAX_CREDIT / 2;
+        if (!isResting) {
             gain = (double) recordsInTick / base;
             credit = Math.min(credit + gain - MIN_GAIN, MAX_CREDIT);
             hasGained |= gain > MIN_GAIN;

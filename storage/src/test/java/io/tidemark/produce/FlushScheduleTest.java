@@ -102,7 +102,8 @@ final class FlushScheduleTest {
 
     static List<Named<Application>> clientsThatWaitForAnswers() {
         List<Named<Application>> all = new ArrayList<>();
-        allCallers().forEach(each -> all.add(named(each.getName(), each.getPayload().alone())));
+        allCallers()
+                .forEach(each -> all.add(named(each.getName(), each.getPayload().alone())));
         for (int partitions : sample(List.of(6, 100, 1), 2)) {
             all.add(named("lists, " + partitions + " partitions", lists(JAVA, partitions, 1)));
             all.add(named("lists in one request, " + partitions + " partitions", lists(KAFKAJS, partitions, 1)));

@@ -65,7 +65,11 @@ final class ModelledCluster {
 
         /** Records that the application has sent together count once. */
         double medianWaitMs() {
-            return waitsMs.stream().sorted().skip(waitsMs.size() / 2).findFirst().orElseThrow();
+            return waitsMs.stream()
+                    .sorted()
+                    .skip(waitsMs.size() / 2)
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 

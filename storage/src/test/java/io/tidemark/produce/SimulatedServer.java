@@ -68,7 +68,8 @@ final class SimulatedServer {
                 new IntervalWriter.Sender(
                         connection,
                         request.transactionalId(),
-                        true, /* isOnLane= */ false,
+                        true,
+                        /* isOnLane= */ false,
                         cause -> earlyFlushes.add(connection + " " + cause)),
                 sizeBytes,
                 () -> request);

@@ -203,17 +203,23 @@ public final class AwsBill implements Callable<Integer> {
                 result.dollars().fixedCapacity(), 100 * ListPrices.ADVISED_USE);
         print(
                 "  %,.0f records/s, median acknowledgement %,.0f ms, longest %,.0f ms",
-                result.recordsPerSecond(), result.waits().medianMs(), result.waits().longestMs());
+                result.recordsPerSecond(),
+                result.waits().medianMs(),
+                result.waits().longestMs());
         print("  %,.0f write units/s, %.1f prompt requests/s", result.writeUnits(), result.promptRequests());
         print("  slow motion by factor %d, timers %.2f ms late", result.setup().slowMotion(), result.latenessMs());
     }
 
     private static String title(Setup setup) {
         String limit = setup.writeUnits().isPresent()
-                ? String.format(Locale.ROOT, ", table with %.0f write units", setup.writeUnits().getAsDouble())
+                ? String.format(
+                        Locale.ROOT,
+                        ", table with %.0f write units",
+                        setup.writeUnits().getAsDouble())
                 : "";
         return "workload " + setup.workload().name() + ", " + setup.workload().library() + ", " + setup.servers()
-                + (setup.servers() == 1 ? " server" : " servers") + ", interval " + setup.interval().toMillis() + " ms"
+                + (setup.servers() == 1 ? " server" : " servers") + ", interval "
+                + setup.interval().toMillis() + " ms"
                 + limit;
     }
 

@@ -125,8 +125,9 @@ final class Trial implements AutoCloseable {
             while (servers.size() < setup.servers()) {
                 servers.add(startServer(servers.isEmpty() ? tidemark : newProcess()));
             }
-            await("the servers know each other", () -> servers.stream()
-                    .allMatch(server -> server.addresses().size() == setup.servers()));
+            await(
+                    "the servers know each other",
+                    () -> servers.stream().allMatch(server -> server.addresses().size() == setup.servers()));
             result = runClients(new Clients(setup, servers.get(0).bootstrapServers(), time, tally));
             stores.limitWriteUnits(OptionalDouble.empty());
             billLagMonitor(servers.get(0), tidemark);
@@ -297,9 +298,11 @@ final class Trial implements AutoCloseable {
             return atLeast(workload.window(), WAITING_INTERVALS).dividedBy(divisor);
         }
         // A stretched interval makes the rate less even.
-        Duration least = atLeast(workload.window(), STREAM_INTERVALS * (setup.writeUnits().isPresent() ? 4 : 1));
+        Duration least = atLeast(
+                workload.window(), STREAM_INTERVALS * (setup.writeUnits().isPresent() ? 4 : 1));
         Duration seal = interval.multipliedBy(FLUSHES_PER_SEAL);
-        long seals = Math.min(least.plus(seal).minusNanos(1).dividedBy(seal), INTERVALS_PER_PROBE / FLUSHES_PER_SEAL - 1);
+        long seals =
+                Math.min(least.plus(seal).minusNanos(1).dividedBy(seal), INTERVALS_PER_PROBE / FLUSHES_PER_SEAL - 1);
         return seal.multipliedBy(seals).dividedBy(divisor);
     }
 
@@ -314,7 +317,8 @@ final class Trial implements AutoCloseable {
     /** Allows for random arrivals, by three standard deviations, and for records that a long wait moves to another window. */
     private void checkRecords(String what, long records, double seconds) {
         double expected = workload.rate() * seconds;
-        boolean waitsLong = workload.has(Arrivals.TRANSACTIONS) || setup.writeUnits().isPresent();
+        boolean waitsLong =
+                workload.has(Arrivals.TRANSACTIONS) || setup.writeUnits().isPresent();
         double moved = waitsLong ? 2.0 * workload.rate() * interval.toMillis() / 1_000 : 0;
         if (Math.abs(records - expected) > expected * MAX_DEVIATION + 3 * Math.sqrt(expected) + moved) {
             doubts.add(String.format(Locale.ROOT, "%d of %.0f records were %s", records, expected, what));

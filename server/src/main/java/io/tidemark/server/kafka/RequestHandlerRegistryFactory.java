@@ -118,7 +118,10 @@ record RequestHandlerRegistryFactory(
                 new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue, this::permissionsOf);
         FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory, environment);
         served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
-        served.add(ApiKeys.PRODUCE, ProduceRequest.class, new ProduceApi(tidemark, writer, earlyClients, servers::self, environment)::handle);
+        served.add(
+                ApiKeys.PRODUCE,
+                ProduceRequest.class,
+                new ProduceApi(tidemark, writer, earlyClients, servers::self, environment)::handle);
         served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);
         addRecords(served);
         addTopics(served);

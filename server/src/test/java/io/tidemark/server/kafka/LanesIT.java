@@ -30,23 +30,29 @@ final class LanesIT {
                 KafkaProducer<String, String> plain = server.producer(Map.of());
                 KafkaProducer<String, String> producer =
                         server.producer(Map.of("client.id", "orders,lanes=3", "transactional.id", "t"))) {
-            admin.createTopics(List.of(new NewTopic("orders", 4, (short) 2))).all().get();
+            admin.createTopics(List.of(new NewTopic("orders", 4, (short) 2)))
+                    .all()
+                    .get();
 
             producer.initTransactions();
             producer.beginTransaction();
             for (int partition = 0; partition < 4; partition++) {
-                producer.send(new ProducerRecord<>("orders", partition, "k", "v")).get();
+                producer.send(new ProducerRecord<>("orders", partition, "k", "v"))
+                        .get();
             }
             producer.commitTransaction();
 
             for (PartitionInfo partition : producer.partitionsFor("orders")) {
                 assertThat(partition.leader().host())
-                        .isEqualTo(List.of("localhost", "Localhost", "lOcalhost").get(partition.partition() % 3));
+                        .isEqualTo(
+                                List.of("localhost", "Localhost", "lOcalhost").get(partition.partition() % 3));
                 assertThat(partition.replicas()).containsExactly(partition.leader(), partition.leader());
             }
             assertThat(plain.partitionsFor("orders"))
                     .allMatch(partition -> partition.leader().id() == 1);
-            assertThat(plain.send(new ProducerRecord<>("orders", 2, "k", "v")).get().offset())
+            assertThat(plain.send(new ProducerRecord<>("orders", 2, "k", "v"))
+                            .get()
+                            .offset())
                     .as("after the record and its marker")
                     .isEqualTo(2);
         }

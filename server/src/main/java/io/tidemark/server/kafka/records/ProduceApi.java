@@ -58,7 +58,12 @@ public final class ProduceApi {
     private final ServerEnvironment environment;
     private final LaneAdvice laneAdvice = new LaneAdvice();
 
-    public ProduceApi(Tidemark tidemark, IntervalWriter writer, EarlyClients earlyClients, Supplier<Broker> self, ServerEnvironment environment) {
+    public ProduceApi(
+            Tidemark tidemark,
+            IntervalWriter writer,
+            EarlyClients earlyClients,
+            Supplier<Broker> self,
+            ServerEnvironment environment) {
         this.topics = new TopicNameResolver(tidemark.topics());
         this.writer = writer;
         this.earlyClients = earlyClients;
@@ -82,13 +87,16 @@ public final class ProduceApi {
                     checked.addAll(check(request, source.entries()));
                     return toLog(request, checked, source);
                 })
-                .thenApply(produced -> reply(request, checked.iterator(), produced.iterator(), pauseMs(request, source)));
+                .thenApply(
+                        produced -> reply(request, checked.iterator(), produced.iterator(), pauseMs(request, source)));
     }
 
     private int pauseMs(ProduceRequest request, ClientRequestContext source) {
         return request.version() < VERSION_WITH_PAUSES
                 ? 0
-                : (int) environment.forClient(writer.pause(source.connectionId())).toMillis();
+                : (int) environment
+                        .forClient(writer.pause(source.connectionId()))
+                        .toMillis();
     }
 
     private void flushedEarly(ClientRequestContext source, EarlyFlushCause cause) {

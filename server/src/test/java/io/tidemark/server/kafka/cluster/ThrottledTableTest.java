@@ -33,7 +33,10 @@ final class ThrottledTableTest {
     private final TopicEnvironment env = TopicEnvironment.inMemory(PARTITIONS);
     private final FaultInjector calls = new FaultInjector().withCause(Kind.THROTTLED);
     private final Tidemark tidemark = new Tidemark(
-            env.objects(calls), env.items(calls), time.storage(), TidemarkSettings.DEFAULT.withCommitInterval(INTERVAL));
+            env.objects(calls),
+            env.items(calls),
+            time.storage(),
+            TidemarkSettings.DEFAULT.withCommitInterval(INTERVAL));
     private final IntervalWriter writer = tidemark.newIntervalWriter(time.schedulerOn(Runnable::run));
     private final ClusterMembership servers =
             ClusterMembership.shared(tidemark.servers(), new Broker("c", 1, "a", 9092), "a", () -> true, time);
@@ -51,8 +54,10 @@ final class ThrottledTableTest {
     void with60PercentOfTheUnitsNothingIsLostGroupsStayAndTheMedianWaitIsBelowASecond() {
         servers.join();
         stream(Duration.ofSeconds(8), 0);
-        double needed =
-                (double) calls.calls().stream().filter(ThrottledTableTest::isTableWrite).count() / 8;
+        double needed = (double) calls.calls().stream()
+                        .filter(ThrottledTableTest::isTableWrite)
+                        .count()
+                / 8;
         calls.fail(call -> isTableWrite(call) && !takeUnit());
         waits.clear();
 

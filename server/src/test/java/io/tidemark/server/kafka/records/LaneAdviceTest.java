@@ -23,7 +23,10 @@ final class LaneAdviceTest {
 
     @Test
     void serverWithAnIpAddressNamesItsOwnOption() {
-        assertThat(advise("10.0.0.1", List.of("lanes=32"))).singleElement().asString().contains("--advertise");
+        assertThat(advise("10.0.0.1", List.of("lanes=32")))
+                .singleElement()
+                .asString()
+                .contains("--advertise");
     }
 
     @Test
