@@ -67,6 +67,7 @@ final class ClientPace {
     private int unansweredAtLastArrival;
     private int promptInARow;
     private boolean followsAnswer;
+    private boolean isTransactional;
     private Instant lastArrival = Instant.EPOCH;
     private int spacedInARow;
     private boolean followsFullBatch;
@@ -127,9 +128,9 @@ final class ClientPace {
         promptInARow = isPrompt ? Math.min(promptInARow + 1, PROMPT_SERIES) : 0;
         unanswered++;
         isNarrow &= sender.wantsAnswer() && unanswered <= FULL_WINDOW_REQUESTS;
+        isTransactional = sender.transactionalId().isPresent();
         // With more requests in flight, no record misses a flush. A transaction must not wait longer.
-        mayEverPause &=
-                unanswered <= FULL_WINDOW_REQUESTS && sender.transactionalId().isEmpty();
+        mayEverPause &= unanswered <= FULL_WINDOW_REQUESTS && !isTransactional;
         pauses.requestArrived(now);
         int window = Math.max(unanswered, unansweredAtLastArrival);
         unansweredAtLastArrival = unanswered;
@@ -167,8 +168,10 @@ final class ClientPace {
 
     /** Callers that wait for their answers send in clumps, soon after the flush. A stream sends at any time. */
     private boolean isLikeAStream(Instant now) {
-        if (pauses.hasResumed()) {
-            return unanswered > 1 && spacedInARow > 0;
+        // After a pause or a commit, even a stream can only send for a short time.
+        boolean goesOn = unanswered > 1 && spacedInARow > 0;
+        if (pauses.hasResumed() || (isTransactional && goesOn)) {
+            return goesOn;
         }
         long intervalMs = Math.max(1, interval.toMillis());
         long lateMs = Math.max(intervalMs / 2, Math.min(MAX_ROUND_TRIP_MS, intervalMs * 3 / 5));
