@@ -82,7 +82,8 @@ class FunctionSettingsTest {
                         Duration.ofSeconds(30),
                         Optional.of(new MetricLogLine(
                                 "Logs/Tidemark", "prod-fetch", Map.of("Stage", "prod", "Team", "data platform"))),
-                        new MaintenanceSettings(Duration.ofMinutes(1), Duration.ofHours(1), 16, false, 80, 40),
+                        new MaintenanceSettings(Duration.ofMinutes(1), Duration.ofHours(1), 16, false)
+                                .withCapacity(80, 40),
                         new DeliverySettings(List.of("arn:a", "arn:b"), 7, "prod-deliver:live", "prod_1")));
     }
 
