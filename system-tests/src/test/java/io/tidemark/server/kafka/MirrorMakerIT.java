@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** MirrorMaker 2 copies topics and the offsets of their groups from a Kafka broker to Tidemark, and back. */
-@EnabledIfSystemProperty(named = "tidemark.endurance", matches = "true")
+@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 @Tag("kafka")
 final class MirrorMakerIT {
     private static final int BEFORE = 100;
