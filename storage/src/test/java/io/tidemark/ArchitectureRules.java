@@ -131,9 +131,7 @@ public final class ArchitectureRules {
     private static boolean isOneOf(List<String> members, JavaAccess<?> access) {
         String name =
                 access.getTargetOwner().getName() + "." + access.getTarget().getName();
-        return members.contains(name)
-                || (members.contains(name + "()")
-                        && access.getTarget().getFullName().endsWith("()"));
+        return members.contains(name) || members.contains(access.getTarget().getFullName());
     }
 
     /** Compiles sample code into an empty directory, to test a rule with it. Each source has one type. */

@@ -60,20 +60,34 @@ final class ServerArchitectureTest {
                             "io.tidemark.api.ProductionRuntimeEnvironment.create",
                             "io.tidemark.concurrent.DaemonThreadFactory.<init>",
                             "io.tidemark.concurrent.Scheduler.on",
+                            "io.vertx.core.Vertx.setPeriodic",
+                            "io.vertx.core.Vertx.setTimer",
                             "java.lang.Thread.<init>",
+                            "java.time.LocalDate.now(java.time.ZoneId)",
+                            "java.time.LocalDateTime.now(java.time.ZoneId)",
+                            "java.time.LocalTime.now()",
+                            "java.time.LocalTime.now(java.time.ZoneId)",
+                            "java.time.OffsetDateTime.now(java.time.ZoneId)",
+                            "java.time.ZonedDateTime.now(java.time.ZoneId)",
                             "java.util.Timer.<init>",
                             "java.util.concurrent.CompletableFuture.completeOnTimeout",
                             "java.util.concurrent.CompletableFuture.delayedExecutor",
                             "java.util.concurrent.CompletableFuture.orTimeout",
+                            "java.util.concurrent.Executors.newCachedThreadPool()",
+                            "java.util.concurrent.Executors.newFixedThreadPool(int)",
                             "java.util.concurrent.Executors.newScheduledThreadPool",
+                            "java.util.concurrent.Executors.newSingleThreadExecutor()",
                             "java.util.concurrent.Executors.newSingleThreadScheduledExecutor",
-                            "java.util.concurrent.ScheduledThreadPoolExecutor.<init>"))
+                            "java.util.concurrent.ScheduledThreadPoolExecutor.<init>",
+                            "org.apache.kafka.server.util.timer.SystemTimer.<init>"))
             .toList();
 
     /** The classes of the server that may use the system's time or create threads, each with the reason. */
     private static final Map<String, String> EXCEPTIONS = Map.of(
             SERVER + ".SystemEnvironment", "it is the environment of a real server",
-            SERVER + ".http.HttpListener", "its stop waits for Vert.x, whose threads and timers run in real time");
+            SERVER + ".http.HttpExchange", "its timer must run on the connection's thread of Vert.x",
+            SERVER + ".http.HttpListener", "its stop waits for Vert.x, whose threads and timers run in real time",
+            SERVER + ".kafka.group.EmbeddedGroupCoordinator", "Kafka's coordinator brings its own timer and threads");
 
     private static final JavaClasses CLASSES = ArchitectureRules.productionClasses(SERVER, "io.tidemark.cli");
 
@@ -118,6 +132,8 @@ final class ServerArchitectureTest {
                 "java.util.concurrent.locks.LockSupport.parkNanos(1);",
                 "Object time = org.apache.kafka.common.utils.Time.SYSTEM;",
                 "java.util.concurrent.Executors.newSingleThreadScheduledExecutor();",
+                "java.util.concurrent.Executors.newFixedThreadPool(2);",
+                "java.time.ZonedDateTime.now(java.time.ZoneOffset.UTC);",
                 "java.util.concurrent.ThreadFactory threads = Thread::new;"
             })
     void useOfTheSystemsTimeOrThreadsFailsARule(String statement) throws IOException {
