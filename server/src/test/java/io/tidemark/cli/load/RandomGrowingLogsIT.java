@@ -18,7 +18,6 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,9 +28,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class RandomGrowingLogsIT {
     private static final int ROUNDS = 12;
-
-    @AutoClose
-    private static final TidemarkServer SERVER = TidemarkServer.start();
 
     @TempDir
     Path directory;
@@ -51,7 +47,12 @@ class RandomGrowingLogsIT {
     @ParameterizedTest
     @EnumSource
     void eachLineIsStoredOnce(Reader reader) throws InterruptedException {
-        SeededTestRunner.forEach(1, 60, seed -> new Run(seed, reader).run());
+        SeededTestRunner.forEach(1, 60, seed -> {
+            // Each load reads the notes of all topics, so a shared server would get slower with each seed.
+            try (TidemarkServer server = TidemarkServer.start()) {
+                new Run(server, seed, reader).run();
+            }
+        });
     }
 
     private final class Run {
@@ -69,14 +70,14 @@ class RandomGrowingLogsIT {
         private byte[] unwritten = {};
         private int records;
 
-        Run(long seed, Reader reader) {
+        Run(TidemarkServer server, long seed, Reader reader) {
             this.random = new Random(seed * 1_000_003 + reader.name().hashCode());
             this.reader = reader;
             this.kind = List.of(Kind.LOG, Kind.CSV, Kind.JSONL)
                     .get(Math.floorMod(seed + List.of(Reader.values()).indexOf(reader), 3));
             this.name = kind == Kind.CSV ? "app.csv" : "app.log";
             this.lineEnd = random.nextInt(3) == 0 ? "\r\n" : "\n";
-            this.rig = new LoadRig(SERVER.url(), directory, 1 + random.nextInt(3));
+            this.rig = new LoadRig(server.url(), directory, 1 + random.nextInt(3));
         }
 
         void run() {
