@@ -17,6 +17,7 @@
 
   <modules>
     <module>storage</module>
+    <module>schemas</module>
     <module>api</module>
     <module>functions</module>
     <module>lake</module>
@@ -169,6 +170,11 @@
         <artifactId>tidemark-lake</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>tidemark-schemas</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>

@@ -61,11 +61,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.networknt</groupId>
-      <artifactId>json-schema-validator</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>tidemark-api</artifactId>
       <type>test-jar</type>
@@ -186,11 +181,11 @@
             <configuration>
               <rules>
                 <requireFilesSize>
-                  <maxsize>36700160</maxsize>
+                  <maxsize>47185920</maxsize>
                   <files>
                     <file>${project.build.directory}/function.zip</file>
                   </files>
-                  <message>The function package is limited to 35 MiB.</message>
+                  <message>The function package is limited to 45 MiB.</message>
                 </requireFilesSize>
               </rules>
             </configuration>

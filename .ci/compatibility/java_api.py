@@ -25,6 +25,7 @@ PLUMBING = (
     "servers()",
     "internalTopicWriter()",
     "newRecords()",
+    "registryStore()",
     "newIntervalWriter(java.util.concurrent.Executor)",
 )
 LAYOUT = "io.tidemark.layout."

@@ -48,6 +48,7 @@ import io.tidemark.range.RangeSelection;
 import io.tidemark.range.TimeRangeService;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.registry.RegistryStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -104,6 +105,7 @@ public final class Tidemark {
     private final DeleteRecordsService deleteRecords;
     private final InternalTopicWriter internalTopicWriter;
     private final ServerRegistry servers;
+    private final RegistryStore registryStore;
     private final SubscriptionService subscriptions;
     private final TableRegistry tables;
     private final TableAdmin tableAdmin;
@@ -150,6 +152,7 @@ public final class Tidemark {
         this.readableRanges = new ReadableRangeReader(partitions, partitionReader, environment.executor());
         this.deleteRecords = new DeleteRecordsService(partitions, tails, environment.executor());
         this.servers = new ServerRegistry(items);
+        this.registryStore = new RegistryStore(items, environment);
         this.internalTopicWriter = new InternalTopicWriter(partitions, heads, append, transactions);
         this.subscriptions = new SubscriptionService(
                 heads.observedItems(),
@@ -381,6 +384,11 @@ public final class Tidemark {
     /** Returns the registry that lists the servers of this deployment that accept Kafka clients. */
     public ServerRegistry servers() {
         return servers;
+    }
+
+    /** Returns the items of the schema registry. It is internal, and may change. */
+    public RegistryStore registryStore() {
+        return registryStore;
     }
 
     /** Returns the object that writes to internal topics. Clients cannot write to these topics. */

@@ -23,6 +23,7 @@ final class ModuleRules {
     /** The packages that the files below a folder must not use. */
     private static final Map<String, List<String>> FORBIDDEN = Map.of(
             "storage/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE),
+            "schemas/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE, "software.amazon"),
             "api/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE, "software.amazon"),
             "functions/src/main/", packages(VERTX, COMMAND_LINE, "io.tidemark.server"),
             "server/src/main/", packages(LAMBDA, QUARKUS),

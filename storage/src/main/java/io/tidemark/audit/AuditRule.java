@@ -65,6 +65,10 @@ public enum AuditRule {
     INDEX_IS_CORRECT(
             "A time-index entry lets lookups skip a batch that may match: they may return wrong offsets.",
             "Delete the item of the entry, and report the problem. Without it, lookups are correct, only slower."),
+    SCHEMA_EXISTS(
+            "An item of the schema registry has the id of a schema that is missing: its records cannot be decoded.",
+            "Restore the table to a time when the schema existed, or register it again with its id in the mode"
+                    + " IMPORT."),
     ORPHANS_ARE_DELETED(
             "An old object still exists, although no item refers to it, and no recent sweep could delete it. This costs"
                     + " storage, but does no other harm.",

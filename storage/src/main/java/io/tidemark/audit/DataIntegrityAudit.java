@@ -116,6 +116,7 @@ public final class DataIntegrityAudit {
         checkReadable(AclItem.range(ITEMS_PER_QUERY), AclItem::decode, findings);
         items.get(AccessVersion.key())
                 .ifPresent(item -> findings.decode("version of users and ACLs", () -> AccessVersion.decode(item)));
+        new RegistryAudit(items, findings).check();
         new OrphanObjectAudit(objects, items, clock.instant(), scope.maxOrphanAge()).check(findings);
     }
 

@@ -27,6 +27,8 @@ public enum HeapShare {
     PACKED_OBJECT_INDEX(16),
     /** The list of all topics. Further topics are refused. */
     TOPIC_LIST(24),
+    /** Schemas of the registry, with their decoders. */
+    SCHEMAS(96),
     /** Each of the {@link #SMALL_CACHES} caches of small entries, such as topics or transactions. */
     SMALL_CACHE(420);
 

@@ -12,6 +12,7 @@ public enum CostCause {
     TABLE_READS("other reads of the table"),
     BUCKET_READS("reads of the bucket"),
     CLUSTER("lists of servers, topics and users"),
+    SCHEMAS("the schema registry"),
     OTHER_WRITES("other writes to the table");
 
     private final String description;

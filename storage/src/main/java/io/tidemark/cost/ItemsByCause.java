@@ -1,6 +1,9 @@
 package io.tidemark.cost;
 
 import io.tidemark.layout.BatchReference;
+import io.tidemark.layout.SchemaGuidItem;
+import io.tidemark.layout.SchemaItem;
+import io.tidemark.layout.SubjectItem;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -26,6 +29,8 @@ import java.util.function.Function;
  */
 public final class ItemsByCause implements ItemStore {
     private static final Set<String> CLUSTER_KEYS = Set.of("N", "T", "U");
+    private static final Set<String> REGISTRY_KEYS =
+            Set.of(SubjectItem.PARTITION_KEY, SchemaItem.PARTITION_KEY, SchemaGuidItem.PARTITION_KEY);
 
     private final Map<CostCause, ItemStore> stores = new EnumMap<>(CostCause.class);
 
@@ -111,6 +116,9 @@ public final class ItemsByCause implements ItemStore {
     private static CostCause causeOfKey(String partitionKey, CostCause otherwise) {
         if (partitionKey.startsWith("X#")) {
             return CostCause.TRANSACTIONS;
+        }
+        if (REGISTRY_KEYS.contains(partitionKey)) {
+            return CostCause.SCHEMAS;
         }
         return CLUSTER_KEYS.contains(partitionKey) ? CostCause.CLUSTER : otherwise;
     }

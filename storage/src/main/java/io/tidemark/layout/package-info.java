@@ -38,6 +38,10 @@
  * <tr><td>{@code U}</td><td>{@code user#<name>}</td><td>{@link io.tidemark.layout.UserItem}</td></tr>
  * <tr><td>same</td><td>{@code acl#<hash>}</td><td>{@link io.tidemark.layout.AclItem}</td></tr>
  * <tr><td>same</td><td>{@code version}</td><td>{@link io.tidemark.layout.AccessVersion}</td></tr>
+ * <tr><td>{@code R}</td><td>{@code subject#<name>}, {@code config}</td>
+ * <td>{@link io.tidemark.layout.SubjectItem}</td></tr>
+ * <tr><td>{@code RS}</td><td>schema id</td><td>{@link io.tidemark.layout.SchemaItem}</td></tr>
+ * <tr><td>{@code RG}</td><td>GUID of a schema</td><td>{@link io.tidemark.layout.SchemaGuidItem}</td></tr>
  * </table>
  *
  * <p>The object {@code data/<hex>/<ulid>} contains the batches of one produce request

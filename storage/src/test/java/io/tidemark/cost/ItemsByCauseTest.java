@@ -3,6 +3,7 @@ package io.tidemark.cost;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.registry.RegistryStore;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +66,20 @@ final class ItemsByCauseTest {
         assertThat(part(CostCause.POLLS).reading().itemReads().chargedUnits()).isEqualTo(0.5);
         assertThat(cluster.itemReads().queries()).isEqualTo(1);
         assertThat(cluster.itemWrites().puts()).isEqualTo(1);
+    }
+
+    @Test
+    void itemsOfTheRegistryHaveACauseOfTheirOwn() {
+        RegistryStore registry = env.process().registryStore();
+
+        registry.addGuid(new UUID(1, 2), 1);
+        registry.subject("s");
+        registry.schemaWithHighestId();
+
+        assertThat(writes(CostCause.SCHEMAS)).isEqualTo(1);
+        assertThat(part(CostCause.SCHEMAS).reading().itemReads())
+                .extracting("gets", "queries")
+                .containsExactly(1L, 1L);
     }
 
     private long writes(CostCause cause) {

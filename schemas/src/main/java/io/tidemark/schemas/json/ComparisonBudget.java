@@ -1,0 +1,37 @@
+package io.tidemark.schemas.json;
+
+import io.tidemark.schemas.format.SchemaLimits;
+import java.util.function.Supplier;
+
+/** Limits the work and the depth of one comparison of two JSON Schemas. Used by one thread. */
+final class ComparisonBudget {
+    private static final long MAX_STEPS = 15L * SchemaLimits.MAX_COMPARISONS;
+    private static final int MAX_LEVELS = 2 * SchemaLimits.MAX_DEPTH;
+
+    /** Ends the comparison. */
+    static final class Exhausted extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private long steps;
+    private int level;
+
+    /** Counts small steps, such as the look at one keyword. */
+    void spend(int count) {
+        steps += count;
+        if (steps > MAX_STEPS) {
+            throw new Exhausted();
+        }
+    }
+
+    /** Counts the comparison of a pair of schemas, and runs it one level deeper. */
+    <T> T nested(Supplier<T> comparison) {
+        spend((int) (MAX_STEPS / SchemaLimits.MAX_COMPARISONS));
+        if (++level > MAX_LEVELS) {
+            throw new Exhausted();
+        }
+        T result = comparison.get();
+        level--;
+        return result;
+    }
+}

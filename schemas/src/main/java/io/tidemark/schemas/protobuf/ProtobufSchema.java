@@ -1,0 +1,102 @@
+package io.tidemark.schemas.protobuf;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.ExtensionRegistry;
+import io.tidemark.record.Bytes;
+import io.tidemark.schemas.format.Conflicts;
+import io.tidemark.schemas.format.ParsedSchema;
+import io.tidemark.schemas.format.ReferencedSchema;
+import io.tidemark.schemas.format.SchemaException;
+import io.tidemark.subject.RegistrySettings;
+import io.tidemark.subject.SchemaType;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** One {@code .proto} file in proto2, proto3 or an edition. */
+public final class ProtobufSchema implements ParsedSchema {
+    /** The file name in descriptors that clients get. A registered file has no name of its own. */
+    private static final String FILE_NAME = "default";
+
+    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]++={0,2}");
+
+    private final Optional<String> givenText;
+    private final Bytes descriptor;
+    private final FileDescriptor file;
+
+    private ProtobufSchema(Optional<String> givenText, Bytes descriptor, ProtoImports imports) {
+        this.givenText = givenText;
+        this.descriptor = descriptor;
+        this.file = imports.build(FILE_NAME, descriptor);
+    }
+
+    /**
+     * Parses the text of a file, or its {@code FileDescriptorProto} in base64.
+     *
+     * @throws SchemaException if the schema is invalid or too large
+     */
+    public static ProtobufSchema parse(String text, List<ReferencedSchema> references) {
+        boolean isDescriptor = BASE64.matcher(text.strip()).matches();
+        FileDescriptorProto given = isDescriptor ? decode(text.strip()) : FileParser.parse(text);
+        ProtoImports imports = new ProtoImports(references);
+        return new ProtobufSchema(
+                isDescriptor ? Optional.empty() : Optional.of(text), ProtoNormalForm.of(given, imports), imports);
+    }
+
+    /** Returns the schema of a stored {@link #descriptor}. */
+    public static ProtobufSchema ofDescriptor(Bytes descriptor, List<ReferencedSchema> references) {
+        return new ProtobufSchema(Optional.empty(), descriptor, new ProtoImports(references));
+    }
+
+    private static FileDescriptorProto decode(String base64) {
+        try {
+            return DescriptorTree.read(
+                    Bytes.wrap(Base64.getDecoder().decode(base64)), ExtensionRegistry.getEmptyRegistry());
+        } catch (IllegalArgumentException e) {
+            throw SchemaException.badSchema("it is neither the text of a .proto file nor a descriptor in base64.");
+        }
+    }
+
+    /** Returns protobuf-java's model. It has no groups. */
+    public FileDescriptor file() {
+        return file;
+    }
+
+    /** Returns the descriptor in base64. */
+    public String serialized() {
+        return Base64.getEncoder().encodeToString(file.toProto().toByteArray());
+    }
+
+    @Override
+    public SchemaType type() {
+        return SchemaType.PROTOBUF;
+    }
+
+    @Override
+    public String text() {
+        return givenText.orElseGet(
+                () -> ProtoPrinter.print(DescriptorTree.read(descriptor, Symbols.extensionsFor(file))));
+    }
+
+    @Override
+    public Bytes descriptor() {
+        return descriptor;
+    }
+
+    @Override
+    public Bytes normalForm() {
+        return descriptor;
+    }
+
+    @Override
+    public boolean isBuiltIn(String referenceName) {
+        return BuiltInImports.has(referenceName);
+    }
+
+    @Override
+    public Conflicts conflictsReading(ParsedSchema writer, RegistrySettings.Policy policy) {
+        return ProtobufCompatibility.conflicts(file, ((ProtobufSchema) writer).file);
+    }
+}

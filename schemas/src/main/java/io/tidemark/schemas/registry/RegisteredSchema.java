@@ -1,0 +1,59 @@
+package io.tidemark.schemas.registry;
+
+import io.tidemark.schemas.format.ParsedSchema;
+import io.tidemark.subject.SchemaType;
+import io.tidemark.subject.StoredSchema;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/** A stored schema with its parsed form. Thread-safe. */
+public final class RegisteredSchema {
+    private final StoredSchema stored;
+    private final ParsedSchema parsed;
+    private final int memoryBytes;
+    private final Map<Class<?>, Object> derived = new ConcurrentHashMap<>();
+
+    RegisteredSchema(StoredSchema stored, ParsedSchema parsed, int memoryBytes) {
+        this.stored = stored;
+        this.parsed = parsed;
+        this.memoryBytes = memoryBytes;
+    }
+
+    public int id() {
+        return stored.id();
+    }
+
+    public UUID guid() {
+        return stored.guid();
+    }
+
+    /** Returns what identifies the schema. After an import, one schema can have several ids and GUIDs. */
+    public UUID fingerprint() {
+        return stored.content().fingerprint();
+    }
+
+    public SchemaType type() {
+        return stored.content().type();
+    }
+
+    public ParsedSchema parsed() {
+        return parsed;
+    }
+
+    /** Returns an object that is built from the schema, such as a decoder. It is cached as long as the schema is. */
+    public <T> T derived(Class<T> kind, Function<ParsedSchema, T> build) {
+        Object known = derived.get(kind);
+        if (known == null) {
+            T built = build.apply(parsed);
+            known = Objects.requireNonNullElse(derived.putIfAbsent(kind, built), built);
+        }
+        return kind.cast(known);
+    }
+
+    int memoryBytes() {
+        return memoryBytes;
+    }
+}
