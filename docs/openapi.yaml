@@ -48,6 +48,10 @@ tags:
   - name: lookup
   - name: admin
   - name: transactions
+  - name: schemas
+    description: |
+      The schema registry, with Confluent's API; see `schemas.md`. These routes ignore unknown parameters, unknown fields
+      and nulls. A body may have any content type, such as `application/vnd.schemaregistry.v1+json`.
   - name: server
     description: only on a server such as `./tidemark local`, not on AWS Lambda
   - name: consumer groups
@@ -1540,6 +1544,554 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
+  /subjects:
+    get:
+      operationId: listSubjects
+      tags: [schemas]
+      summary: List the subjects
+      parameters:
+        - $ref: "#/components/parameters/subjectPrefix"
+        - $ref: "#/components/parameters/deleted"
+        - $ref: "#/components/parameters/deletedOnly"
+        - $ref: "#/components/parameters/registry_offset"
+        - $ref: "#/components/parameters/registry_limit"
+      responses:
+        "200":
+          description: their names, sorted
+          content:
+            application/json:
+              schema: {type: array, items: {type: string}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /subjects/{subject}:
+    parameters:
+      - $ref: "#/components/parameters/subject"
+    post:
+      operationId: findSchemaInSubject
+      tags: [schemas]
+      summary: Find the version that has a schema
+      parameters:
+        - $ref: "#/components/parameters/deleted"
+        - $ref: "#/components/parameters/registry_format"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/NewSchema"}
+      responses:
+        "200":
+          description: the version. If none has exactly this schema, what code generators add is ignored.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SubjectVersion"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    delete:
+      operationId: deleteSubject
+      tags: [schemas]
+      summary: Delete all versions of a subject
+      parameters:
+        - $ref: "#/components/parameters/permanent"
+      responses:
+        "200":
+          description: their numbers
+          content:
+            application/json:
+              schema: {type: array, items: {type: integer}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /subjects/{subject}/versions:
+    parameters:
+      - $ref: "#/components/parameters/subject"
+    get:
+      operationId: listSubjectVersions
+      tags: [schemas]
+      summary: List the versions of a subject
+      parameters:
+        - $ref: "#/components/parameters/deleted"
+        - $ref: "#/components/parameters/deletedOnly"
+        - $ref: "#/components/parameters/registry_offset"
+        - $ref: "#/components/parameters/registry_limit"
+      responses:
+        "200":
+          description: their numbers
+          content:
+            application/json:
+              schema: {type: array, items: {type: integer}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    post:
+      operationId: registerSchema
+      tags: [schemas]
+      summary: Register a schema
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/NewSchema"}
+      responses:
+        "200":
+          description: the version that has the schema now, or had it already
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Registration"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /subjects/{subject}/versions/{version}:
+    parameters:
+      - $ref: "#/components/parameters/subject"
+      - $ref: "#/components/parameters/version"
+    get:
+      operationId: getSubjectVersion
+      tags: [schemas]
+      summary: Get a version
+      parameters:
+        - $ref: "#/components/parameters/deleted"
+        - $ref: "#/components/parameters/registry_format"
+      responses:
+        "200":
+          description: the version
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SubjectVersion"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    delete:
+      operationId: deleteSubjectVersion
+      tags: [schemas]
+      summary: Delete a version
+      parameters:
+        - $ref: "#/components/parameters/permanent"
+      responses:
+        "200":
+          description: its number
+          content:
+            application/json:
+              schema: {type: integer}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /subjects/{subject}/versions/{version}/schema:
+    parameters:
+      - $ref: "#/components/parameters/subject"
+      - $ref: "#/components/parameters/version"
+    get:
+      operationId: getSubjectVersionText
+      tags: [schemas]
+      summary: Get only the text of a version
+      parameters:
+        - $ref: "#/components/parameters/deleted"
+        - $ref: "#/components/parameters/registry_format"
+      responses:
+        "200": {$ref: "#/components/responses/SchemaText"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /subjects/{subject}/versions/{version}/referencedby:
+    parameters:
+      - $ref: "#/components/parameters/subject"
+      - $ref: "#/components/parameters/version"
+    get:
+      operationId: listReferrers
+      tags: [schemas]
+      summary: List the schemas that refer to a version
+      parameters:
+        - $ref: "#/components/parameters/deleted"
+        - $ref: "#/components/parameters/registry_offset"
+        - $ref: "#/components/parameters/registry_limit"
+      responses:
+        "200":
+          description: their ids
+          content:
+            application/json:
+              schema: {type: array, items: {type: integer}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /compatibility/subjects/{subject}/versions:
+    parameters:
+      - $ref: "#/components/parameters/subject"
+    post:
+      operationId: checkCompatibility
+      tags: [schemas]
+      summary: Test a schema as a registration would
+      parameters:
+        - $ref: "#/components/parameters/verbose"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/NewSchema"}
+      responses:
+        "200":
+          description: the verdict
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Compatibility"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /compatibility/subjects/{subject}/versions/{version}:
+    parameters:
+      - $ref: "#/components/parameters/subject"
+      - $ref: "#/components/parameters/version"
+    post:
+      operationId: checkCompatibilityWithVersion
+      tags: [schemas]
+      summary: Compare a schema with one version
+      parameters:
+        - $ref: "#/components/parameters/verbose"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/NewSchema"}
+      responses:
+        "200":
+          description: the verdict
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Compatibility"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /schemas:
+    get:
+      operationId: listSchemas
+      tags: [schemas]
+      summary: List the versions of all subjects
+      parameters:
+        - $ref: "#/components/parameters/subjectPrefix"
+        - $ref: "#/components/parameters/deleted"
+        - $ref: "#/components/parameters/latestOnly"
+        - $ref: "#/components/parameters/registry_format"
+        - $ref: "#/components/parameters/registry_offset"
+        - $ref: "#/components/parameters/registry_limit"
+      responses:
+        "200":
+          description: the versions
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/SubjectVersion"}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /schemas/types:
+    get:
+      operationId: listSchemaTypes
+      tags: [schemas]
+      summary: List the types of schemas
+      responses:
+        "200":
+          description: AVRO, JSON and PROTOBUF
+          content:
+            application/json:
+              schema: {type: array, items: {type: string}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /schemas/ids/{id}:
+    parameters:
+      - $ref: "#/components/parameters/schema_id"
+    get:
+      operationId: getSchema
+      tags: [schemas]
+      summary: Get a schema by its id
+      parameters:
+        - $ref: "#/components/parameters/registry_format"
+      responses:
+        "200":
+          description: the schema, also after a permanent delete
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegisteredSchema"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /schemas/ids/{id}/schema:
+    parameters:
+      - $ref: "#/components/parameters/schema_id"
+    get:
+      operationId: getSchemaText
+      tags: [schemas]
+      summary: Get only the text of a schema
+      parameters:
+        - $ref: "#/components/parameters/registry_format"
+      responses:
+        "200": {$ref: "#/components/responses/SchemaText"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /schemas/ids/{id}/subjects:
+    parameters:
+      - $ref: "#/components/parameters/schema_id"
+    get:
+      operationId: listSubjectsOfSchema
+      tags: [schemas]
+      summary: List the subjects that have a schema
+      parameters:
+        - $ref: "#/components/parameters/deleted"
+        - $ref: "#/components/parameters/registry_offset"
+        - $ref: "#/components/parameters/registry_limit"
+      responses:
+        "200":
+          description: their names
+          content:
+            application/json:
+              schema: {type: array, items: {type: string}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /schemas/ids/{id}/versions:
+    parameters:
+      - $ref: "#/components/parameters/schema_id"
+    get:
+      operationId: listVersionsOfSchema
+      tags: [schemas]
+      summary: List the versions that have a schema
+      parameters:
+        - $ref: "#/components/parameters/deleted"
+        - $ref: "#/components/parameters/registry_offset"
+        - $ref: "#/components/parameters/registry_limit"
+      responses:
+        "200":
+          description: the versions
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/VersionName"}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /schemas/guids/{guid}:
+    parameters:
+      - $ref: "#/components/parameters/guid"
+    get:
+      operationId: getSchemaByGuid
+      tags: [schemas]
+      summary: Get a schema by its GUID
+      parameters:
+        - $ref: "#/components/parameters/registry_format"
+      responses:
+        "200":
+          description: the schema
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegisteredSchema"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /config:
+    get:
+      operationId: getRegistryConfig
+      tags: [schemas]
+      summary: Get the config of the registry
+      responses:
+        "200":
+          description: the config
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryConfig"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    put:
+      operationId: updateRegistryConfig
+      tags: [schemas]
+      summary: Change the config of the registry
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/RegistryConfigChange"}
+      responses:
+        "200":
+          description: what was set
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryConfigChange"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    delete:
+      operationId: resetRegistryConfig
+      tags: [schemas]
+      summary: Remove the config of the registry
+      responses:
+        "200":
+          description: the config before
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryConfig"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /config/{subject}:
+    parameters:
+      - $ref: "#/components/parameters/subject"
+    get:
+      operationId: getSubjectConfig
+      tags: [schemas]
+      summary: Get the config of a subject
+      parameters:
+        - $ref: "#/components/parameters/defaultToGlobal"
+      responses:
+        "200":
+          description: the config
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryConfig"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    put:
+      operationId: updateSubjectConfig
+      tags: [schemas]
+      summary: Change the config of a subject
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/RegistryConfigChange"}
+      responses:
+        "200":
+          description: what was set
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryConfigChange"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    delete:
+      operationId: resetSubjectConfig
+      tags: [schemas]
+      summary: Remove the config of a subject
+      responses:
+        "200":
+          description: the config before
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryConfig"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /mode:
+    get:
+      operationId: getRegistryMode
+      tags: [schemas]
+      summary: Get the mode of the registry
+      responses:
+        "200":
+          description: the mode
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryMode"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    put:
+      operationId: updateRegistryMode
+      tags: [schemas]
+      summary: Change the mode of the registry
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/RegistryMode"}
+      responses:
+        "200":
+          description: what was set
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryMode"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    delete:
+      operationId: resetRegistryMode
+      tags: [schemas]
+      summary: Remove the mode of the registry
+      responses:
+        "200":
+          description: the mode before
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryMode"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /mode/{subject}:
+    parameters:
+      - $ref: "#/components/parameters/subject"
+    get:
+      operationId: getSubjectMode
+      tags: [schemas]
+      summary: Get the mode of a subject
+      parameters:
+        - $ref: "#/components/parameters/defaultToGlobal"
+      responses:
+        "200":
+          description: the mode
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryMode"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    put:
+      operationId: updateSubjectMode
+      tags: [schemas]
+      summary: Change the mode of a subject
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/RegistryMode"}
+      responses:
+        "200":
+          description: what was set
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryMode"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+    delete:
+      operationId: resetSubjectMode
+      tags: [schemas]
+      summary: Remove the mode of a subject
+      responses:
+        "200":
+          description: the mode before
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RegistryMode"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /contexts:
+    get:
+      operationId: listContexts
+      tags: [schemas]
+      summary: List the contexts
+      responses:
+        "200":
+          description: only the default context, "."
+          content:
+            application/json:
+              schema: {type: array, items: {type: string}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /associations/{resource}:
+    parameters:
+      - $ref: "#/components/parameters/resource"
+    get:
+      operationId: listAssociations
+      tags: [schemas]
+      summary: List associations
+      responses:
+        "200":
+          description: an empty list. Clients ask before they choose a subject.
+          content:
+            application/json:
+              schema: {type: array, items: {type: object}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
 components:
   securitySchemes:
     password:
@@ -1655,7 +2207,102 @@ components:
       in: query
       description: the id, if the path has `-` in its place; allows every id
       schema: {type: string, minLength: 1, maxLength: 512}
+    subject:
+      name: subject
+      in: path
+      required: true
+      description: up to 500 bytes. It may contain slashes, encoded or not.
+      schema: {type: string}
+    version:
+      name: version
+      in: path
+      required: true
+      description: a number, or `latest`
+      schema: {type: string}
+    schema_id:
+      name: id
+      in: path
+      required: true
+      schema: {type: integer}
+    guid:
+      name: guid
+      in: path
+      required: true
+      schema: {type: string}
+    resource:
+      name: resource
+      in: path
+      required: true
+      description: any path
+      schema: {type: string}
+    deleted:
+      name: deleted
+      in: query
+      description: include what is soft-deleted
+      schema: {type: boolean}
+    deletedOnly:
+      name: deletedOnly
+      in: query
+      description: list only what is soft-deleted
+      schema: {type: boolean}
+    latestOnly:
+      name: latestOnly
+      in: query
+      description: list only the latest version of each subject
+      schema: {type: boolean}
+    subjectPrefix:
+      name: subjectPrefix
+      in: query
+      description: list only subjects that begin with this text
+      schema: {type: string}
+    permanent:
+      name: permanent
+      in: query
+      description: remove what is soft-deleted already
+      schema: {type: boolean}
+    verbose:
+      name: verbose
+      in: query
+      description: add the messages
+      schema: {type: boolean}
+    defaultToGlobal:
+      name: defaultToGlobal
+      in: query
+      description: answer with the registry's setting if the subject has none
+      schema: {type: boolean}
+    registry_format:
+      name: format
+      in: query
+      description: with `serialized`, a Protobuf schema is its descriptor in base64
+      schema: {type: string}
+    registry_offset:
+      name: offset
+      in: query
+      description: how many entries to skip
+      schema: {type: integer}
+    registry_limit:
+      name: limit
+      in: query
+      description: how many entries to return at most
+      schema: {type: integer}
   responses:
+    SchemaText:
+      description: the schema itself. It is JSON for Avro and JSON Schema, and text for Protobuf.
+      content:
+        application/json:
+          schema: {}
+        text/plain;charset=UTF-8:
+          schema: {type: string}
+    RegistryError:
+      description: '`schemas.md` lists the codes. 503 with `Retry-After`: try again.'
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [error_code, message]
+            properties:
+              error_code: {type: integer}
+              message: {type: string}
     BadRequest:
       description: the request does not match this description, or Kafka's rules reject it
       content:
@@ -1717,6 +2364,86 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
   schemas:
+    SchemaType:
+      type: string
+      enum: [AVRO, JSON, PROTOBUF]
+    SchemaReference:
+      type: object
+      required: [name, subject, version]
+      properties:
+        name: {type: string, description: "the Avro type, the Protobuf import, or the address in a `$ref`"}
+        subject: {type: string}
+        version: {type: integer, description: -1 in a request means the latest}
+    NewSchema:
+      type: object
+      required: [schema]
+      properties:
+        schema: {type: string, description: "the text, or a Protobuf descriptor in base64. The default type is AVRO."}
+        schemaType: {$ref: "#/components/schemas/SchemaType"}
+        references: {type: array, items: {$ref: "#/components/schemas/SchemaReference"}}
+        metadata: {type: object}
+        id: {type: integer, description: only for a registration in the mode IMPORT}
+        version: {type: integer, description: "with `id`; the default is the next version"}
+        guid: {type: string, description: "with `id`; the default is computed as Confluent's registry does"}
+    Registration:
+      type: object
+      required: [id, guid, subject, version]
+      properties:
+        id: {type: integer}
+        guid: {type: string}
+        subject: {type: string}
+        version: {type: integer}
+    RegisteredSchema:
+      type: object
+      required: [id, guid, schemaType, schema]
+      properties:
+        id: {type: integer}
+        guid: {type: string}
+        schemaType: {$ref: "#/components/schemas/SchemaType"}
+        references: {type: array, items: {$ref: "#/components/schemas/SchemaReference"}}
+        metadata: {type: object}
+        schema: {type: string}
+    VersionName:
+      type: object
+      required: [subject, version]
+      properties:
+        subject: {type: string}
+        version: {type: integer}
+    SubjectVersion:
+      allOf:
+        - $ref: "#/components/schemas/VersionName"
+        - $ref: "#/components/schemas/RegisteredSchema"
+        - type: object
+          properties:
+            deleted: {type: boolean, description: present if the version is soft-deleted}
+    Compatibility:
+      type: object
+      required: [is_compatible]
+      properties:
+        is_compatible: {type: boolean}
+        messages: {type: array, maxItems: 10, items: {type: string}, description: "each with version, path and cause"}
+    CompatibilityLevel:
+      type: string
+      enum: [NONE, BACKWARD, BACKWARD_TRANSITIVE, FORWARD, FORWARD_TRANSITIVE, FULL, FULL_TRANSITIVE]
+    CompatibilityPolicy:
+      type: string
+      enum: [STRICT, LENIENT]
+    RegistryConfig:
+      type: object
+      required: [compatibilityLevel]
+      properties:
+        compatibilityLevel: {$ref: "#/components/schemas/CompatibilityLevel"}
+        compatibilityPolicy: {$ref: "#/components/schemas/CompatibilityPolicy"}
+    RegistryConfigChange:
+      type: object
+      properties:
+        compatibility: {$ref: "#/components/schemas/CompatibilityLevel"}
+        compatibilityPolicy: {$ref: "#/components/schemas/CompatibilityPolicy"}
+    RegistryMode:
+      type: object
+      required: [mode]
+      properties:
+        mode: {type: string, enum: [READWRITE, READONLY, READONLY_OVERRIDE, IMPORT]}
     Cost:
       type: object
       required: [kind, metadata, is_billed, dollars_per_month, recent_dollars_per_month, causes, servers, missing_servers, capacity, clients]

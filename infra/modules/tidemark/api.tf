@@ -4,6 +4,13 @@ locals {
 
   api_functions = toset([for route in local.routes : route.function])
   stage         = "$default"
+
+  # The registry always requires a scope, because its routes can delete subjects.
+  given_scopes   = var.jwt == null ? {} : var.jwt.scopes
+  schemas_scopes = compact(lookup(local.given_scopes, "schemas", []))
+  scopes = merge(local.given_scopes, {
+    schemas = length(local.schemas_scopes) > 0 ? local.schemas_scopes : lookup(local.given_scopes, "admin", null)
+  })
 }
 
 resource "aws_apigatewayv2_api" "this" {
@@ -34,7 +41,7 @@ resource "aws_apigatewayv2_route" "this" {
   target               = "integrations/${aws_apigatewayv2_integration.function[each.value.function].id}"
   authorization_type   = var.authorization
   authorizer_id        = one(aws_apigatewayv2_authorizer.jwt[*].id)
-  authorization_scopes = var.authorization == "JWT" ? lookup(var.jwt.scopes, each.value.function, null) : null
+  authorization_scopes = var.authorization == "JWT" ? lookup(local.scopes, each.value.function, null) : null
 }
 
 resource "aws_apigatewayv2_authorizer" "jwt" {

@@ -59,6 +59,21 @@ locals {
       lists       = false
       extra       = []
     }
+    schemas = {
+      description = "Serves the schema registry"
+      timeout_s   = 25
+      concurrency = -1
+      # Its writes are in extra, because they are limited to the items of the registry.
+      items   = ["dynamodb:GetItem", "dynamodb:Query"]
+      objects = {}
+      lists   = false
+      extra = [{
+        Effect    = "Allow"
+        Action    = ["dynamodb:PutItem"]
+        Resource  = [local.table_arn]
+        Condition = { "ForAllValues:StringEquals" = { "dynamodb:LeadingKeys" = ["R", "RS", "RG"] } }
+      }]
+    }
     maintenance = {
       description = "Merges batches, and deletes old and unused data"
       timeout_s   = 900

@@ -1,5 +1,5 @@
 output "api_url" {
-  description = "URL of the API. Append /v3/clusters."
+  description = "URL of the API and of the schema registry. For the API, append /v3/clusters."
   value       = aws_apigatewayv2_api.this.api_endpoint
 }
 

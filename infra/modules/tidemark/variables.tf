@@ -159,6 +159,7 @@ variable "memory_mb" {
     fetch        = optional(number, 1769)
     admin        = optional(number, 1024)
     transactions = optional(number, 1024)
+    schemas      = optional(number, 1024)
     maintenance  = optional(number, 1769)
     wake         = optional(number, 512)
     deliver      = optional(number, 1024)
@@ -362,7 +363,7 @@ variable "authorization" {
 }
 
 variable "jwt" {
-  description = "For authorization JWT: the issuer, the audiences, and the scopes that each function requires. admin and transactions must require a scope."
+  description = "For authorization JWT: the issuer, the audiences, and the scopes that each function requires. admin and transactions must require a scope. Without scopes of its own, schemas requires those of admin."
   type = object({
     issuer   = string
     audience = list(string)
@@ -384,9 +385,9 @@ variable "jwt" {
 
   validation {
     condition = var.jwt == null ? true : alltrue([
-      for key, _ in var.jwt.scopes : contains(["produce", "lookup", "fetch", "admin", "transactions"], key)
+      for key, _ in var.jwt.scopes : contains(["produce", "lookup", "fetch", "admin", "transactions", "schemas"], key)
     ])
-    error_message = "jwt.scopes can only have the keys produce, lookup, fetch, admin and transactions."
+    error_message = "jwt.scopes can only have the keys produce, lookup, fetch, admin, transactions and schemas."
   }
 
   # API Gateway accepts a token if it has one of the scopes.

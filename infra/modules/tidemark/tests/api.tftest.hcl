@@ -95,6 +95,32 @@ run "jwt_routes_require_tokens" {
     condition     = aws_apigatewayv2_authorizer.jwt[0].jwt_configuration[0].issuer == "https://login.example.org"
     error_message = "The authorizer must use the configured issuer."
   }
+
+  assert {
+    condition     = aws_apigatewayv2_route.this["registerSchema"].authorization_scopes == toset(["log/admin"])
+    error_message = "Without a scope of its own, the registry must require that of admin."
+  }
+}
+
+run "registry_can_have_its_own_scope" {
+  command = plan
+
+  variables {
+    authorization = "JWT"
+    jwt = {
+      issuer   = "https://login.example.org"
+      audience = ["tidemark"]
+      scopes   = { schemas = ["log/schemas"], transactions = ["log/write"], admin = ["log/admin"] }
+    }
+  }
+
+  assert {
+    condition = (
+      aws_apigatewayv2_route.this["registerSchema"].authorization_scopes == toset(["log/schemas"])
+      && aws_apigatewayv2_route.this["registerSchema"].route_key == "POST /subjects/{proxy+}"
+    )
+    error_message = "The routes of the registry must be greedy, and require its scope."
+  }
 }
 
 run "single_route_can_be_throttled" {

@@ -21,7 +21,7 @@ run "one_function_per_handler" {
   assert {
     condition = (
       toset(keys(aws_lambda_function.this))
-      == toset(["produce", "lookup", "fetch", "admin", "transactions", "maintenance"])
+      == toset(["produce", "lookup", "fetch", "admin", "transactions", "schemas", "maintenance"])
     )
     error_message = "There must be a function for every handler of the package."
   }
@@ -224,7 +224,7 @@ run "roles_have_only_necessary_permissions" {
 
   assert {
     condition = alltrue(flatten([
-      for key in ["produce", "lookup", "fetch", "admin", "transactions"] : [
+      for key in ["produce", "lookup", "fetch", "admin", "transactions", "schemas"] : [
         for s in jsondecode(aws_iam_role_policy.function[key].policy).Statement : [
           for action in s.Action : action != "s3:DeleteObject"
         ]
@@ -239,6 +239,15 @@ run "roles_have_only_necessary_permissions" {
   }
 
   assert {
+    condition = [
+      for s in jsondecode(aws_iam_role_policy.function["schemas"].policy).Statement :
+      s.Condition["ForAllValues:StringEquals"]["dynamodb:LeadingKeys"]
+      if s.Effect == "Allow" && can(regex("s3:|dynamodb:(Put|Update|Delete)", join(" ", s.Action)))
+    ] == [["R", "RS", "RG"]]
+    error_message = "The function schemas must write only the items of the registry."
+  }
+
+  assert {
     condition = alltrue(flatten([
       for policy in aws_iam_role_policy.function : [
         for s in jsondecode(policy.policy).Statement : [for action in s.Action : !strcontains(action, "*")]
@@ -248,7 +257,7 @@ run "roles_have_only_necessary_permissions" {
   }
 
   assert {
-    condition     = length(toset([for p in aws_iam_role_policy.function : p.policy])) == 6
+    condition     = length(toset([for p in aws_iam_role_policy.function : p.policy])) == 7
     error_message = "Each function must have its own permissions."
   }
 }

@@ -219,6 +219,7 @@ run "own_keys_encrypt_everything" {
       } == {
       admin        = "a:Decrypt b:Decrypt"
       transactions = "a:Decrypt"
+      schemas      = "a:Decrypt"
       lookup       = "a:Decrypt b:Decrypt"
       fetch        = "a:Decrypt b:Decrypt"
       produce      = "a:Decrypt b:Decrypt+GenerateDataKey"

@@ -3,6 +3,7 @@ package io.tidemark.api;
 import io.tidemark.api.delivery.SubscriptionRoutes;
 import io.tidemark.api.http.HttpApi;
 import io.tidemark.api.route.HttpLambdaFunction;
+import io.tidemark.api.schemas.RegistryRoutes;
 
 /** Creates the API for a host. */
 public final class ApiFactory {
@@ -30,6 +31,7 @@ public final class ApiFactory {
                 api.add(new FetchRoutes(service, isServer).byId()).add(new TimeRangeRoutes(service.tidemark()).byId());
             case LOOKUP -> api.add(new OffsetLookupRoutes(service).byId());
             case TRANSACTIONS -> api.add(new TransactionRoutes(service).byId());
+            case SCHEMAS -> api.add(RegistryRoutes.byId(service.schemas()));
             case ADMIN ->
                 api.add(new TopicRoutes(service).byId())
                         .add(new TopicConfigRoutes(service).byId())

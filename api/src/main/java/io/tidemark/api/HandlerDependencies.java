@@ -9,6 +9,7 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.OffsetLookupResult;
+import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Clock;
@@ -28,6 +29,7 @@ import java.util.regex.Pattern;
  */
 public record HandlerDependencies(
         Tidemark tidemark,
+        SchemaRegistry schemas,
         String clusterId,
         Clock clock,
         InvocationRunner invocations,
@@ -63,12 +65,19 @@ public record HandlerDependencies(
             Clock clock,
             InvocationRunner invocations,
             Duration maintenanceMargin) {
-        this(tidemark, clusterId, clock, invocations, maintenanceMargin, SubscriberInvocationConfig.NONE);
+        this(
+                tidemark,
+                new SchemaRegistry(tidemark.registryStore()),
+                clusterId,
+                clock,
+                invocations,
+                maintenanceMargin,
+                SubscriberInvocationConfig.NONE);
     }
 
     /** Returns a copy of these dependencies that uses {@code access} to invoke subscribed functions. */
     public HandlerDependencies with(SubscriberInvocationConfig access) {
-        return new HandlerDependencies(tidemark, clusterId, clock, invocations, maintenanceMargin, access);
+        return new HandlerDependencies(tidemark, schemas, clusterId, clock, invocations, maintenanceMargin, access);
     }
 
     /**

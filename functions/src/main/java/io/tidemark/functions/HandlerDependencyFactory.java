@@ -7,6 +7,7 @@ import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.invocation.InvocationRunner;
+import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.functions.delivery.LambdaSubscriberInvoker;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
@@ -94,18 +95,21 @@ final class HandlerDependencyFactory {
         ObjectStore meteredObjects = meter.metered(objects);
         ItemStore meteredItems = meter.metered(items);
         HandlerDependencies service = new HandlerDependencies(
-                new Tidemark(
-                        meteredObjects,
-                        meteredItems,
-                        environment,
-                        TidemarkSettings.DEFAULT.withMaintenance(settings.maintenance())),
-                settings.clusterId(),
-                environment.clock(),
-                new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
-                settings.maintenanceMargin(),
-                delivery(settings));
+                        new Tidemark(
+                                meteredObjects,
+                                meteredItems,
+                                environment,
+                                TidemarkSettings.DEFAULT.withMaintenance(settings.maintenance())),
+                        settings.clusterId(),
+                        environment.clock(),
+                        new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
+                        settings.maintenanceMargin())
+                .with(delivery(settings));
         List<Runnable> priming = new ArrayList<>();
         priming.add(new SnapStartWarmup(environment)::handlers);
+        if (settings.handler().equals(HttpLambdaFunction.SCHEMAS.handlerName())) {
+            priming.add(new SnapStartWarmup(environment)::schemas);
+        }
         priming.addAll(SnapStartWarmup.storeCalls(settings.handler(), objects, items));
         snapStartHooks = Optional.of(new SnapStartHooks(service, priming));
         return service;

@@ -6,6 +6,7 @@ import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.record.BatchWriter;
@@ -36,11 +37,15 @@ public final class SnapStartWarmup {
     private static final int REMAINING_TIME_MS = 25_000;
 
     /** Handlers whose IAM role does not allow any call to the S3 bucket. */
-    private static final Set<String> WITHOUT_OBJECTS = Set.of(HttpLambdaFunction.TRANSACTIONS.handlerName(), "wake");
+    private static final Set<String> WITHOUT_OBJECTS =
+            Set.of(HttpLambdaFunction.TRANSACTIONS.handlerName(), HttpLambdaFunction.SCHEMAS.handlerName(), "wake");
 
     /** Handlers whose IAM role does not allow updates of items in the DynamoDB table. */
-    private static final Set<String> WITHOUT_WRITES =
-            Set.of(HttpLambdaFunction.FETCH.handlerName(), HttpLambdaFunction.LOOKUP.handlerName(), "wake");
+    private static final Set<String> WITHOUT_WRITES = Set.of(
+            HttpLambdaFunction.FETCH.handlerName(),
+            HttpLambdaFunction.LOOKUP.handlerName(),
+            HttpLambdaFunction.SCHEMAS.handlerName(),
+            "wake");
 
     private final RuntimeEnvironment environment;
 
@@ -70,6 +75,19 @@ public final class SnapStartWarmup {
         call(new FetchHandler(service), get(TOPICS + "/t/records", "from=2020-01-01"));
         call(new TransactionsHandler(service), post("/v3/clusters/primed/producers", "{}"));
         tidemark.maintain(MaintenanceRequest.due(Duration.ofSeconds(1)));
+    }
+
+    /** Loads the libraries of schemas. Only the function that always needs them does this. */
+    void schemas() {
+        EmbeddedStore store = EmbeddedStore.inMemory();
+        SchemasHandler registry = new SchemasHandler(new HandlerDependencies(
+                new Tidemark(store.objects(), store.items(), environment), CLUSTER, environment.clock()));
+        Map.of("AVRO", "\"int\"", "JSON", "{}", "PROTOBUF", "message M { optional int32 a = 1; }")
+                .forEach((type, text) -> call(
+                        registry,
+                        post(
+                                "/subjects/" + type + "/versions",
+                                StrictJsonMapper.text(Map.of("schemaType", type, "schema", text)))));
     }
 
     /**

@@ -28,7 +28,8 @@ public final class LambdaApiHost implements ApiHost {
                 HttpLambdaFunction.FETCH, new FetchHandler(service),
                 HttpLambdaFunction.LOOKUP, new OffsetLookupHandler(service),
                 HttpLambdaFunction.ADMIN, new AdminHandler(service),
-                HttpLambdaFunction.TRANSACTIONS, new TransactionsHandler(service));
+                HttpLambdaFunction.TRANSACTIONS, new TransactionsHandler(service),
+                HttpLambdaFunction.SCHEMAS, new SchemasHandler(service));
     }
 
     @Override

@@ -119,6 +119,9 @@ final class RandomHttpRequests {
                 .replace("{topic_name}", route.operationId().equals("deleteTopic") && !chance(20) ? "clicks" : topic())
                 .replace("{partition_id}", String.valueOf(random.nextInt(chance(10) ? 5 : 2)))
                 .replace("{transactional_id}", pick(List.of("pay", "pay", "a%2Fb", "none")))
+                .replace("{subject}", pick(List.of("s", "a%2Fb", "a/b")))
+                .replace("{version}", pick(List.of("1", "2", "latest")))
+                .replace("{id}", String.valueOf(random.nextInt(4)))
                 .replace("{name}", chance(5) ? "no.such" : "retention.ms");
     }
 
@@ -161,6 +164,8 @@ final class RandomHttpRequests {
             case "createTopic" ->
                 "{\"topic_name\":\"%s\",\"partitions_count\":%d,\"configs\":[%s]}"
                         .formatted(topic(), random.nextInt(4), chance(3) ? config() : "");
+            case "registerSchema", "findSchemaInSubject", "checkCompatibility", "checkCompatibilityWithVersion" ->
+                "{\"schema\":\"[\\\"%s\\\"]\"}".formatted(pick(List.of("int", "long", "string")));
             case "updateTopic" -> "{\"partitions_count\":%d}".formatted(random.nextInt(5));
             case "produceRecords" -> repeat(1 + random.nextInt(4), "");
             case "produceRecordsBatch" -> "{\"entries\":[" + repeat(1 + random.nextInt(3), ",") + "]}";

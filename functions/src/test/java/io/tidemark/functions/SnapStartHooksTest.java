@@ -47,6 +47,7 @@ class SnapStartHooksTest {
     @Test
     void warmupBeforeSnapshotWritesNothing() {
         assertThatCode(() -> new SnapStartWarmup(environment).handlers()).doesNotThrowAnyException();
+        assertThatCode(() -> new SnapStartWarmup(environment).schemas()).doesNotThrowAnyException();
         SnapStartWarmup.storeCalls("produce", store.objects(), store.items()).forEach(Runnable::run);
         assertThat(store.items().get(new ItemKey("primed", "-"))).isEmpty();
         assertThat(store.objects().list("", "", 10)).isEmpty();
@@ -59,6 +60,7 @@ class SnapStartHooksTest {
         "lookup, GET GET_OBJECT",
         "admin, GET GET_OBJECT UPDATE",
         "transactions, GET UPDATE",
+        "schemas, GET",
         "maintenance, GET GET_OBJECT UPDATE",
         "wake, GET",
         "deliver, GET GET_OBJECT UPDATE",

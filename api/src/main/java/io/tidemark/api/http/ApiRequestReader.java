@@ -37,6 +37,10 @@ final class ApiRequestReader {
         }
         Bytes body = route.consumes().isEmpty() ? Bytes.EMPTY : body(content, route, headers);
         invocation.add(InvocationMetric.BYTES_IN, body.size());
+        if (route.is(Route.Trait.TOLERANT)) {
+            QueryParameters known = QueryParameters.parseKnown(head.query(), route.queryParameters());
+            return new ApiRequest(found.variables(), known, headers, body, MediaType.JSON, invocation);
+        }
         return new ApiRequest(
                 found.variables(),
                 QueryParameters.parse(head.query(), route.queryParameters()),
@@ -64,7 +68,7 @@ final class ApiRequestReader {
     private static Bytes body(Supplier<Bytes> content, Route route, Map<String, String> headers) {
         String type = headers.getOrDefault("content-type", "");
         String named = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
-        String essence = named.equals(JSON_LINES) ? MediaType.JSON.value() : named;
+        String essence = named.equals(JSON_LINES) || route.is(Route.Trait.TOLERANT) ? MediaType.JSON.value() : named;
         if (route.consumes().stream().noneMatch(consumed -> consumed.value().equals(essence))) {
             throw new HttpErrorException(new HttpError(
                     41500,

@@ -9,6 +9,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.UnreadableDataException;
+import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.store.StoreUnavailableException;
 import java.lang.System.Logger.Level;
 import java.util.Map;
@@ -121,6 +122,9 @@ public final class HttpApi {
     private static HttpError problem(RequestHead head, RuntimeException failure) {
         if (failure instanceof HttpErrorException e) {
             return e.problem();
+        }
+        if (failure instanceof SchemaException e) {
+            return new HttpError(e.error().code(), e.getMessage());
         }
         if (failure instanceof UnreadableDataException e) {
             LOG.log(Level.ERROR, "Stored data cannot be read, path=" + head.path(), e);

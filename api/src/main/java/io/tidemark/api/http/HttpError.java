@@ -9,7 +9,8 @@ import java.util.Optional;
 /**
  * An error that is sent to a client. It is about the whole request, or about one part such as a record.
  *
- * @param errorCode five digits; the first three are the HTTP status, as in Confluent's REST v3
+ * @param errorCode five digits; the first three are the HTTP status, as in Confluent's REST v3. The registry also has
+ *     the code 409.
  * @param message what was wrong, what was expected and what to do
  * @param refusal Kafka's error; absent if Kafka has no error for this problem
  */
@@ -38,7 +39,7 @@ public record HttpError(
     }
 
     public int status() {
-        return errorCode / 100;
+        return errorCode < 1_000 ? errorCode : errorCode / 100;
     }
 
     /**

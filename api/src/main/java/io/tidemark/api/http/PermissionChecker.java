@@ -43,6 +43,15 @@ public record PermissionChecker(Caller caller) {
         HttpErrorConverter.valueOf(check(operation, type, name));
     }
 
+    public void requireWriteOnSomeTopic() {
+        if (!caller.permissions().allowsAny(AclOperation.WRITE, ResourceType.TOPIC)) {
+            throw new HttpErrorException(HttpErrorConverter.problem(new KafkaErrorDetails(
+                    KafkaError.TOPIC_AUTHORIZATION_FAILED,
+                    "The user " + caller.name() + " lacks the permission WRITE on at least one topic. An admin can"
+                            + " grant it with an ACL.")));
+        }
+    }
+
     /** Returns the name, or the denial. This is for one of several entries of a request. */
     public ResultOrError<String> check(AclOperation operation, ResourceType type, String name) {
         return caller.permissions().allows(operation, type, name)

@@ -48,6 +48,18 @@ public final class QueryParameters {
         return new QueryParameters("query parameter", values);
     }
 
+    /** Works like {@link #parse}, but ignores unknown parameters. Of a repeated one, the first counts. */
+    static QueryParameters parseKnown(String raw, List<String> known) {
+        Map<String, String> values = new TreeMap<>();
+        for (String pair : raw.split("&", -1)) {
+            String[] nameAndValue = pair.split("=", 2);
+            if (nameAndValue.length == 2 && known.contains(nameAndValue[0])) {
+                values.putIfAbsent(nameAndValue[0], decode(nameAndValue[1]));
+            }
+        }
+        return new QueryParameters("query parameter", values);
+    }
+
     /** Returns parameters that came as the fields of a JSON body. */
     public static QueryParameters ofFields(Map<String, String> fields) {
         return new QueryParameters("field", fields);

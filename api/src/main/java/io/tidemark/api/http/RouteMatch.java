@@ -38,7 +38,7 @@ public sealed interface RouteMatch {
         int last = segments.size() - 1;
         if (last > 0 && segments.get(last).isEmpty()) {
             List<Route> lenient = routes.stream()
-                    .filter(route -> route.is(Route.Trait.LENIENT))
+                    .filter(route -> route.is(Route.Trait.LENIENT) || route.is(Route.Trait.TOLERANT))
                     .toList();
             return of(lenient, method, segments.subList(0, last));
         }

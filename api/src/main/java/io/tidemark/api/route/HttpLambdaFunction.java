@@ -8,7 +8,8 @@ public enum HttpLambdaFunction {
     FETCH,
     LOOKUP,
     ADMIN,
-    TRANSACTIONS;
+    TRANSACTIONS,
+    SCHEMAS;
 
     /**
      * Returns the name of the function's handler. The environment variable QUARKUS_LAMBDA_HANDLER contains this name.

@@ -5,6 +5,8 @@ public enum MediaType {
     JSON("application/json"),
     /** One or more Kafka record batches (version 2), one after the other. */
     OCTETS("application/octet-stream"),
+    /** The text of a Protobuf schema. */
+    TEXT("text/plain;charset=UTF-8"),
     /** Server-sent events. Only a server sends them. */
     EVENTS("text/event-stream");
 

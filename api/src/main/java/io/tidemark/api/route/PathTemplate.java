@@ -1,19 +1,26 @@
 package io.tidemark.api.route;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * A path with variables in OpenAPI's notation, such as {@code /v3/clusters/{cluster_id}/topics}. A variable matches one
  * path segment. A variable can have a suffix such as {@code :end}.
  *
+ * <p>A <i>wide</i> variable, such as {@code {subject}}, matches all segments that the other parts leave. Its values
+ * contain slashes, and API Gateway decodes {@code %2F} before a function sees the path.
+ *
  * @param parts the text between the slashes
  */
 public record PathTemplate(String text, List<String> parts) {
     private static final int MAX_SEGMENTS = 16;
+    private static final int MAX_WIDE_SEGMENTS = 1_024;
+    private static final Set<String> WIDE = Set.of("{subject}", "{resource}");
 
     public PathTemplate(String text) {
         this(text, List.of(text.split("/", -1)));
@@ -37,7 +44,7 @@ public record PathTemplate(String text, List<String> parts) {
 
     /**
      * Splits a decoded path at its slashes. To limit the work for a very long path, it stops after
-     * {@link #MAX_SEGMENTS} slashes. No route has that many.
+     * {@link #MAX_SEGMENTS} slashes. Only a wide variable can have more.
      */
     public static List<String> split(String path) {
         return List.of(path.split("/", MAX_SEGMENTS + 1));
@@ -45,6 +52,38 @@ public record PathTemplate(String text, List<String> parts) {
 
     /** Returns whether the path segments of a request match this template. */
     boolean matches(List<String> segments) {
+        return matchesEach(withWideValueJoined(segments));
+    }
+
+    /** Returns the segments with one entry for the value of the wide variable, if there is one. */
+    private List<String> withWideValueJoined(List<String> segments) {
+        // Most templates differ from a request in the first segment. Each request is compared with all of them.
+        boolean mayBeWide = segments.size() > parts.size() && segments.get(1).equals(parts.get(1));
+        int wide = mayBeWide ? wideIndex() : -1;
+        if (wide < 0 || segments.get(segments.size() - 1).isEmpty()) {
+            return segments;
+        }
+        List<String> all = new ArrayList<>(segments);
+        if (all.size() > MAX_SEGMENTS) {
+            all.addAll(List.of(all.remove(MAX_SEGMENTS).split("/", MAX_WIDE_SEGMENTS)));
+        }
+        List<String> value = all.subList(wide, all.size() - (parts.size() - 1 - wide));
+        String joined = String.join("/", value);
+        value.clear();
+        value.add(joined);
+        return all;
+    }
+
+    /** Returns the index of the wide variable, or -1. */
+    private int wideIndex() {
+        int index = parts.size() - 1;
+        while (index >= 0 && !WIDE.contains(parts.get(index))) {
+            index--;
+        }
+        return index;
+    }
+
+    private boolean matchesEach(List<String> segments) {
         if (parts.size() != segments.size()) {
             return false;
         }
@@ -65,9 +104,10 @@ public record PathTemplate(String text, List<String> parts) {
         return segment.length() > suffix.length() && segment.endsWith(suffix);
     }
 
-    /** Returns the values of the variables, by name; absent if {@code segments} do not match this template. */
-    public Optional<Map<String, String>> match(List<String> segments) {
-        if (!matches(segments)) {
+    /** Returns the values of the variables, by name; absent if the segments do not match this template. */
+    public Optional<Map<String, String>> match(List<String> requested) {
+        List<String> segments = withWideValueJoined(requested);
+        if (!matchesEach(segments)) {
             return Optional.empty();
         }
         Map<String, String> variables = new LinkedHashMap<>();
@@ -87,8 +127,14 @@ public record PathTemplate(String text, List<String> parts) {
         return part.startsWith("{");
     }
 
-    /** Returns the path for API Gateway, which allows no text after a variable: "{id}:end" becomes "{id}". */
+    /**
+     * Returns the path for API Gateway, which allows no text after a variable: "{id}:end" becomes "{id}". A wide
+     * variable and all after it become one greedy variable.
+     */
     public String deployed() {
+        if (wideIndex() >= 0) {
+            return String.join("/", parts.subList(0, wideIndex())) + "/{proxy+}";
+        }
         return parts.stream()
                 .map(segment -> isVariable(segment)
                         ? segment.substring(

@@ -11,7 +11,7 @@ import java.util.Set;
  * @param function the Lambda function that answers the requests; absent if only a server has this route
  * @param operationId the name of the operation in the API description
  * @param permission what the caller needs on a server with logins
- * @param queryParameters the allowed query parameters; any other one is an error
+ * @param queryParameters the query parameters; any other one is an error, unless a trait says otherwise
  * @param consumes the allowed types of the request body; empty if there is no body
  * @param produces the possible types of the answer, beginning with the default; errors are always JSON
  * @param traits how the requests differ from usual ones
@@ -31,6 +31,8 @@ public record Route(
     public enum Trait {
         /** The query, the media types and a slash at the end of the path are ignored. */
         LENIENT,
+        /** Unknown query parameters, the media types and a slash at the end of the path are ignored. */
+        TOLERANT,
         /** The reply needs no store and never waits. */
         INSTANT,
         /** The reply often has some megabytes. */

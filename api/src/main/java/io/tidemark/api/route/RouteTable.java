@@ -32,6 +32,7 @@ import static io.tidemark.api.route.Route.onBothHosts;
 import static io.tidemark.api.route.Route.serverOnly;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The list of all HTTP routes. A host answers no request that is not listed here. */
 public final class RouteTable {
@@ -67,8 +68,7 @@ public final class RouteTable {
             "key_format",
             "value_format");
 
-    /** The routes of a server. */
-    public static final List<Route> ALL = List.of(
+    private static final List<Route> OF_THE_LOG = List.of(
             onBothHosts("POST", TOPIC + "/records", PRODUCE, "produceRecords", WRITE_TOPIC)
                     .body(JSON),
             onBothHosts("POST", TOPIC + "/records:batch", PRODUCE, "produceRecordsBatch", WRITE_TOPIC)
@@ -182,6 +182,10 @@ public final class RouteTable {
             serverOnly("GET", "/ui/{file}", "getPageFile", ANY_USER).with(LENIENT, INSTANT),
             serverOnly("HEAD", "/ui/{file}", "getPageFile", ANY_USER).with(LENIENT, INSTANT));
 
+    /** The routes of a server. */
+    public static final List<Route> ALL =
+            Stream.concat(OF_THE_LOG.stream(), RegistryRouteTable.ALL.stream()).toList();
+
     /** The routes of the Lambda functions. */
     public static final List<Route> ON_LAMBDA =
             ALL.stream().filter(route -> !route.isServerOnly()).toList();
@@ -195,6 +199,15 @@ public final class RouteTable {
      * @param segments the decoded parts of the path
      */
     public static List<Route> at(List<Route> routes, List<String> segments) {
-        return routes.stream().filter(route -> route.path().matches(segments)).toList();
+        List<Route> matching =
+                routes.stream().filter(route -> route.path().matches(segments)).toList();
+        // A variable with slashes also matches the end of a longer template. That longer one is meant.
+        int longest = matching.stream()
+                .mapToInt(route -> route.path().parts().size())
+                .max()
+                .orElse(0);
+        return matching.stream()
+                .filter(route -> route.path().parts().size() == longest)
+                .toList();
     }
 }

@@ -26,6 +26,9 @@ public abstract class ApiSuite {
     class Produce extends ProduceHandlerTest {}
 
     @Nested
+    class Registry extends RegistryRoutesTest {}
+
+    @Nested
     class StoreFailureReply extends StoreFailureReplyTest {}
 
     @Nested

@@ -30,6 +30,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,7 +49,7 @@ class DeploymentPackageIT {
     private static final String JSON = "application/json";
     private static final String OCTETS = "application/octet-stream";
     private static final List<String> HANDLERS =
-            List.of("admin", "produce", "lookup", "fetch", "transactions", "maintenance");
+            List.of("admin", "produce", "lookup", "fetch", "transactions", "schemas", "maintenance");
     private static final String FROM_SNAPSHOT = "produce";
 
     private static final Map<String, PackagedFunction> FUNCTIONS = new TreeMap<>();
@@ -94,6 +96,30 @@ class DeploymentPackageIT {
         JsonNode fetched = body(call("fetch", from, 200));
         assertThat(fetched.path("next_offset").longValue()).isEqualTo(2);
         assertThat(fetched.at("/data/0/value/data").textValue()).isEqualTo("second");
+    }
+
+    @Test
+    void onlyAFunctionThatMeetsASchemaLoadsItsLibraries() throws IOException {
+        Predicate<String> isLibrary = Pattern.compile("^(org.apache.avro|com.google.(protobuf|re2j)|com.networknt)")
+                .asPredicate();
+        create("plain", "{}");
+        call("produce", post(TOPICS + "/plain/records", "{\"value\":{\"type\":\"JSON\",\"data\":1}}"), 200);
+        call("fetch", get(TOPICS + "/plain/partitions/0/records?offset=0", JSON), 200);
+
+        Map.of("AVRO", "[]", "JSON", "{}", "PROTOBUF", "message A {}")
+                .forEach((type, text) -> call(
+                        "schemas",
+                        post(
+                                "/subjects/shop/" + type + "/versions",
+                                StrictJsonMapper.text(Map.of("schemaType", type, "schema", text))),
+                        200));
+
+        assertThat(body(call("schemas", get("/subjects", JSON), 200))).hasSize(3);
+        for (String handler : HANDLERS) {
+            assertThat(function(handler).loadedClasses().stream().anyMatch(isLibrary))
+                    .as(handler)
+                    .isEqualTo(handler.equals("schemas"));
+        }
     }
 
     @Test

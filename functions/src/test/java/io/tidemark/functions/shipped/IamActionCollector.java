@@ -24,6 +24,7 @@ import io.tidemark.functions.FixedLambdaContext;
 import io.tidemark.functions.MaintenanceHandler;
 import io.tidemark.functions.OffsetLookupHandler;
 import io.tidemark.functions.ProduceHandler;
+import io.tidemark.functions.SchemasHandler;
 import io.tidemark.functions.TransactionsHandler;
 import io.tidemark.functions.background.DeliveryTriggerHandler;
 import io.tidemark.functions.background.SubscriptionDeliveryHandler;
@@ -93,6 +94,7 @@ final class IamActionCollector {
         IamActionInterceptor.take();
         topics();
         tables();
+        schemas();
         records();
         call("PUT", SUBSCRIPTION, "{\"function\":\"function\",\"start\":\"earliest\",\"tries\":1}");
         call("GET", TOPICS + "/kept/subscriptions", "");
@@ -146,6 +148,31 @@ final class IamActionCollector {
         call("GET", "/v3/clusters/roles/tables", "");
         call("GET", TOPICS + "/queried/table", "");
         call("DELETE", TOPICS + "/queried/table", "");
+    }
+
+    private void schemas() {
+        String subject = "/subjects/shop/id";
+        String schema = "{\"schema\":\"\\\"long\\\"\"}";
+        String guid = call("POST", subject + "/versions", schema).path("guid").asText();
+        for (String path : List.of(
+                subject, "/compatibility" + subject + "/versions", "/compatibility" + subject + "/versions/1")) {
+            call("POST", path, schema);
+        }
+        for (String end : List.of("/versions", "/versions/1", "/versions/1/schema", "/versions/1/referencedby")) {
+            call("GET", subject + end, "");
+        }
+        for (String end : List.of(
+                "", "/types", "/guids/" + guid, "/ids/1", "/ids/1/schema", "/ids/1/subjects", "/ids/1/versions")) {
+            call("GET", "/schemas" + end, "");
+        }
+        for (String path : List.of("/config", "/config/shop/id", "/mode", "/mode/shop/id")) {
+            call("PUT", path, "{\"compatibility\":\"FULL\",\"mode\":\"READWRITE\"}");
+            call("GET", path, "");
+            call("DELETE", path, "");
+        }
+        List.of("/subjects", "/contexts", "/associations/resources/-/kept").forEach(path -> call("GET", path, ""));
+        call("DELETE", subject + "/versions/1", "");
+        call("DELETE", subject + "?permanent=true", "");
     }
 
     private void create(String topic, String config, String value) {
@@ -325,6 +352,7 @@ final class IamActionCollector {
             case LOOKUP -> new OffsetLookupHandler(service);
             case ADMIN -> new AdminHandler(service);
             case TRANSACTIONS -> new TransactionsHandler(service);
+            case SCHEMAS -> new SchemasHandler(service);
         };
     }
 

@@ -40,9 +40,11 @@ record IamRolePolicy(Set<IamAction> allowed, Set<IamAction> forbidden) {
 
     private static List<Optional<String>> partitionKeys(JsonNode statement) {
         List<Optional<String>> keys = new ArrayList<>();
-        statement
-                .at("/Condition/ForAnyValue:StringEquals/dynamodb:LeadingKeys")
-                .forEach(key -> keys.add(Optional.of(key.asText())));
+        for (String operator : List.of("ForAnyValue:StringEquals", "ForAllValues:StringEquals")) {
+            statement
+                    .at("/Condition/" + operator + "/dynamodb:LeadingKeys")
+                    .forEach(key -> keys.add(Optional.of(key.asText())));
+        }
         return keys.isEmpty() ? List.of(Optional.empty()) : keys;
     }
 

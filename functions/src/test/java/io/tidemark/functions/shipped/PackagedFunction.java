@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,10 +32,12 @@ final class PackagedFunction implements AutoCloseable {
 
     private final LambdaRuntimeApi api;
     private final Process process;
+    private final Path classLog;
     private final List<String> lines = new ArrayList<>();
     private final Thread reader;
 
-    private PackagedFunction(LambdaRuntimeApi api, Process process) {
+    private PackagedFunction(LambdaRuntimeApi api, Process process, Path classLog) {
+        this.classLog = classLog;
         this.api = api;
         this.process = process;
         this.reader = new Thread(this::read, "shipped-function-log");
@@ -54,11 +57,13 @@ final class PackagedFunction implements AutoCloseable {
     static PackagedFunction start(DeploymentPackage shipped, String handler, Map<String, String> environment)
             throws IOException {
         LambdaRuntimeApi api = new LambdaRuntimeApi();
+        Path classLog = Files.createTempFile(shipped.root().toAbsolutePath().getParent(), "classes", ".log");
         ProcessBuilder builder = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-Xmx512m",
+                        "-Xlog:class+load:file=" + classLog + ":none:filecount=0",
                         // Use the SnapStart hooks (CRaC) of AWS's runtime interface client, as Lambda does.
                         "-Dorg.crac.Core.Compat=com.amazonaws.services.lambda.crac",
                         "-Dcom.amazonaws.services.lambda.runtime.api.client.runtimeapi.NativeClient.JNI="
@@ -82,7 +87,12 @@ final class PackagedFunction implements AutoCloseable {
         variables.putAll(environment);
         builder.environment().clear();
         builder.environment().putAll(variables);
-        return new PackagedFunction(api, builder.start());
+        return new PackagedFunction(api, builder.start(), classLog);
+    }
+
+    /** Returns a line for each class that the function has loaded. It begins with the name of the class. */
+    List<String> loadedClasses() throws IOException {
+        return Files.readAllLines(classLog);
     }
 
     /** Waits until the function has started or has failed to start. After a failure, the result contains the error. */

@@ -64,6 +64,8 @@ final class TerraformApiGateway implements AutoCloseable {
             byte[] bytes = response.path("isBase64Encoded").asBoolean()
                     ? Base64.getDecoder().decode(body)
                     : body.getBytes(StandardCharsets.UTF_8);
+            response.path("headers")
+                    .forEachEntry((name, value) -> exchange.getResponseHeaders().add(name, value.asText()));
             exchange.sendResponseHeaders(response.path("statusCode").asInt(), bytes.length == 0 ? -1 : bytes.length);
             exchange.getResponseBody().write(bytes);
         }
@@ -75,7 +77,8 @@ final class TerraformApiGateway implements AutoCloseable {
      */
     private Optional<Map.Entry<String, String>> route(String request) {
         return stack.routes().entrySet().stream()
-                .filter(route -> request.matches(route.getKey().replaceAll("\\{\\w+}", "[^/]+")))
+                .filter(route ->
+                        request.matches(route.getKey().replace("{proxy+}", ".+").replaceAll("\\{\\w+}", "[^/]+")))
                 .min(Comparator.comparing(route -> route.getKey().split("\\{", -1).length));
     }
 

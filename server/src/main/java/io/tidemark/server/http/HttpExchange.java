@@ -398,7 +398,7 @@ final class HttpExchange {
     private Bytes withNewline(ApiReply reply) {
         Bytes json = reply.body();
         boolean isRest = head.route()
-                .map(route -> route.path().text().startsWith("/v3/"))
+                .map(route -> route.path().text().startsWith("/v3/") || route.is(Route.Trait.TOLERANT))
                 .orElse(true);
         return isRest && reply.is(MediaType.JSON) && !json.isEmpty() && json.at(json.size() - 1) != '\n'
                 ? Bytes.concat(List.of(json, NEWLINE))

@@ -68,6 +68,7 @@ public final class ChangedHttpRequests implements AutoCloseable {
     private final HttpServer function;
     private int round;
     private long producer;
+    private String guid = "";
 
     public ChangedHttpRequests(SecureServer server, Mutator mutator, Findings findings) throws IOException {
         this.admin = SecureHttpClient.of(server).as(SecureServer.ADMIN);
@@ -117,7 +118,7 @@ public final class ChangedHttpRequests implements AutoCloseable {
         for (RouteCase valid : cases) {
             for (int copy = 0; copy < copies; copy++) {
                 if (sendCopy(valid) == Outcome.ACCEPTED
-                        && valid.request().matches("DELETE topics.*|.*(:end|admin/).*")) {
+                        && valid.request().matches("DELETE (topics|/subjects).*|.*(:end|admin/).*")) {
                     prepare();
                 }
             }
@@ -149,6 +150,8 @@ public final class ChangedHttpRequests implements AutoCloseable {
                 "topics/$topic/records",
                 "{'partition_id':0,'transactional_id':'$id','producer_id':$producer,'producer_epoch':0,'base_sequence':0}");
         asAdmin("POST", "consumer-groups/$group/offsets:reset", "{'topic_name':'$topic','partition_id':0,'offset':0}");
+        asAdmin("DELETE", "/mode", "");
+        guid = RouteCase.prepareSubjects(this::asAdmin);
     }
 
     private JsonNode asAdmin(String method, String path, String body) {
@@ -157,7 +160,8 @@ public final class ChangedHttpRequests implements AutoCloseable {
 
     /** The group with a member is one of those that the Kafka requests use. */
     private String fill(String text) {
-        return text.replaceAll("\\$(topic|user|group|id)", "$1-" + round)
+        return text.replaceAll("\\$(topic|user|group|id|other)", "$1-" + round)
+                .replace("$guid", guid)
                 .replace("$encoded", "%74opic-" + round)
                 .replace("$active", "secret-members")
                 .replace("$member", "m")

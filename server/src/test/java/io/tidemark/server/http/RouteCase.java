@@ -10,6 +10,7 @@ import static org.apache.kafka.common.acl.AclOperation.IDEMPOTENT_WRITE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,10 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             + "'resource_type':'TOPIC','resource_name':'$topic','pattern_type':'LITERAL'}]}";
     private static final String OCTETS = "application/octet-stream";
     private static final String EVENTS = "text/event-stream";
+
+    private static final String SUBJECT = "/subjects/$topic-value";
+    private static final String SCHEMA = "{'schemaType':'JSON','schema':'{}'}";
+    private static final String PROTO = "{'schemaType':'PROTOBUF','schema':'message A { map<string, A> a = 1; }'}";
 
     /** Each route needs at least one. */
     static final List<RouteCase> ALL = List.of(
@@ -117,6 +122,52 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             of("POST " + S + ":pause", "", cluster(ALTER)),
             of("POST " + S + ":resume", "", cluster(ALTER)),
             of("POST " + S + ":redrive", "", cluster(ALTER)),
+            get("/subjects"),
+            get("/schemas"),
+            get("/schemas/types"),
+            get("/schemas/ids/1"),
+            get("/schemas/ids/1/schema"),
+            get("/schemas/ids/1/subjects"),
+            get("/schemas/ids/1/versions"),
+            get("/schemas/guids/$guid"),
+            get("/contexts"),
+            get("/associations/resources/-/$topic"),
+            get("/subjects/shared%2Ftype/versions/1"),
+            get(SUBJECT + "/versions", topic(DESCRIBE)),
+            get(SUBJECT + "/versions/1", topic(DESCRIBE)),
+            get("/subjects/$encoded-value/versions/latest/schema", topic(DESCRIBE)),
+            get(SUBJECT + "/versions/1/referencedby", topic(DESCRIBE)),
+            of("POST " + SUBJECT, SCHEMA, topic(DESCRIBE)),
+            of("POST /compatibility" + SUBJECT + "/versions", PROTO, topic(DESCRIBE)),
+            of("POST /compatibility" + SUBJECT + "/versions/1", SCHEMA, topic(DESCRIBE)),
+            of("POST /subjects/$topic-key/versions", PROTO, topic(WRITE)),
+            of(
+                    "POST /subjects/shared%2Fother/versions",
+                    "{'schema':'[]','metadata':{'properties':{'a':'b'}}}", topic(WRITE)),
+            of(
+                    "POST " + SUBJECT + "/versions",
+                    "{'schemaType':'JSON','schema':'{}','id':1,'version':1}",
+                    cluster(ALTER)),
+            get("/config"),
+            get("/config/$topic-value", topic(DESCRIBE)),
+            of(
+                    "PUT /config/$topic-value",
+                    "{'compatibility':'FULL','compatibilityPolicy':'LENIENT'}",
+                    topic(ALTER_CONFIGS)),
+            of("PUT /config/shared%2Ftype", "{'compatibility':'FULL'}", cluster(ALTER)),
+            of("PUT /config", "{'compatibility':'FULL'}", cluster(ALTER)),
+            of("DELETE /config", "", cluster(ALTER)),
+            of("DELETE /config/$topic-value", "", topic(ALTER_CONFIGS)),
+            get("/mode"),
+            get("/mode/$topic-value", topic(DESCRIBE)),
+            of("PUT /mode/$topic-key", "{'mode':'READONLY'}", topic(ALTER_CONFIGS)),
+            of("PUT /mode/$topic-key", "{'mode':'IMPORT'}", cluster(ALTER)),
+            of("PUT /mode", "{'mode':'READWRITE'}", cluster(ALTER)),
+            of("DELETE /mode", "", cluster(ALTER)),
+            of("DELETE /mode/$topic-value", "", topic(ALTER_CONFIGS)),
+            of("DELETE " + SUBJECT + "/versions/1", "", topic(DELETE)),
+            of("DELETE " + SUBJECT, "", topic(DELETE)),
+            of("DELETE /subjects/$other", "", cluster(ALTER)),
             get("consumer-groups"),
             get(G, group(DESCRIBE)),
             get(G + "/", group(DESCRIBE)),
@@ -152,6 +203,21 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             of("POST acls:delete", ACLS, cluster(ALTER)),
             get("/ui/app.js"),
             of("HEAD /ui/app.js", ""));
+
+    /** Sends a request as an admin. Its path and body can have words with a $. */
+    @FunctionalInterface
+    interface Admin {
+        JsonNode send(String method, String path, String body);
+    }
+
+    /** Gives the topic's values a subject with settings, and adds two other subjects. Returns the schema's GUID. */
+    static String prepareSubjects(Admin admin) {
+        admin.send("PUT", "/mode/$topic-value", "{'mode':'READWRITE'}");
+        admin.send("PUT", "/config/$topic-value", "{'compatibility':'NONE'}");
+        admin.send("POST", "/subjects/shared%2Ftype/versions", SCHEMA);
+        admin.send("POST", "/subjects/$other/versions", SCHEMA);
+        return admin.send("POST", SUBJECT + "/versions", SCHEMA).path("guid").asText();
+    }
 
     private static RouteCase get(String path, Need... needs) {
         return of("GET " + path, "", needs);

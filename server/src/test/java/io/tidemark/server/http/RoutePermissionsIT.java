@@ -61,6 +61,7 @@ class RoutePermissionsIT {
     private static KafkaConsumer<String, String> consumer;
     private static Data shared;
     private static int prepared;
+    private static String guid = "";
 
     /** A topic with records, a table, a subscription, a group, and an open transaction. Each name and value has "hidden". */
     private record Data(String suffix, long producer) {
@@ -91,6 +92,7 @@ class RoutePermissionsIT {
                     "POST",
                     "consumer-groups/$group/offsets:reset",
                     "{'topic_name':'$topic','partition_id':0,'offset':0}");
+            guid = RouteCase.prepareSubjects(data::asAdmin);
             secure.addUser(data.fill("$user"));
             return data;
         }
@@ -105,6 +107,8 @@ class RoutePermissionsIT {
                     .replace("$user", "hidden-user" + suffix)
                     .replace("$group", "hidden-group" + suffix)
                     .replace("$id", "hidden-id" + suffix)
+                    .replace("$other", "other" + suffix)
+                    .replace("$guid", guid)
                     .replace("$active", ACTIVE_GROUP)
                     .replace("$member", consumer.groupMetadata().memberId())
                     .replace("$producer", Long.toString(producer))
@@ -141,6 +145,9 @@ class RoutePermissionsIT {
                             "topics",
                             "transactions",
                             "users",
+                            "/schemas?deleted=true",
+                            "/config/$topic-value",
+                            "/mode/$topic-key?defaultToGlobal=true",
                             "topics/$topic/partitions",
                             "topics/$topic/configs",
                             "topics/$topic/subscriptions",
@@ -337,6 +344,24 @@ class RoutePermissionsIT {
                 + visible.fill("{'topic_name':'$topic','partition_id':0,'timestamp':-1}]}");
         assertThat(user.json("POST", "offsets:list", both).findValuesAsText("kafka_error"))
                 .containsExactly("TOPIC_AUTHORIZATION_FAILED", "NONE");
+    }
+
+    @Test
+    void registryListsOnlyTheSubjectsOfVisibleTopicsAndAllOthers() {
+        Data visible = Data.prepare();
+        SecureHttpClient user = visible.userWith(List.of(new Need(AclOperation.WRITE, ResourceType.TOPIC, "$topic")));
+        String referring =
+                "{'schemaType':'JSON','schema':'true','references':[{'name':'a','subject':'$topic-value','version':1}]}";
+
+        for (String list : List.of("/subjects", "/schemas/ids/1/subjects")) {
+            assertThat(user.json("GET", list, ""))
+                    .extracting(JsonNode::asText)
+                    .contains(visible.fill("$topic-value"), "shared/type")
+                    .doesNotContain(shared.fill("$topic-value"));
+        }
+        RouteCase register =
+                new RouteCase("POST /subjects/$other/versions", shared.fill(referring), Map.of(), List.of());
+        assertDenied(register, visible.send(user, register));
     }
 
     @Test

@@ -1,0 +1,78 @@
+package io.tidemark.api.schemas;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.route.MediaType;
+import io.tidemark.record.Bytes;
+import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.subject.SchemaContent;
+import io.tidemark.subject.SchemaType;
+import io.tidemark.subject.StoredSchema;
+import io.tidemark.subject.SubjectVersion;
+import java.io.ByteArrayOutputStream;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Writes the answers of the registry to one request. */
+record SchemaReplies(SchemaLookup lookup, RegistryRequest request) {
+    /** Enough for the longest names of all subjects. Lambda's response needs the rest for its escapes. */
+    private static final int MAX_LIST_BYTES = HttpLimits.MAX_CARRIED_BYTES / 8 * 7;
+
+    ObjectNode version(String subject, SubjectVersion version) {
+        ObjectNode json = StrictJsonMapper.object().put("subject", subject).put("version", version.number());
+        json.setAll(schema(lookup.existing(version.id())));
+        return version.deleted() ? json.put("deleted", true) : json;
+    }
+
+    ObjectNode schema(StoredSchema schema) {
+        SchemaContent content = schema.content();
+        ObjectNode json = StrictJsonMapper.object()
+                .put("id", schema.id())
+                .put("guid", schema.guid().toString())
+                .put("schemaType", content.type().name());
+        for (SchemaContent.Link link : content.links()) {
+            json.withArrayProperty("references")
+                    .addObject()
+                    .put("name", link.reference().name())
+                    .put("subject", link.reference().subject())
+                    .put("version", link.reference().version());
+        }
+        content.metadata().ifPresent(metadata -> json.putRawValue("metadata", new RawValue(metadata)));
+        return json.put("schema", text(schema));
+    }
+
+    /** Returns an answer that is only the text of a schema. */
+    ApiReply bare(StoredSchema schema) {
+        MediaType type = schema.content().type() == SchemaType.PROTOBUF ? MediaType.TEXT : MediaType.JSON;
+        return ApiReply.of(200, type.value(), Bytes.utf8(text(schema)));
+    }
+
+    private String text(StoredSchema schema) {
+        return request.text("format").equalsIgnoreCase("serialized") ? lookup.serialized(schema) : lookup.text(schema);
+    }
+
+    /** Returns the part of a list that {@code offset} and {@code limit} select. Converts only that part. */
+    <T> ApiReply list(Stream<T> all, Function<T, JsonNode> toJson) {
+        ByteArrayOutputStream list = new ByteArrayOutputStream();
+        list.write('[');
+        all.skip(request.count("offset").orElse(0))
+                .limit(request.count("limit").orElse(Integer.MAX_VALUE))
+                .forEachOrdered(entry -> {
+                    if (list.size() > 1) {
+                        list.write(',');
+                    }
+                    list.writeBytes(StrictJsonMapper.bytes(toJson.apply(entry)));
+                    if (list.size() > MAX_LIST_BYTES) {
+                        throw SchemaError.TOO_LARGE.exception("The list is too large for one answer: ask for a part"
+                                + " of it, with the parameters offset and limit.");
+                    }
+                });
+        list.write(']');
+        return ApiReply.json(200, Bytes.wrap(list.toByteArray()));
+    }
+}

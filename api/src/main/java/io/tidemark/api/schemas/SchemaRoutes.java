@@ -1,0 +1,95 @@
+package io.tidemark.api.schemas;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.schemas.format.SchemaException;
+import io.tidemark.schemas.registry.SchemaRegistry;
+import io.tidemark.schemas.registry.SubjectReader;
+import io.tidemark.subject.SchemaType;
+import io.tidemark.subject.StoredSchema;
+import io.tidemark.subject.SubjectVersion;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Handles the routes below {@code /schemas}, and those that clients call for features that this registry lacks. */
+record SchemaRoutes(SchemaRegistry registry) {
+    Map<String, Function<RegistryRequest, ApiReply>> byId() {
+        return Map.of(
+                "listSchemas", this::listSchemas,
+                "listSchemaTypes",
+                        request -> replies(request)
+                                .list(Stream.of(SchemaType.values()), type -> TextNode.valueOf(type.name())),
+                "getSchema", request -> ApiReply.json(200, replies(request).schema(withId(request))),
+                "getSchemaText", request -> replies(request).bare(withId(request)),
+                "listSubjectsOfSchema",
+                        request -> replies(request)
+                                .list(
+                                        uses(request)
+                                                .map(SubjectReader.Entry::subject)
+                                                .distinct(),
+                                        TextNode::valueOf),
+                "listVersionsOfSchema", request -> replies(request).list(uses(request), SchemaRoutes::nameAndNumber),
+                "getSchemaByGuid",
+                        request -> ApiReply.json(200, replies(request).schema(withGuid(request))),
+                "listContexts", request -> replies(request).list(Stream.of("."), TextNode::valueOf),
+                "listAssociations", request -> ApiReply.json(200, JsonNodeFactory.instance.arrayNode()));
+    }
+
+    private ApiReply listSchemas(RegistryRequest request) {
+        Stream<SubjectReader.Entry> entries = registry.subjects()
+                .withPrefix(request.text("subjectPrefix"))
+                .filter(subject -> request.rights().maySee(subject.name()))
+                .flatMap(subject -> {
+                    List<SubjectVersion> versions = subject.versions(request.flag("deleted"));
+                    return versions.stream()
+                            .skip(request.flag("latestOnly") ? Math.max(0, versions.size() - 1) : 0)
+                            .map(version -> new SubjectReader.Entry(subject.name(), version));
+                });
+        SchemaReplies replies = replies(request);
+        return replies.list(entries, entry -> replies.version(entry.subject(), entry.version()));
+    }
+
+    private Stream<SubjectReader.Entry> uses(RegistryRequest request) {
+        int id = withId(request).id();
+        return registry.subjects()
+                .entries(request.flag("deleted"))
+                .filter(entry -> entry.version().id() == id && request.rights().maySee(entry.subject()));
+    }
+
+    private static JsonNode nameAndNumber(SubjectReader.Entry entry) {
+        return StrictJsonMapper.object()
+                .put("subject", entry.subject())
+                .put("version", entry.version().number());
+    }
+
+    private StoredSchema withId(RegistryRequest request) {
+        String id = request.variable("id");
+        return RegistryRequest.positive(id).flatMap(registry.lookup()::stored).orElseThrow(() -> missing("id", id));
+    }
+
+    /** A schema can have several GUIDs after an import. The answer has the one that was asked for. */
+    private StoredSchema withGuid(RegistryRequest request) {
+        String text = request.variable("guid");
+        return RegistryRequest.guid(text)
+                .flatMap(guid -> registry.lookup()
+                        .idOf(guid)
+                        .map(id -> new StoredSchema(
+                                id, guid, registry.lookup().existing(id).content())))
+                .orElseThrow(() -> missing("GUID", text));
+    }
+
+    private static SchemaException missing(String key, String value) {
+        return SchemaError.NO_SCHEMA.exception(
+                "There is no schema with the " + key + " " + SchemaException.quoted(value) + ".");
+    }
+
+    private SchemaReplies replies(RegistryRequest request) {
+        return new SchemaReplies(registry.lookup(), request);
+    }
+}

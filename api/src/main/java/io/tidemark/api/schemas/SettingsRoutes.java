@@ -1,0 +1,107 @@
+package io.tidemark.api.schemas;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.schemas.registry.SubjectSettings;
+import io.tidemark.subject.RegistrySettings;
+import io.tidemark.subject.RegistrySettings.Level;
+import io.tidemark.subject.RegistrySettings.Mode;
+import io.tidemark.subject.RegistrySettings.Policy;
+import io.tidemark.subject.Subject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Handles {@code /config} and {@code /mode}, for the whole registry and for one subject. */
+record SettingsRoutes(SubjectSettings settings) {
+    private static final String LEVEL = "compatibilityLevel";
+    private static final String POLICY = "compatibilityPolicy";
+
+    Map<String, Function<RegistryRequest, ApiReply>> byId() {
+        Map<String, Function<RegistryRequest, ApiReply>> handlers = new HashMap<>();
+        for (String owner : List.of("Registry", "Subject")) {
+            handlers.put("get" + owner + "Config", this::getConfig);
+            handlers.put("update" + owner + "Config", this::updateConfig);
+            handlers.put("reset" + owner + "Config", this::resetConfig);
+            handlers.put("get" + owner + "Mode", this::getMode);
+            handlers.put("update" + owner + "Mode", this::updateMode);
+            handlers.put("reset" + owner + "Mode", this::resetMode);
+        }
+        return handlers;
+    }
+
+    private ApiReply getConfig(RegistryRequest request) {
+        RegistrySettings own = settings.own(request.readableSubject());
+        if (!own.hasConfig() && asksForOwn(request)) {
+            throw SubjectSettings.noOwnConfig(request.subject());
+        }
+        return config(applying(request, own));
+    }
+
+    private ApiReply updateConfig(RegistryRequest request) {
+        request.rights().requireConfigure(request.subject());
+        JsonNode body = request.body();
+        Optional<Level> level = RegistryRequest.choice(body, "compatibility", Level.class, SchemaError.BAD_LEVEL)
+                .or(() -> RegistryRequest.choice(body, LEVEL, Level.class, SchemaError.BAD_LEVEL));
+        Optional<Policy> policy = RegistryRequest.choice(body, POLICY, Policy.class, SchemaError.BAD_LEVEL);
+        settings.configure(request.subject(), level, policy);
+        ObjectNode answer = StrictJsonMapper.object();
+        level.ifPresent(value -> answer.put("compatibility", value.name()));
+        policy.ifPresent(value -> answer.put(POLICY, value.name()));
+        return ApiReply.json(200, answer);
+    }
+
+    private ApiReply resetConfig(RegistryRequest request) {
+        request.rights().requireConfigure(request.subject());
+        return config(applying(request, settings.removeConfig(request.subject())));
+    }
+
+    private ApiReply getMode(RegistryRequest request) {
+        RegistrySettings own = settings.own(request.readableSubject());
+        if (own.mode().isEmpty() && asksForOwn(request)) {
+            throw SubjectSettings.noOwnMode(request.subject());
+        }
+        return mode(applying(request, own).modeOrDefault());
+    }
+
+    private ApiReply updateMode(RegistryRequest request) {
+        Mode mode = RegistryRequest.choice(request.body(), "mode", Mode.class, SchemaError.BAD_MODE)
+                .orElseThrow(() -> SchemaError.BAD_MODE.exception("The field mode is missing."));
+        if (mode == Mode.IMPORT) {
+            request.rights().requireImport();
+        } else {
+            request.rights().requireConfigure(request.subject());
+        }
+        settings.setMode(request.subject(), mode);
+        return mode(mode);
+    }
+
+    private ApiReply resetMode(RegistryRequest request) {
+        request.rights().requireConfigure(request.subject());
+        return mode(settings.removeMode(request.subject()).modeOrDefault());
+    }
+
+    private static boolean asksForOwn(RegistryRequest request) {
+        return !request.subject().equals(Subject.GLOBAL) && !request.flag("defaultToGlobal");
+    }
+
+    private RegistrySettings applying(RegistryRequest request, RegistrySettings own) {
+        return request.subject().equals(Subject.GLOBAL) ? own : settings.effective(own);
+    }
+
+    private static ApiReply config(RegistrySettings settings) {
+        ObjectNode answer =
+                StrictJsonMapper.object().put(LEVEL, settings.levelOrDefault().name());
+        settings.policy().ifPresent(policy -> answer.put(POLICY, policy.name()));
+        return ApiReply.json(200, answer);
+    }
+
+    private static ApiReply mode(Mode mode) {
+        return ApiReply.json(200, StrictJsonMapper.object().put("mode", mode.name()));
+    }
+}

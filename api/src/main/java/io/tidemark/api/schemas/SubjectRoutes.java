@@ -1,0 +1,165 @@
+package io.tidemark.api.schemas;
+
+import static java.util.Map.entry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.schemas.registry.Registrar;
+import io.tidemark.schemas.registry.SchemaDefinition;
+import io.tidemark.schemas.registry.SchemaRegistry;
+import io.tidemark.schemas.registry.SubjectReader;
+import io.tidemark.subject.Subject;
+import io.tidemark.subject.SubjectVersion;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Handles the routes below {@code /subjects} and {@code /compatibility}. */
+record SubjectRoutes(SchemaRegistry registry) {
+    Map<String, Function<RegistryRequest, ApiReply>> byId() {
+        return Map.ofEntries(
+                entry("listSubjects", this::listSubjects),
+                entry("findSchemaInSubject", this::find),
+                entry("deleteSubject", this::deleteSubject),
+                entry("listSubjectVersions", this::listVersions),
+                entry("registerSchema", this::register),
+                entry(
+                        "getSubjectVersion",
+                        request -> ApiReply.json(200, replies(request).version(request.subject(), version(request)))),
+                entry(
+                        "getSubjectVersionText",
+                        request -> replies(request)
+                                .bare(registry.lookup()
+                                        .existing(version(request).id()))),
+                entry("listReferrers", this::listReferrers),
+                entry("deleteSubjectVersion", this::deleteVersion),
+                entry("checkCompatibility", request -> check(request, subject -> Optional.empty())),
+                entry(
+                        "checkCompatibilityWithVersion",
+                        request -> check(request, subject -> comparedVersion(request, subject))));
+    }
+
+    private ApiReply listSubjects(RegistryRequest request) {
+        Predicate<Subject> isListed = request.flag("deletedOnly")
+                ? subject ->
+                        subject.liveVersions().isEmpty() && !subject.versions().isEmpty()
+                : subject -> !subject.versions(request.flag("deleted")).isEmpty();
+        Stream<String> names = registry.subjects()
+                .withPrefix(request.text("subjectPrefix"))
+                .filter(isListed)
+                .map(Subject::name)
+                .filter(request.rights()::maySee);
+        return replies(request).list(names, TextNode::valueOf);
+    }
+
+    private ApiReply listVersions(RegistryRequest request) {
+        boolean onlyDeleted = request.flag("deletedOnly");
+        boolean includeDeleted = onlyDeleted || request.flag("deleted");
+        Stream<SubjectVersion> versions =
+                registry
+                        .subjects()
+                        .existing(request.readableSubject(), includeDeleted)
+                        .versions(includeDeleted)
+                        .stream()
+                        .filter(version -> version.deleted() || !onlyDeleted);
+        return replies(request).list(versions, version -> IntNode.valueOf(version.number()));
+    }
+
+    private ApiReply register(RegistryRequest request) {
+        String subject = request.subject();
+        JsonNode body = request.body();
+        Optional<Registrar.Origin> origin = SchemaRequestJson.origin(body);
+        if (origin.isPresent()) {
+            request.rights().requireImport();
+        } else {
+            request.rights().requireRegister(subject);
+        }
+        SchemaDefinition definition = definition(request, body);
+        SubjectVersion version = origin.map(given -> registry.registrar().importVersion(subject, definition, given))
+                .orElseGet(() -> registry.registrar().register(subject, definition));
+        // Without the text: clients would cache it for the id, in place of the format that they ask for.
+        return ApiReply.json(
+                200,
+                StrictJsonMapper.object()
+                        .put("id", version.id())
+                        .put(
+                                "guid",
+                                registry.lookup().existing(version.id()).guid().toString())
+                        .put("subject", subject)
+                        .put("version", version.number()));
+    }
+
+    private ApiReply find(RegistryRequest request) {
+        String subject = request.readableSubject();
+        SubjectVersion found =
+                registry.subjects().find(subject, definition(request, request.body()), request.flag("deleted"));
+        return ApiReply.json(200, replies(request).version(subject, found));
+    }
+
+    private ApiReply listReferrers(RegistryRequest request) {
+        Stream<Integer> ids = registry.subjects()
+                .referrers(request.subject(), List.of(version(request)), false)
+                .map(referrer -> referrer.version().id())
+                .distinct()
+                .sorted();
+        return replies(request).list(ids, IntNode::valueOf);
+    }
+
+    private ApiReply deleteSubject(RegistryRequest request) {
+        request.rights().requireDelete(request.subject());
+        ArrayNode numbers = JsonNodeFactory.instance.arrayNode();
+        registry.deleter()
+                .deleteSubject(request.subject(), request.flag("permanent"))
+                .forEach(numbers::add);
+        return ApiReply.json(200, numbers);
+    }
+
+    private ApiReply deleteVersion(RegistryRequest request) {
+        request.rights().requireDelete(request.subject());
+        int number = registry.deleter().deleteVersion(request.subject(), request.version(), request.flag("permanent"));
+        return ApiReply.json(200, IntNode.valueOf(number));
+    }
+
+    private ApiReply check(RegistryRequest request, Function<Subject, Optional<SubjectVersion>> compared) {
+        Subject subject = registry.lookup().subject(request.readableSubject());
+        List<String> messages =
+                registry.registrar().check(subject, compared.apply(subject), definition(request, request.body()));
+        ObjectNode answer = StrictJsonMapper.object().put("is_compatible", messages.isEmpty());
+        if (request.flag("verbose")) {
+            messages.forEach(answer.putArray("messages")::add);
+        }
+        return ApiReply.json(200, answer);
+    }
+
+    /** A subject without versions has no latest one, and every schema is compatible with it. */
+    private static Optional<SubjectVersion> comparedVersion(RegistryRequest request, Subject subject) {
+        return request.version() == SchemaDefinition.LATEST
+                ? subject.latest()
+                : Optional.of(SubjectReader.version(subject, request.version(), false));
+    }
+
+    private SubjectVersion version(RegistryRequest request) {
+        String subject = request.readableSubject();
+        int number = request.version();
+        return SubjectReader.version(registry.lookup().subject(subject), number, request.flag("deleted"));
+    }
+
+    private static SchemaDefinition definition(RegistryRequest request, JsonNode body) {
+        SchemaDefinition definition = SchemaRequestJson.definition(body);
+        request.rights().requireReferences(definition);
+        return definition;
+    }
+
+    private SchemaReplies replies(RegistryRequest request) {
+        return new SchemaReplies(registry.lookup(), request);
+    }
+}
