@@ -44,6 +44,8 @@ export async function connect() {
 }
 
 export const get = (path, signal) => call(cluster + path, { signal });
+/** Calls the schema registry, whose routes are not below the cluster. */
+export const getAtRoot = (path) => call(path);
 export const post = (path, body, signal) =>
   call(cluster + path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body), signal });
 export const remove = (path) => call(cluster + path, { method: 'DELETE' });

@@ -1,6 +1,7 @@
 import { connect, user } from './api.js';
 import { hasGroups, showGroup, showGroups } from './consumers.js';
 import { h } from './dom.js';
+import { showSubject, showSubjects } from './schemas.js';
 import { showTable, showTables } from './tables.js';
 import { showTopic } from './topic.js';
 import { showTopics } from './topics.js';
@@ -30,6 +31,8 @@ async function show() {
       await (name ? showGroup(main, isCurrent, name) : showGroups(main, isCurrent));
     } else if (view === 'tables') {
       await (name ? showTable(main, isCurrent, name) : showTables(main, isCurrent));
+    } else if (view === 'schemas') {
+      await (name ? showSubject(main, isCurrent, name, new URLSearchParams(query)) : showSubjects(main, isCurrent));
     } else {
       await showTopics(main, isCurrent);
     }

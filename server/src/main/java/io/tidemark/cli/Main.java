@@ -16,6 +16,7 @@ import io.tidemark.cli.records.HistogramCommand;
 import io.tidemark.cli.records.ReadCommand;
 import io.tidemark.cli.records.TailCommand;
 import io.tidemark.cli.records.WriteCommand;
+import io.tidemark.cli.schemas.SchemasCommand;
 import io.tidemark.server.LastingLog;
 import io.tidemark.server.StartupException;
 import java.io.FileDescriptor;
@@ -71,6 +72,7 @@ public final class Main {
             GroupsCommand.class,
             SubscriptionsCommand.class,
             TablesCommand.class,
+            SchemasCommand.class,
             CostCommand.class,
             UsersCommand.class,
             AclsCommand.class,

@@ -48,6 +48,7 @@ final class ServerArchitectureTest {
                     "cli.records",
                     "cli.load",
                     "cli.manage",
+                    "cli.schemas",
                     "cli.access",
                     "cli")
             .map(name -> "io.tidemark." + name)

@@ -39,11 +39,24 @@ public final class ApiClient {
     private final ServerTrust trust;
     private final URI base;
     private final Credentials credentials;
-    private final String cluster;
+    private final Peer peer;
+    /** What the path of each call is added to. */
+    private final String prefix;
+
     private volatile boolean hasAnswered;
 
-    /** Asks for the id of the cluster, unless the URL ends with it. */
-    ApiClient(URI base, Credentials credentials, ServerTrust trust) {
+    /** What the client talks to. */
+    enum Peer {
+        /** The routes below Tidemark's cluster. */
+        CLUSTER,
+        /** Tidemark's schema registry, which is at the root. */
+        REGISTRY,
+        /** Another program's schema registry. */
+        OTHER_REGISTRY
+    }
+
+    /** For a cluster, asks for its id, unless the URL ends with it. */
+    ApiClient(URI base, Credentials credentials, ServerTrust trust, Peer peer) {
         this.http = trust.applyTo(HttpClient.newBuilder())
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofSeconds(10))
@@ -51,7 +64,18 @@ public final class ApiClient {
         this.trust = trust;
         this.base = base;
         this.credentials = credentials;
-        this.cluster = base.getPath().matches(".*" + CLUSTERS + "/[^/]+") ? base.toString() : findCluster();
+        this.peer = peer;
+        String root = base.toString().replaceFirst(CLUSTERS + "/[^/]+$", "");
+        if (peer == Peer.CLUSTER) {
+            this.prefix = root.equals(base.toString()) ? findCluster() : base.toString();
+        } else {
+            this.prefix = root;
+        }
+    }
+
+    /** Returns a client for the schema registry of the same server. */
+    public RegistryClient registry() {
+        return new RegistryClient(new ApiClient(base, credentials, trust, Peer.REGISTRY));
     }
 
     private String findCluster() {
@@ -60,12 +84,12 @@ public final class ApiClient {
                     .at("/data/0/cluster_id")
                     .asText();
             if (id.isEmpty()) {
-                throw notTidemark();
+                throw strangeAnswer();
             }
             return base + CLUSTERS + "/" + ApiCall.encode(id);
         } catch (ApiRefusal e) {
             throw e.status() == 404
-                    ? notTidemark()
+                    ? strangeAnswer()
                     : new CommandFailure(e.getMessage()
                             + (e.status() == 403
                                     ? " If you may not list clusters, end the URL with " + CLUSTERS + "/CLUSTER_ID."
@@ -80,7 +104,7 @@ public final class ApiClient {
 
     /** Returns the body of the answer. */
     public byte[] bytes(ApiCall call) {
-        return send(cluster, call);
+        return send(prefix, call);
     }
 
     /** Returns the answer, or empty if its status is 404. */
@@ -140,7 +164,7 @@ public final class ApiClient {
         try {
             return mapper.readTree(json);
         } catch (IOException e) {
-            throw notTidemark();
+            throw strangeAnswer();
         }
     }
 
@@ -194,13 +218,18 @@ public final class ApiClient {
         if (!error.has("error_code")) {
             message = base + " answered with status " + status
                     + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".")
-                    + (status == 401 || status == 403
+                    + ((status == 401 || status == 403) && peer != Peer.OTHER_REGISTRY
                             ? " Check the rights of your AWS credentials, or the token in TIDEMARK_TOKEN. A custom domain needs --sign."
                             : "");
-        } else if (status == 401) {
+        }
+        if (status == 401 && (error.has("error_code") || peer == Peer.OTHER_REGISTRY)) {
             message = base + " " + credentials.refusal();
         }
-        return new ApiRefusal(status, error.path("kafka_error").asText(""), message);
+        return new ApiRefusal(
+                status,
+                error.path("error_code").asInt(),
+                error.path("kafka_error").asText(""),
+                message);
     }
 
     private JsonNode errorIn(byte[] body) {
@@ -213,20 +242,30 @@ public final class ApiClient {
 
     private CommandFailure unreachable(IOException problem) {
         if (problem instanceof ConnectException || problem instanceof HttpConnectTimeoutException) {
-            return new ApiOutage("No server answers at " + base + ". Start one with \"tidemark local\" in another"
-                    + " terminal, or name one with --url or TIDEMARK_URL.");
+            String advice = peer == Peer.OTHER_REGISTRY
+                    ? "Check the URL of the other registry."
+                    : "Start one with \"tidemark local\" in another terminal, or name one with --url or TIDEMARK_URL.";
+            return new ApiOutage("No server answers at " + base + ". " + advice);
         }
         if (problem instanceof SSLException handshake) {
-            return new CommandFailure(trust.explain(base, handshake));
+            return new CommandFailure(
+                    peer == Peer.OTHER_REGISTRY
+                            ? "No secure connection to " + base
+                                    + " is possible. Begin the URL with http:// if it has no TLS, or give"
+                                    + " the certificate of its authority with --source-ca FILE. The reason: "
+                                    + handshake.getMessage()
+                            : trust.explain(base, handshake));
         }
         return hasAnswered
                 ? new ApiOutage("The connection to " + base + " broke (" + problem
                         + "). The last request may have taken effect.")
-                : notTidemark();
+                : strangeAnswer();
     }
 
-    private CommandFailure notTidemark() {
+    CommandFailure strangeAnswer() {
         return new CommandFailure(
-                base + " does not answer like Tidemark's HTTP API. Check the port in --url or TIDEMARK_URL.");
+                peer == Peer.OTHER_REGISTRY
+                        ? base + " does not answer like a schema registry with Confluent's API. Check the URL."
+                        : base + " does not answer like Tidemark's HTTP API. Check the port in --url or TIDEMARK_URL.");
     }
 }

@@ -69,15 +69,27 @@ public final class ConnectionOptions {
         return connect(System.getenv());
     }
 
+    /** Unlike {@link #connect}, needs no right to list clusters. */
+    public RegistryClient connectToRegistry() {
+        return new RegistryClient(connect(System.getenv(), ApiClient.Peer.REGISTRY));
+    }
+
     ApiClient connect(Map<String, String> environment) {
+        return connect(environment, ApiClient.Peer.CLUSTER);
+    }
+
+    private ApiClient connect(Map<String, String> environment, ApiClient.Peer peer) {
         Optional<String> login = user.or(() -> variable(environment, "TIDEMARK_USER"));
         ServerTrust trust =
                 new ServerTrust(ca.or(() -> variable(environment, "TIDEMARK_CA").map(Path::of)));
         boolean expectsTls = login.isPresent() || trust.authorities().isPresent();
         URI base = parse(
-                url.or(() -> variable(environment, "TIDEMARK_URL")).orElse(expectsTls ? LOCAL_TLS_URL : LOCAL_URL),
-                expectsTls ? "https" : "http");
-        return new ApiClient(base, credentials(base, login, environment), trust);
+                        url.or(() -> variable(environment, "TIDEMARK_URL"))
+                                .orElse(expectsTls ? LOCAL_TLS_URL : LOCAL_URL),
+                        expectsTls ? "https" : "http")
+                .orElseThrow(() -> new CommandFailure("The URL must look like " + LOCAL_URL
+                        + ", without a user or a query. Correct --url or TIDEMARK_URL."));
+        return new ApiClient(base, credentials(base, login, environment), trust, peer);
     }
 
     private Credentials credentials(URI base, Optional<String> login, Map<String, String> environment) {
@@ -92,45 +104,43 @@ public final class ConnectionOptions {
             return AwsSignature.in(region);
         }
         if (!isGateway && login.isPresent()) {
-            return password(base, login.get(), environment);
+            return password(base, login.get(), environment, "TIDEMARK_PASSWORD");
         }
         return token.map(FixedCredentials::token).orElse(FixedCredentials.NONE);
     }
 
-    private static Credentials password(URI base, String name, Map<String, String> environment) {
+    /** @param variable the name of the environment variable with the password */
+    static Credentials password(URI base, String name, Map<String, String> environment, String variable) {
         if (name.contains(":")) {
-            throw new CommandFailure("Give only the name with --user. The password belongs into TIDEMARK_PASSWORD.");
+            throw new CommandFailure("Give only the name of the user. The password belongs into " + variable + ".");
         }
         if (!base.getScheme().equals("https")
                 && !THIS_MACHINE.matcher(base.getHost()).matches()) {
             throw new CommandFailure("Others could read a password on its way to " + base
                     + ", so none was sent. Begin the URL with https://.");
         }
-        String password = SavedPassword.in(environment, "TIDEMARK_PASSWORD")
+        String password = SavedPassword.in(environment, variable)
                 .or(() -> PasswordPrompt.ask("Password of " + name + ": "))
                 .orElseThrow(() -> new CommandFailure(
-                        "The password of " + name + " is missing. Set TIDEMARK_PASSWORD, or type it on a terminal."));
+                        "The password of " + name + " is missing. Set " + variable + ", or type it on a terminal."));
         return FixedCredentials.password(name, password);
     }
 
-    private static Optional<String> variable(Map<String, String> environment, String name) {
+    static Optional<String> variable(Map<String, String> environment, String name) {
         return Optional.ofNullable(environment.get(name)).map(String::strip).filter(value -> !value.isEmpty());
     }
 
-    private static URI parse(String text, String usualScheme) {
-        CommandFailure wrong = new CommandFailure(
-                "The URL must look like " + LOCAL_URL + ", without a user or a query. Correct --url or TIDEMARK_URL.");
+    /** Returns empty unless the text is a URL of HTTP, without a user or a query. */
+    static Optional<URI> parse(String text, String usualScheme) {
         try {
-            URI uri = new URI((text.contains("://") ? text : usualScheme + "://" + text).replaceAll("/+$", ""));
-            if (uri.getHost() == null
-                    || !uri.getScheme().matches("https?")
-                    || uri.getUserInfo() != null
-                    || uri.getQuery() != null) {
-                throw wrong;
-            }
-            return uri;
+            return Optional.of(
+                            new URI((text.contains("://") ? text : usualScheme + "://" + text).replaceAll("/+$", "")))
+                    .filter(uri -> uri.getHost() != null
+                            && uri.getScheme().matches("https?")
+                            && uri.getUserInfo() == null
+                            && uri.getQuery() == null);
         } catch (URISyntaxException e) {
-            throw wrong;
+            return Optional.empty();
         }
     }
 }

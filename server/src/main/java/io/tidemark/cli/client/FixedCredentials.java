@@ -20,6 +20,10 @@ final class FixedCredentials implements Credentials {
         this.refusal = refusal;
     }
 
+    static Credentials withRefusal(Map<String, String> headers, String refusal) {
+        return new FixedCredentials(headers, refusal);
+    }
+
     static Credentials password(String user, String password) {
         String pair = Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
         return new FixedCredentials(

@@ -91,6 +91,30 @@ class WebPageIT {
     }
 
     @Test
+    void subjectShowsItsVersionsAndWhatHasChanged() {
+        open("/");
+        String first = "{name: 'id', type: 'long', doc: '<b>its</b> number'}";
+        for (String fields : List.of(first, first + ", {name: 'note', type: 'string', default: ''}")) {
+            browser.run("fetch('/subjects/shop%2Forder/versions', {method: 'POST', body: JSON.stringify({schema: "
+                    + "JSON.stringify({type: 'record', name: 'Order', fields: [" + fields
+                    + "]})})}).then(answer => answer.status)");
+        }
+
+        browser.click("nav a[href='#/schemas']");
+        awaitText(".subjects tbody", "Avro");
+        assertThat(browser.text(".subjects tbody")).containsPattern("shop/order\\s+Avro\\s+2");
+        browser.click(".subjects tbody a");
+        awaitText(".schema pre", "<b>its</b> number");
+        browser.click(".schema .toolbar button");
+
+        awaitText(".schema [role=status]", "From version 1 to 2: 1 line added, 0 lines removed");
+        assertThat(browser.text(".changes ins")).contains("\"note\"");
+        choose(".schema select", "1");
+        browser.await("document.querySelector('.schema pre:not(.changes)')");
+        assertThat(browser.text(".schema pre")).doesNotContain("note");
+    }
+
+    @Test
     void textSearchFindsMatchingRecordsOfTheSelectedDay() {
         open("/");
         browser.click("a[href='#/topics/packages']");

@@ -1,0 +1,108 @@
+package io.tidemark.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.tidemark.schemas.format.SchemaError;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Calls a schema registry: Tidemark's, or any other with Confluent's API. Methods throw {@link CommandFailure}. */
+public final class RegistryClient {
+    private final ApiClient api;
+
+    RegistryClient(ApiClient api) {
+        this.api = api;
+    }
+
+    /**
+     * Connects to a registry that is not this Tidemark. It never gets the credentials for Tidemark.
+     *
+     * @param user logs in with the password in TIDEMARK_SOURCE_PASSWORD. Without one, TIDEMARK_SOURCE_TOKEN is sent.
+     */
+    public static RegistryClient ofSource(String url, Optional<String> user, Optional<Path> ca) {
+        Map<String, String> environment = System.getenv();
+        URI base = ConnectionOptions.parse(url, "https")
+                .orElseThrow(() -> new CommandFailure("The URL of the other registry must look like"
+                        + " https://registry.example.org, without a user or a query. Give a user with --source-user."));
+        Credentials given = user.map(
+                        name -> ConnectionOptions.password(base, name, environment, "TIDEMARK_SOURCE_PASSWORD"))
+                .or(() -> ConnectionOptions.variable(environment, "TIDEMARK_SOURCE_TOKEN")
+                        .map(FixedCredentials::token))
+                .orElse(FixedCredentials.NONE);
+        Credentials credentials = FixedCredentials.withRefusal(
+                given.headersFor("GET", base, new byte[0]),
+                "refused the login. Give --source-user and TIDEMARK_SOURCE_PASSWORD, or TIDEMARK_SOURCE_TOKEN.");
+        return new RegistryClient(new ApiClient(base, credentials, new ServerTrust(ca), ApiClient.Peer.OTHER_REGISTRY));
+    }
+
+    public static String subjectPath(String subject) {
+        return "/subjects/" + ApiCall.encode(subject);
+    }
+
+    /** @param kind {@code config} or {@code mode} */
+    public static String settingPath(String kind, Optional<String> subject) {
+        return "/" + kind + subject.map(name -> "/" + ApiCall.encode(name)).orElse("");
+    }
+
+    public JsonNode json(ApiCall call) {
+        return api.json(call);
+    }
+
+    /** Returns the answer, or empty if its status is 404. */
+    public Optional<JsonNode> find(String path) {
+        return api.find(path);
+    }
+
+    public List<String> subjects(boolean includeDeleted) {
+        return find("/subjects?deleted=" + includeDeleted)
+                .filter(JsonNode::isArray)
+                .orElseThrow(api::strangeAnswer)
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
+    }
+
+    /** Returns the numbers of a subject's versions; none if there is no such subject. */
+    public List<Integer> versions(String subject, boolean includeDeleted) {
+        return find(subjectPath(subject) + "/versions?deleted=" + includeDeleted).stream()
+                .flatMap(JsonNode::valueStream)
+                .map(JsonNode::asInt)
+                .toList();
+    }
+
+    /** @param version a number or {@code latest}. A soft-deleted version is found only by its number. */
+    public JsonNode version(String subject, String version) {
+        return json(ApiCall.get(subjectPath(subject) + "/versions/" + ApiCall.encode(version) + "?deleted="
+                + !version.equalsIgnoreCase("latest")));
+    }
+
+    /** Registers a schema. That can be repeated, because the registry answers with the version that it has. */
+    public JsonNode register(String subject, JsonNode schema) {
+        return json(
+                ApiCall.json("POST", subjectPath(subject) + "/versions", schema).repeatable());
+    }
+
+    public void setMode(Optional<String> subject, String mode) {
+        json(ApiCall.json(
+                        "PUT",
+                        settingPath("mode", subject),
+                        JsonNodeFactory.instance.objectNode().put("mode", mode))
+                .repeatable());
+    }
+
+    /** Sends a delete that can be repeated. Returns false if the registry answers that it is done already. */
+    public boolean deleteUnlessDone(String path, SchemaError ifDone) {
+        try {
+            json(ApiCall.delete(path).repeatable());
+            return true;
+        } catch (ApiRefusal e) {
+            if (e.is(ifDone)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}

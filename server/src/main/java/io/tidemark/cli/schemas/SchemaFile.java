@@ -1,0 +1,129 @@
+package io.tidemark.cli.schemas;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.schemas.format.JsonText;
+import io.tidemark.schemas.format.SchemaException;
+import io.tidemark.schemas.format.SchemaLimits;
+import io.tidemark.subject.SchemaType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The arguments that name a schema in a file, and its subject. A command includes them as a mixin. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class SchemaFile {
+    private static final Map<String, SchemaType> BY_EXTENSION =
+            Map.of("avsc", SchemaType.AVRO, "proto", SchemaType.PROTOBUF, "json", SchemaType.JSON);
+    private static final Pattern REFERENCE = Pattern.compile("([^=]+)=(.+?)(?::(\\d{1,9}|latest))?");
+
+    @Parameters(paramLabel = "FILE", description = "the schema: an .avsc, .proto or .json file")
+    Path file;
+
+    @Option(
+            names = "--subject",
+            paramLabel = "SUBJECT",
+            required = true,
+            description =
+                    "TOPIC-value for the values of a topic, TOPIC-key for its keys, or any name for a shared type")
+    String subject;
+
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description = "avro, protobuf, or json for JSON Schema (default: by the file's extension)")
+    Optional<SchemaType> type = Optional.empty();
+
+    @Option(
+            names = "--reference",
+            paramLabel = "NAME=SUBJECT[:VERSION]",
+            description = "a registered schema that this one uses. NAME is the Avro type, the Protobuf import or the"
+                    + " $ref. Repeat it for each")
+    List<String> references = new ArrayList<>();
+
+    /** Returns the body of a request to the registry. */
+    ObjectNode toJson() {
+        String text = read();
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("schemaType", type.orElseGet(() -> typeOf(text)).name())
+                .put("schema", text);
+        for (String reference : references) {
+            Matcher parts = REFERENCE.matcher(reference);
+            if (!parts.matches()) {
+                throw new CommandFailure(
+                        "--reference must look like shop.Money=money or shop.Money=money:2, not " + reference + ".");
+            }
+            json.withArrayProperty("references")
+                    .addObject()
+                    .put("name", parts.group(1))
+                    .put("subject", parts.group(2))
+                    .put("version", Objects.requireNonNullElse(parts.group(3), "latest"));
+        }
+        return json;
+    }
+
+    private SchemaType typeOf(String text) {
+        String name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
+        SchemaType found = BY_EXTENSION.get(name.substring(name.lastIndexOf('.') + 1));
+        if (found == null) {
+            throw new CommandFailure("The type of " + file + " is unknown. Add --type avro, protobuf or json.");
+        }
+        // Avro schemas are often in .json files too. No JSON Schema has a type with these names.
+        boolean isAvro =
+                found == SchemaType.JSON && Set.of("record", "enum", "fixed").contains(typeIn(text));
+        return isAvro ? SchemaType.AVRO : found;
+    }
+
+    /** If the text is not JSON, the registry will say where it is wrong. */
+    private static String typeIn(String text) {
+        try {
+            return JsonText.read(text).path("type").asText();
+        } catch (SchemaException e) {
+            return "";
+        }
+    }
+
+    private String read() {
+        // UTF-16 has two bytes for most characters.
+        int maxBytes = 2 * SchemaLimits.MAX_SCHEMA_BYTES + 2;
+        try (InputStream input = Files.newInputStream(file)) {
+            byte[] bytes = input.readNBytes(maxBytes + 1);
+            if (bytes.length > maxBytes) {
+                throw new CommandFailure(
+                        file + " is too large: a schema has at most " + SchemaLimits.MAX_SCHEMA_BYTES + " bytes.");
+            }
+            boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
+            String text = (isUtf16 ? StandardCharsets.UTF_16 : UTF_8)
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+            return text.startsWith("\ufeff") ? text.substring(1) : text;
+        } catch (CharacterCodingException e) {
+            throw new CommandFailure(file + " is not text in UTF-8. Save it in that encoding.");
+        } catch (NoSuchFileException e) {
+            throw new CommandFailure("There is no file " + file + ".");
+        } catch (IOException e) {
+            throw new CommandFailure(file + " cannot be read: " + e.getMessage());
+        }
+    }
+}

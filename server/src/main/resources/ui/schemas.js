@@ -1,0 +1,157 @@
+/** Views for the schema registry: its subjects, their versions, and what changed between two. */
+
+import { getAtRoot, user } from './api.js';
+import { diff } from './diff.js';
+import { copyButton, h } from './dom.js';
+import { count } from './format.js';
+
+const TYPES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
+/** Each row needs a request. The search finds the other subjects. */
+const MAX_ROWS = 100;
+/** JSON that fits into a line of this length stays in one. */
+const LINE_LENGTH = 100;
+/** So many unchanged lines are shown around a change. */
+const CONTEXT = 4;
+
+const subjectPath = (subject) => `/subjects/${encodeURIComponent(subject)}`;
+const getVersion = (subject, version) => getAtRoot(`${subjectPath(subject)}/versions/${version}?deleted=${version !== 'latest'}`);
+
+/** Returns the address of the view of a subject. */
+export const subjectLink = (subject, parameters) =>
+  `#/schemas/${encodeURIComponent(subject)}${parameters ? `?${new URLSearchParams(parameters)}` : ''}`;
+
+/** Shows all subjects with their latest versions. */
+export async function showSubjects(main, isCurrent) {
+  const subjects = await getAtRoot('/subjects');
+  if (!isCurrent()) {
+    return;
+  }
+  if (!subjects.length) {
+    main.replaceChildren(h('h1', {}, 'Schemas'), h('p', { class: 'card quiet' },
+      `There are no schemas${user ? ' that you may see' : ''}. Register one with "tidemark schemas register", or give a Kafka client ${location.origin} as its schema registry.`));
+    return;
+  }
+  const rows = new Map();
+  const body = h('tbody');
+  const status = h('span', { class: 'quiet', role: 'status' });
+  const search = h('input', { type: 'search', placeholder: 'Find a subject', 'aria-label': 'Find a subject', input: () => fill() });
+  const fill = () => {
+    const found = subjects.filter((subject) => subject.toLowerCase().includes(search.value.toLowerCase()));
+    body.replaceChildren(...found.slice(0, MAX_ROWS).map((subject) => rows.get(subject) ?? rows.set(subject, subjectRow(subject)).get(subject)));
+    status.textContent = `${found.length > MAX_ROWS ? `The first ${MAX_ROWS} of ` : ''}${count(found.length, 'subject')}`;
+  };
+  fill();
+  main.replaceChildren(h('h1', {}, 'Schemas'), h('section', { class: 'card subjects' },
+    h('div', { class: 'toolbar' }, search, status),
+    h('table', {}, h('thead', {}, h('tr', {}, ['Subject', 'Type', 'Version', 'Id'].map((name, i) =>
+      h('th', { scope: 'col', class: i > 1 && 'number' }, name)))), body)));
+}
+
+function subjectRow(subject) {
+  const cells = ['', 'number', 'number'].map((kind) => h('td', { class: kind }, '…'));
+  getVersion(subject, 'latest')
+    .then((latest) => [TYPES[latest.schemaType], latest.version, latest.id], () => ['–', '–', '–'])
+    .then((texts) => cells.forEach((cell, i) => (cell.textContent = texts[i])));
+  return h('tr', {}, h('th', { scope: 'row' }, h('a', { href: subjectLink(subject) }, subject)), cells);
+}
+
+/** Shows the version in the query, or the latest. With `since`, it shows what has changed since that version. */
+export async function showSubject(main, isCurrent, subject, query) {
+  const [live, config] = await Promise.all([
+    getAtRoot(`${subjectPath(subject)}/versions`),
+    getAtRoot(`/config/${encodeURIComponent(subject)}?defaultToGlobal=true`),
+  ]);
+  const [number, since] = [Number(query.get('version')) || live.at(-1), Number(query.get('since'))];
+  const [shown, earlier] = await Promise.all([getVersion(subject, number), since && getVersion(subject, since)]);
+  if (!isCurrent()) {
+    return;
+  }
+  const go = (version, other) => (location.hash = subjectLink(subject, other ? { version, since: other } : { version }));
+  const others = live.filter((version) => version !== number);
+  const previous = others.findLast((version) => version < number);
+  main.replaceChildren(
+    h('h1', {}, h('a', { href: '#/schemas', class: 'up' }, 'Schemas'), h('span', { 'aria-hidden': 'true' }, ' / '), subject),
+    h('p', { class: 'subtitle quiet' }, `${TYPES[shown.schemaType]} · ${count(live.length, 'version')} · compatibility ${config.compatibilityLevel}`),
+    h('section', { class: 'card schema' },
+      h('div', { class: 'toolbar' },
+        choice('Version', [...others, number], number, (version) => go(version, version !== since && since)),
+        others.length > 0 && choice('Compare with', [0, ...others], since, (version) => go(number, version)),
+        previous && !since && h('button', { type: 'button', class: 'quiet-button', click: () => go(number, previous) }, 'Show changes'),
+        copyButton('Copy schema', () => readable(shown))),
+      facts(shown),
+      earlier ? changes(earlier, shown) : h('pre', {}, readable(shown))));
+}
+
+/** Returns a list of versions to choose from, newest first. The version 0 stands for none. */
+function choice(label, versions, chosen, choose) {
+  const options = versions.toSorted((a, b) => (b || Infinity) - (a || Infinity))
+    .map((version) => h('option', { value: version, selected: version === chosen }, version || 'none'));
+  return h('label', {}, `${label} `, h('select', { change: (event) => choose(Number(event.target.value)) }, options));
+}
+
+function facts(version) {
+  const references = (version.references ?? []).map((reference) => h('div', {}, `${reference.name}: `,
+    h('a', { href: subjectLink(reference.subject, { version: reference.version }) }, `${reference.subject}, version ${reference.version}`)));
+  return h('dl', {}, [
+    ['Id', version.id],
+    ['GUID', version.guid],
+    version.deleted && ['State', 'Soft-deleted'],
+    references.length > 0 && ['References', references],
+    version.metadata && ['Metadata', JSON.stringify(version.metadata)],
+  ].filter(Boolean).map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));
+}
+
+/** Returns the lines that differ, with some around them. References and metadata can change while the text stays. */
+function changes(earlier, later) {
+  const whole = (version) => [
+    readable(version),
+    ...(version.references ?? []).map((reference) => `// ${reference.name}: ${reference.subject}, version ${reference.version}`),
+    ...(version.metadata ? [`// metadata: ${JSON.stringify(version.metadata)}`] : []),
+  ].join('\n');
+  const lines = diff(whole(earlier), whole(later));
+  const isShown = lines.map((_, i) => lines.slice(Math.max(0, i - CONTEXT), i + CONTEXT + 1).some((line) => line.kind !== 'same'));
+  const total = (kind) => count(lines.filter((line) => line.kind === kind).length, 'line');
+  const listing = h('pre', { class: 'changes' });
+  lines.forEach(({ kind, text }, i) => {
+    if (isShown[i]) {
+      listing.append(h({ added: 'ins', removed: 'del', same: 'span' }[kind], {}, text));
+    } else if (i === 0 || isShown[i - 1]) {
+      listing.append(h('span', { class: 'quiet' }, '⋯'));
+    }
+  });
+  return [
+    h('p', { class: 'caption', role: 'status' }, `From version ${earlier.version} to ${later.version}: ${total('added')} added, ${total('removed')} removed`),
+    listing,
+  ];
+}
+
+function readable(version) {
+  return version.schemaType === 'PROTOBUF' ? version.schema.replaceAll('\r\n', '\n').trimEnd() : indented(version.schema);
+}
+
+/** Spreads JSON over lines. It works on the text, because JSON.parse would round large numbers. */
+function indented(json) {
+  const tokens = json.match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s"{}[\],:]+/g);
+  let next = 0;
+  const value = (indent) => {
+    const first = tokens[next++];
+    if (first !== '{' && first !== '[') {
+      return first;
+    }
+    const entries = [];
+    while (tokens[next] !== '}' && tokens[next] !== ']') {
+      const key = first === '{' ? `${tokens[(next += 2) - 2]}: ` : '';
+      entries.push(key + value(`${indent}  `));
+      next += tokens[next] === ',' ? 1 : 0;
+    }
+    const last = tokens[next++];
+    const line = entries.join(', ');
+    // Each field and each property gets a line of its own, so that a change marks only that one.
+    const holdsObjects = entries.some((entry) => (first === '[' ? entry.startsWith('{') : /^"(properties|fields)": /.test(entry)));
+    const isList = first === '{' && entries.length > 0 && entries.every((entry) => entry.endsWith('}'));
+    return holdsObjects || isList || line.includes('\n') || indent.length + line.length > LINE_LENGTH
+      ? `${first}\n${entries.map((entry) => `${indent}  ${entry}`).join(',\n')}\n${indent}${last}`
+      : first + line + last;
+  };
+  return value('');
+}
