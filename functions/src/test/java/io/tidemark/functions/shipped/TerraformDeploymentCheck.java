@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Tests the deployment package with the configuration that Terraform created. Each function runs with its deployed
@@ -45,6 +47,8 @@ public final class TerraformDeploymentCheck {
             session.scheduledCalls();
             session.session("README.md");
             session.session("docs/tour.md");
+            session.behindGateway(
+                    "A client of the schema registry has failed", cluster -> List.of(".ci/run-schemas", cluster));
         } finally {
             session.running.values().forEach(PackagedFunction::close);
         }
@@ -95,14 +99,19 @@ public final class TerraformDeploymentCheck {
      * differs from the one that the file shows.
      */
     private void session(String page) throws IOException, InterruptedException {
+        behindGateway("An answer differs from " + page, cluster -> List.of("sh", "docs/session.sh", page, cluster));
+    }
+
+    /** Runs a command, which gets the URL of the cluster behind the deployed routes. */
+    private void behindGateway(String failure, Function<String, List<String>> command)
+            throws IOException, InterruptedException {
         try (TerraformApiGateway front = new TerraformApiGateway(stack, this::answer)) {
-            Process script = new ProcessBuilder(
-                            "sh", "docs/session.sh", page, front.url() + "/v3/clusters/" + cluster())
+            Process script = new ProcessBuilder(command.apply(front.url() + "/v3/clusters/" + cluster()))
                     .redirectErrorStream(true)
                     .start();
             String output = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (script.waitFor() != 0) {
-                throw new IllegalStateException("An answer differs from " + page + ":\n" + output);
+                throw new IllegalStateException(failure + ":\n" + output);
             }
         }
     }
