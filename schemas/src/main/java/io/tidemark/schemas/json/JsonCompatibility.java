@@ -1,10 +1,6 @@
 package io.tidemark.schemas.json;
 
-import static java.util.stream.Collectors.toSet;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.schemas.format.Conflicts;
-import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.SchemaPath;
 import io.tidemark.subject.RegistrySettings;
 import java.util.ArrayDeque;
@@ -14,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -123,7 +118,7 @@ final class JsonCompatibility {
             case "allOf" -> forEach(reader.all(keyword), part -> compare(writer, part, path));
             case "anyOf", "oneOf" -> compareBranches(writer, reader, keyword, path);
             default ->
-                ValueRules.misfit(writer, reader, keyword)
+                ValueRules.misfit(writer, reader, keyword, budget)
                         .map(cause -> Conflicts.of(path, cause))
                         .orElse(Conflicts.NONE);
         };
@@ -186,15 +181,11 @@ final class JsonCompatibility {
                         .anyMatch(name -> differ(properties.written(a, name), properties.written(b, name)));
     }
 
-    private static boolean differ(Values a, Values b) {
+    private boolean differ(Values a, Values b) {
         return Collections.disjoint(a.kinds(), b.kinds())
-                || a.listed()
-                        .flatMap(inA -> b.listed().map(inB -> Collections.disjoint(normalForms(inA), normalForms(inB))))
+                || a.listed(budget)
+                        .flatMap(inA -> b.listed(budget).map(inB -> Collections.disjoint(inA, inB)))
                         .orElse(false);
-    }
-
-    private static Set<String> normalForms(List<JsonNode> values) {
-        return values.stream().map(JsonText::normalForm).collect(toSet());
     }
 
     private static <T> Conflicts forEach(List<T> all, Function<T, Conflicts> comparison) {

@@ -1,12 +1,9 @@
 package io.tidemark.schemas.json;
 
-import static java.util.stream.Collectors.toSet;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.SchemaException;
 import java.math.BigDecimal;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -20,7 +17,7 @@ final class ValueRules {
     private ValueRules() {}
 
     /** Returns why some values may not satisfy the keyword; empty if all do, or if it is not such a keyword. */
-    static Optional<String> misfit(Values writer, Part reader, String keyword) {
+    static Optional<String> misfit(Values writer, Part reader, String keyword, ComparisonBudget budget) {
         JsonNode value = reader.value(keyword);
         return switch (keyword) {
             case "type" ->
@@ -29,8 +26,8 @@ final class ValueRules {
                         .sorted()
                         .findFirst()
                         .map(kind -> "the writer allows the type " + kind.typeName() + ", and the reader does not");
-            case "enum" -> unlisted(writer, value.valueStream());
-            case "const" -> unlisted(writer, Stream.of(value));
+            case "enum" -> unlisted(writer.listed(budget), budget.normalForms(value.valueStream()));
+            case "const" -> unlisted(writer.listed(budget), budget.normalForms(Stream.of(value)));
             default ->
                 holds(writer, reader, keyword)
                         ? Optional.empty()
@@ -38,17 +35,23 @@ final class ValueRules {
         };
     }
 
-    private static Optional<String> unlisted(Values writer, Stream<JsonNode> listed) {
-        Optional<List<JsonNode>> written = writer.listed();
+    private static Optional<String> unlisted(Optional<Set<String>> written, Set<String> allowed) {
         if (written.isEmpty()) {
             return Optional.of("the reader allows only the values that it lists, and the writer allows others");
         }
-        Set<String> allowed = listed.map(JsonText::normalForm).collect(toSet());
         return written.get().stream()
-                .filter(value -> !allowed.contains(JsonText.normalForm(value)))
+                .filter(value -> !allowed.contains(value))
                 .findFirst()
-                .map(value -> "the reader lacks the writer's value "
-                        + SchemaException.quoted(value.isTextual() ? value.asText() : value.toString()));
+                .map(value -> "the reader lacks the writer's value " + SchemaException.quoted(plain(value)));
+    }
+
+    /** Returns a normal form as people write it: 10 in place of 1E+1, and a string without its quotes. */
+    private static String plain(String normalForm) {
+        JsonNode value = JsonText.read(normalForm);
+        if (value.isNumber() && Math.abs((long) value.decimalValue().scale()) <= MAX_SCALE) {
+            return value.decimalValue().toPlainString();
+        }
+        return value.isTextual() ? value.asText() : normalForm;
     }
 
     private static boolean holds(Values writer, Part reader, String keyword) {

@@ -37,7 +37,10 @@ record Values(List<Part> parts, Set<Kind> kinds, List<Decision> decided) {
         budget.spend(parts.size());
         for (Queue<Part> open = new ArrayDeque<>(schemas); !open.isEmpty(); ) {
             Part part = open.remove();
-            budget.spend(1 + part.node().size() + part.value("enum").size());
+            budget.spend(1
+                    + part.node().size()
+                    + part.value("enum").size()
+                    + part.value("type").size());
             if (part.isFalse()) {
                 return NONE;
             }
@@ -110,13 +113,13 @@ record Values(List<Part> parts, Set<Kind> kinds, List<Decision> decided) {
         return kinds.contains(kind);
     }
 
-    /** Returns the values, if a schema lists them. */
-    Optional<List<JsonNode>> listed() {
+    /** Returns the normal forms of the values, if a schema lists them. */
+    Optional<Set<String>> listed(ComparisonBudget budget) {
+        budget.spend(parts.stream().mapToInt(part -> part.value("enum").size()).sum());
         return parts.stream()
                 .flatMap(part -> listedBy(part).stream())
                 .min(Comparator.comparingInt(List::size))
-                .map(listed ->
-                        listed.stream().filter(value -> canBe(Kind.of(value))).toList());
+                .map(listed -> budget.normalForms(listed.stream().filter(value -> canBe(Kind.of(value)))));
     }
 
     /** Returns the value of a keyword in each schema that has it. */

@@ -116,6 +116,7 @@ final class JsonCompatibilityTest {
         {'oneOf':[{'type':'null'},{'type':'string'}]} | {'type':['null','string'],'maxLength':5} | ok
         {'enum':['a','b']} | {'enum':['a']} | ok
         {'enum':['a']} | {'enum':['a','b']} | lacks the writer's value "b"
+        {'const':1} | {'enum':[1.0,10]} | lacks the writer's value "10"
         {'maxLength':9} | {'maxLength':5} | ok
         {'maxLength':5} | {'maxLength':9} | maxLength is new or stricter
         {'maxLength':5} | {'type':'integer'} | ok

@@ -84,6 +84,7 @@ final class HostileSchemasTest {
                 Arguments.of(AVRO, ring(7, "int"), ring(8, "string")),
                 Arguments.of(JSON, refs(1_500, "integer"), refs(1_500, "string")),
                 Arguments.of(JSON, choices(40, 1), choices(40, 2)),
+                Arguments.of(JSON, listed(3_000), listed(3_001)),
                 Arguments.of(JSON, "{'multipleOf':1e999999999}", "{'multipleOf':3e-999999999}"),
                 Arguments.of(JSON, "{'enum':[1e999999999]}", "{'enum':[1e-999999999]}"),
                 Arguments.of(
@@ -175,6 +176,11 @@ final class HostileSchemasTest {
                 i -> "{'anyOf':[{'required':['a" + i + "']},{'required':['b" + i + "']}]}",
                 "{'minimum':" + minimum + ",'allOf':[",
                 "]}");
+    }
+
+    private static String listed(int branches) {
+        return join(3_000, String::valueOf, "{'enum':[", "],")
+                + join(branches, i -> "{'const':" + i + "}", "'anyOf':[", "]}");
     }
 
     private static String join(int count, IntFunction<String> part, String prefix, String suffix) {
