@@ -50,6 +50,7 @@
     <version.hadoop-thirdparty>1.5.0</version.hadoop-thirdparty>
     <version.hamcrest>3.0</version.hamcrest>
     <version.iceberg>1.12.0</version.iceberg>
+    <version.jazzer>0.30.0</version.jazzer>
     <version.jmh>1.37</version.jmh>
     <version.joda-time>2.12.7</version.joda-time>
     <version.jose4j>0.9.6</version.jose4j>
@@ -99,6 +100,11 @@
         <version>${version.aws-sdk}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>${version.jazzer}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>
