@@ -35,6 +35,7 @@ final class DeadLetterTopics {
     private static final String PARTITION = HEADER_PREFIX + "partition";
     private static final String OFFSET = HEADER_PREFIX + "offset";
     private static final String ERROR = HEADER_PREFIX + "error";
+    private static final RecordHeader CONTENT_OMITTED = header(HEADER_PREFIX + "content", "omitted");
 
     /**
      * Configs of a topic for dead letters. Its records never expire. Records of any size and with any timestamp are
@@ -119,6 +120,17 @@ final class DeadLetterTopics {
             // the origin headers are missing or invalid: a client wrote this record directly to the dead-letter topic
             return letter;
         }
+    }
+
+    /** Returns what stands for a record that is too large to copy. */
+    static StoredRecord withoutContent(StoredRecord record) {
+        return new StoredRecord(
+                record.offset(), record.timestampMs(), Optional.empty(), Optional.empty(), List.of(CONTENT_OMITTED));
+    }
+
+    /** Returns whether a dead letter only names a record. A subscriber would take it for a tombstone. */
+    static boolean lacksContent(StoredRecord letter) {
+        return letter.value().isEmpty() && letter.headers().contains(CONTENT_OMITTED);
     }
 
     private static List<RecordHeader> withoutOurs(List<RecordHeader> headers) {

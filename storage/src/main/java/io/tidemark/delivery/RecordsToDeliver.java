@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param stable only records below this offset may be delivered. It is the last stable offset, or
  *     {@link SubscriptionCursor#until} if that is lower.
  * @param isTooLarge true if the only record is too large to send to the function. If it is also too large to
- *     copy, it has no key, value and headers.
+ *     copy, it has no key and value, and one header that says so.
  */
 record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, boolean isTooLarge) {
     /** Bytes of the function's JSON payload that are reserved for everything except the records. */
@@ -90,10 +90,12 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
             }
             DeliveredRecord delivered = delivered(record);
             sizeBytes += delivered.maxJsonBytes();
-            if (sizeBytes > SubscriberInvoker.MAX_EVENT_BYTES && records.isEmpty()) {
+            boolean isTooMuch = sizeBytes > SubscriberInvoker.MAX_EVENT_BYTES
+                    || (restoresSource && DeadLetterTopics.lacksContent(record));
+            if (isTooMuch && records.isEmpty()) {
                 return takeTooLarge(delivered);
             }
-            if (sizeBytes > SubscriberInvoker.MAX_EVENT_BYTES || records.size() == limit) {
+            if (isTooMuch || records.size() == limit) {
                 return cut(record.offset());
             }
             memory.growTo(sizeBytes);
@@ -112,7 +114,9 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
             batch.orElseThrow()
                     .visit(
                             HeapShare.LARGEST_PIECE_BYTES,
-                            (record, hasNoContent) -> record.offset() < offset || takeTooLarge(delivered(record)));
+                            (record, hasNoContent) -> record.offset() < offset
+                                    || takeTooLarge(delivered(
+                                            hasNoContent ? DeadLetterTopics.withoutContent(record) : record)));
             return false;
         }
 

@@ -274,8 +274,29 @@ final class PartitionDeliveryWorkerTest {
             assertThat(letter.key()).isEmpty();
             assertThat(letter.headers())
                     .extracting(header -> header.name())
-                    .containsExactly("tidemark-topic", "tidemark-partition", "tidemark-offset", "tidemark-error");
+                    .containsExactly(
+                            "tidemark-content",
+                            "tidemark-topic",
+                            "tidemark-partition",
+                            "tidemark-offset",
+                            "tidemark-error");
         });
+    }
+
+    @Test
+    void redriveDoesNotDeliverADeadLetterWithoutContentAsATombstone() {
+        env.subscribe();
+        value(TopicEnvironment.produce(env.process, 0, ExpandingBatches.withHeaders(100_001)));
+        env.deliver();
+
+        value(env.process.subscriptions().redrive(TOPIC, NAME));
+        env.deliver();
+
+        assertThat(env.calls).isEmpty();
+        assertThat(env.deadLetters())
+                .hasSize(2)
+                .allSatisfy(letter ->
+                        assertThat(headers(letter)).contains("tidemark-content=omitted", "tidemark-offset=0"));
     }
 
     private void appendLargeRecord() {
