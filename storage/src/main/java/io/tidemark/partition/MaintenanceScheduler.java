@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>To save requests, this class skips a write if it has just written the same queue entry.
  *
- * <p>A failed write only delays maintenance, because the daily sweep adds missing entries to the queue.
+ * <p>A failed write only delays maintenance, because the daily sweep adds missing entries to the queue. A throttled
+ * one is repeated with the next append: the tail of a busy partition may not be empty again until then.
  */
 final class MaintenanceScheduler {
     /**
@@ -42,6 +43,7 @@ final class MaintenanceScheduler {
     private final RuntimeEnvironment environment;
     private final Function<TopicName, Optional<Topic>> knownTopics;
     private final LruCache<PartitionId, PartitionMaintenanceTask> written = new LruCache<>(MAX_REMEMBERED);
+    private final LruCache<PartitionId, Boolean> throttled = new LruCache<>(MAX_REMEMBERED);
 
     MaintenanceScheduler(
             ItemStore items, RuntimeEnvironment environment, Function<TopicName, Optional<Topic>> knownTopics) {
@@ -58,13 +60,23 @@ final class MaintenanceScheduler {
         }
         try {
             items.put(entry.key(), entry.encode(), List.of());
+            throttled.remove(partition);
         } catch (StoreUnavailableException e) {
             written.remove(partition);
+            if (StoreUnavailableException.isThrottling(e)
+                    && throttled.put(partition, true).isPresent()) {
+                return;
+            }
             LOG.warn(
                     "a partition may be missing in the maintenance queue, topic={} partition={}",
                     topic,
                     partition.partition());
         }
+    }
+
+    /** Returns whether the partition still lacks an entry, because its write was throttled. */
+    boolean wasThrottled(PartitionId partition) {
+        return throttled.get(partition).isPresent();
     }
 
     /**

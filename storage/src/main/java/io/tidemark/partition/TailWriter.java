@@ -147,7 +147,7 @@ public final class TailWriter {
      */
     public void scheduleIfTailWasEmpty(TopicName topic, PartitionId partition, PartitionHead head, int added) {
         longestTail.accumulateAndGet(head.tail().size(), Math::max);
-        if (head.tail().size() == added) {
+        if (head.tail().size() == added || scheduler.wasThrottled(partition)) {
             scheduleMaintenance(topic, partition);
         }
     }

@@ -115,6 +115,24 @@ final class BackgroundSealTest {
         assertThat(env.head(0).tail()).hasSize(TailWriter.SEAL_LENGTH);
     }
 
+    /** A busy partition is sealed while it gets further batches, so its tail does not become empty again. */
+    @Test
+    void throttledEntryOfTheMaintenanceQueueIsWrittenWithALaterAppend() {
+        faults.withCause(Kind.THROTTLED).fail(BackgroundSealTest::writesQueueEntry);
+        append(2);
+        faults.heal();
+        int before = faults.calls().size();
+
+        append(3);
+
+        assertThat(faults.calls().stream().skip(before).filter(BackgroundSealTest::writesQueueEntry))
+                .hasSize(1);
+    }
+
+    private static boolean writesQueueEntry(StoreCall call) {
+        return call.isWrite() && call.key().contains("due#");
+    }
+
     private void append(int batches) {
         for (int i = 0; i < batches; i++) {
             value(produce(process, 0, plain("a", i)));
