@@ -56,6 +56,7 @@ final class FlushSchedule {
     private Instant nextFlush = Instant.EPOCH;
     private boolean isStopping;
     private volatile double stretch = 1;
+    private boolean hasJustStretched;
 
     /** The batches that wait. */
     interface Queue {
@@ -252,14 +253,22 @@ final class FlushSchedule {
 
     private void endInterval() {
         isIntervalRunning = false;
-        stretch = queue.takeThrottled()
-                ? Math.min(stretch * STRETCH_AFTER_THROTTLING, MAX_STRETCH)
-                : Math.max(stretch * STRETCH_AFTER_QUIET_FLUSH, 1);
+        adaptStretch(queue.takeThrottled());
         // A stretched interval goes on without batches, so that it can shrink again.
         if (queue.makeAllDueExcept(flushedInBulk) || !flushedInBulk.isEmpty() || (isStretched() && !isStopping)) {
             beginInterval(nextInterval());
         }
         flushedInBulk.clear();
+    }
+
+    /** The interval after a stretch still repeats the appends that have caused it. So its throttling does not count. */
+    private void adaptStretch(boolean wasThrottled) {
+        hasJustStretched = wasThrottled && !hasJustStretched;
+        if (hasJustStretched) {
+            stretch = Math.min(stretch * STRETCH_AFTER_THROTTLING, MAX_STRETCH);
+        } else if (!wasThrottled) {
+            stretch = Math.max(stretch * STRETCH_AFTER_QUIET_FLUSH, 1);
+        }
     }
 
     /** Returns how many times longer than its setting the interval is, because a store throttles. Thread-safe. */
