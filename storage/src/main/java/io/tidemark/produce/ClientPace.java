@@ -70,7 +70,7 @@ final class ClientPace {
     private boolean isTransactional;
     private Instant lastArrival = Instant.EPOCH;
     private int spacedInARow;
-    private boolean followsFullBatch;
+    private boolean followsLargeRequest;
     private Optional<Instant> lastAnswer = Optional.empty();
 
     /** Whether the client has never had several partitions in a request, nor more requests than a window. */
@@ -142,10 +142,12 @@ final class ClientPace {
         forgetFlushed();
         held.add(request);
         request.bytes().forEach((partition, bytes) -> heldBytes.merge(partition, (long) bytes, Long::sum));
-        // After a full batch, the next request brings the rest of what a stream has collected.
-        boolean isSpaced = followsFullBatch || isSpaced(now, request.records());
+        // A large request takes time, or leaves records behind. So the next one comes close behind it, even in a
+        // stream.
+        boolean isSpaced = followsLargeRequest || isSpaced(now, request.records());
         spacedInARow = isSpaced ? Math.min(spacedInARow + 1, SPACED_SERIES) : 0;
-        followsFullBatch = request.bytes().values().stream().anyMatch(bytes -> bytes >= FULL_BATCH_BYTES);
+        followsLargeRequest =
+                request.bytes().values().stream().mapToLong(Integer::longValue).sum() >= FULL_BATCH_BYTES;
         lastArrival = now;
         boolean isLikeAStream = isLikeAStream(now);
         isStreaming = unanswered > 1 && (isStreaming || isLikeAStream);
@@ -173,15 +175,19 @@ final class ClientPace {
         if (pauses.hasResumed() || (isTransactional && goesOn)) {
             return goesOn;
         }
+        // A full window hides the rest of the tick.
+        boolean isWindowFull = unanswered == FULL_WINDOW_REQUESTS;
+        if (isWindowFull && spacedInARow == SPACED_SERIES) {
+            return true;
+        }
         long intervalMs = Math.max(1, interval.toMillis());
         long lateMs = Math.max(intervalMs / 2, Math.min(MAX_ROUND_TRIP_MS, intervalMs * 3 / 5));
         if (Math.floorMod(now.toEpochMilli(), intervalMs) >= lateMs) {
             Instant since = now.minusMillis(intervalMs / 4);
             return lastAnswer.filter(since::isBefore).isEmpty();
         }
-        // A full window hides the rest of the tick. A narrow client fills it at once with partitions that have waited.
-        return unanswered == FULL_WINDOW_REQUESTS
-                && (spacedInARow == SPACED_SERIES || (isNarrow && partitionCount() > 1));
+        // A narrow client fills its window at once with partitions that have waited.
+        return isWindowFull && isNarrow && partitionCount() > 1;
     }
 
     private void countPartition(PartitionId partition) {

@@ -25,7 +25,12 @@ import java.util.stream.Stream;
  */
 final class ModelledCluster {
     private static final double NETWORK_MS = 0.5;
+
+    /** The time to send and check a batch. The requests of a connection queue behind a large one. */
+    private static final double BATCH_MS = 0.1;
+
     private static final double ITEM_MS = 5;
+    private static final double MAX_GATHER_MS = 3;
     private static final int MAX_UPLOADS = 3;
     private static final int SMALL_OBJECT_BYTES = 4_000;
 
@@ -142,6 +147,7 @@ final class ModelledCluster {
         private final IntervalWriter.Sender sender;
         private final ClientPace pace = new ClientPace(Duration.ofMillis(intervalMs));
         private final Deque<Request> unanswered = new ArrayDeque<>();
+        private double busyUntil;
 
         Connection(Server server, Optional<String> transactionalId, boolean isOnLane) {
             this.server = server;
@@ -150,7 +156,8 @@ final class ModelledCluster {
 
         /** @param whenAnswered gets the pause that the server asks for */
         void send(List<Batch> batches, DoubleConsumer whenAnswered) {
-            after(NETWORK_MS, () -> {
+            busyUntil = Math.max(busyUntil, now) + BATCH_MS * (batches.size() - 1);
+            after(busyUntil - now + NETWORK_MS, () -> {
                 Request request =
                         new Request(this, server.schedule.arrived(pace, sender), batches.size(), whenAnswered);
                 unanswered.add(request);
@@ -202,8 +209,10 @@ final class ModelledCluster {
             schedule.queued(
                     request.scheduled, new ClientPace.Batches(bytes, records, () -> request.waiting > 0), false);
             if (!due.isEmpty()) {
-                // Requests that arrive together share a flush.
-                after(0.1, this::flushIfDue);
+                // Requests that arrive together share a flush. Without an interval, so do those of one window.
+                double restOfWindowMs =
+                        intervalMs == 0 && batches.size() > 1 ? request.connection.busyUntil + NETWORK_MS - now : 0;
+                after(0.1 + Math.max(0, Math.min(restOfWindowMs, MAX_GATHER_MS)), this::flushIfDue);
             }
         }
 
