@@ -112,7 +112,8 @@ record Workload(
         Paced second = new Paced(Arrivals.STEADY, 10, 1_000, 1_000);
         Paced third = new Paced(Arrivals.STEADY, 10, 5_000, 1_000);
         Paced transactions = new Paced(Arrivals.TRANSACTIONS, 10, 1_000, 1_000);
-        Paced sixth = new Paced(Arrivals.STEADY, 20, 20_000, 1_000);
+        Paced sixth = new Paced(Arrivals.STEADY, 10, 20_000, 1_000);
+        Paced crowded = new Paced(Arrivals.STEADY, 20, 20_000, 1_000);
         Paced small = new Paced(Arrivals.STEADY, 1, 300, 100);
         Paced none = new Paced(Arrivals.STEADY, 0, 0, 0);
         Library idempotent = Library.IDEMPOTENT_LIBRDKAFKA;
@@ -123,6 +124,7 @@ record Workload(
                 new Workload("4", Library.JAVA, transactions, 24, ONE_GROUP, USUAL, 4),
                 new Workload("5", Library.JAVA, none, 200, new Readers(10, 1), LONG, 1),
                 new Workload("6-fifth", Library.JAVA, sixth, 200, ONE_GROUP, USUAL, 8),
+                new Workload("6-fifth-crowded", Library.JAVA, crowded, 200, ONE_GROUP, USUAL, 8),
                 new Workload("rdkafka-2", Library.LIBRDKAFKA, second, 24, ONE_GROUP, USUAL, 3),
                 new Workload("rdkafka-3", Library.LIBRDKAFKA, third, 100, THREE_GROUPS, USUAL, 8),
                 new Workload("rdkafka-idempotent-2", idempotent, second, 24, ONE_GROUP, USUAL, 3),
