@@ -13,21 +13,36 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
@@ -46,6 +61,7 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -273,6 +289,101 @@ final class BadInputIT {
         try (RawClient client = client()) {
             client.send(metadata("a", 60_000));
             assertThat(client.isClosedByServer()).isTrue();
+        }
+    }
+
+    @Test
+    void requestThatRepeatsAPartitionThousandsOfTimesClosesTheConnection() throws IOException {
+        try (RawClient client = client()) {
+            assertThat(client.call(deleteRecords(IntStream.range(0, 1_000).map(i -> 7))))
+                    .isNotNull();
+            assertThat(client.call(deleteRecords(IntStream.range(0, 2_000)))).isNotNull();
+
+            client.send(deleteRecords(IntStream.range(0, 2_000).map(i -> 7)));
+            assertThat(client.isClosedByServer()).isTrue();
+        }
+    }
+
+    private static AbstractRequest deleteRecords(IntStream partitions) {
+        DeleteRecordsTopic topic = new DeleteRecordsTopic()
+                .setName("any")
+                .setPartitions(partitions
+                        .mapToObj(index -> new DeleteRecordsPartition().setPartitionIndex(index))
+                        .toList());
+        return RawClient.request(new DeleteRecordsRequestData().setTopics(List.of(topic)));
+    }
+
+    /** Kafka's parser alone would need many minutes of the network thread. */
+    @Test
+    void produceThatRepeatsATopicThousandsOfTimesClosesTheConnection() throws IOException {
+        TopicProduceDataCollection topics = new TopicProduceDataCollection(20_001);
+        IntStream.range(0, 20_000).forEach(i -> topics.add(new TopicProduceData().setName("any")));
+        try (RawClient client = client()) {
+            client.send(new ProduceRequest(
+                    new ProduceRequestData().setAcks((short) 1).setTopicData(topics), (short) 9));
+            assertThat(client.isClosedByServer()).isTrue();
+        }
+    }
+
+    /** "Aa" and "BB" have the same hash code, and so have all texts of as many such pieces. */
+    @Test
+    void requestWithThousandsOfNamesOfOneHashCodeClosesTheConnection() throws IOException {
+        List<String> names = IntStream.range(2_048, 4_096)
+                .mapToObj(i -> Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB"))
+                .toList();
+        try (RawClient client = client()) {
+            client.send(RawClient.request(new DeleteGroupsRequestData().setGroupsNames(names)));
+            assertThat(client.isClosedByServer()).isTrue();
+        }
+    }
+
+    @Test
+    void groupWithTheLongestIdIsNotFound() throws IOException {
+        List<String> ids = List.of("x".repeat(Short.MAX_VALUE));
+        try (RawClient client = client()) {
+            for (ApiMessage request : List.of(
+                    new DescribeGroupsRequestData().setGroups(ids),
+                    new ConsumerGroupDescribeRequestData().setGroupIds(ids),
+                    new StreamsGroupDescribeRequestData().setGroupIds(ids),
+                    new ConsumerGroupHeartbeatRequestData()
+                            .setGroupId(ids.get(0))
+                            .setMemberId("m")
+                            .setMemberEpoch(1))) {
+                assertThat(errorsWhenLoaded(client, ids.get(0), request)).containsOnly(Errors.GROUP_ID_NOT_FOUND);
+            }
+        }
+    }
+
+    @Test
+    void offsetsForAMemberEpochWithoutAMemberAreRefused() throws IOException {
+        ConsumerGroupHeartbeatRequestData join = new ConsumerGroupHeartbeatRequestData()
+                .setGroupId("joined")
+                .setMemberId("m")
+                .setRebalanceTimeoutMs(60_000)
+                .setSubscribedTopicNames(List.of("any"))
+                .setTopicPartitions(List.of());
+        OffsetFetchRequestGroup fetch = new OffsetFetchRequestGroup()
+                .setGroupId("joined")
+                .setMemberId(null)
+                .setMemberEpoch(3)
+                .setTopics(null);
+        try (RawClient client = client()) {
+            assertThat(errorsWhenLoaded(client, "joined", join)).isEmpty();
+            assertThat(errorsWhenLoaded(client, "joined", new OffsetFetchRequestData().setGroups(List.of(fetch))))
+                    .containsOnly(Errors.UNKNOWN_MEMBER_ID);
+        }
+    }
+
+    private static Set<Errors> errorsWhenLoaded(RawClient client, String group, ApiMessage request) throws IOException {
+        client.call(RawClient.request(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group))));
+        long endNanos = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+        while (true) {
+            Set<Errors> errors =
+                    Answers.errors(client.call(RawClient.request(request)), request.highestSupportedVersion());
+            if (errors.stream().noneMatch(error -> error.exception() instanceof RetriableException)) {
+                return errors;
+            }
+            ProtectedResources.pause(endNanos, errors);
         }
     }
 

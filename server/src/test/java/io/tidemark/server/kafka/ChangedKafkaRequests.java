@@ -62,6 +62,19 @@ public final class ChangedKafkaRequests implements AutoCloseable {
         }
     }
 
+    /** Sends each list of each request with thousands of equal entries. */
+    public void sendLongLists() throws ReflectiveOperationException {
+        for (PermissionCases.Case valid : new PermissionCases(data).all()) {
+            RequestHeader header = RawClient.header(valid.api(), valid.lastVersion());
+            ApiMessage request = valid.request(header.apiVersion()).data();
+            LongLists.forEach(
+                    request,
+                    list -> findings.check(
+                            valid.api().name + " with many " + list,
+                            () -> exchange(header, bytes(request, header.apiVersion()), Optional.of(request))));
+        }
+    }
+
     private void sendCopy(PermissionCases.Case valid, short version) {
         RequestHeader header = RawClient.header(valid.api(), version);
         String name = valid.api().name + " v" + version + " ";
@@ -82,8 +95,11 @@ public final class ChangedKafkaRequests implements AutoCloseable {
     }
 
     private Outcome exchange(RequestHeader header, byte[] body) throws IOException {
+        return exchange(header, body, parse(header, body));
+    }
+
+    private Outcome exchange(RequestHeader header, byte[] body, Optional<ApiMessage> parsed) throws IOException {
         byte[] head = bytes(header.data(), header.headerVersion());
-        Optional<ApiMessage> parsed = parse(header, body);
         try {
             client.send(RawClient.withSize(ByteBuffer.allocate(head.length + body.length)
                     .put(head)

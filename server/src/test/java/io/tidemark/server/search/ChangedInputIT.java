@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -35,6 +36,20 @@ final class ChangedInputIT {
                 throw new AssertionError(e);
             }
         });
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true", disabledReason = "it takes half a minute")
+    void listsWithThousandsOfEqualEntriesAreAnsweredOrRefused() throws Exception {
+        try (SecureServer server = SecureServer.start(directory, options -> options);
+                Findings findings = new Findings();
+                ChangedKafkaRequests kafka = new ChangedKafkaRequests(server, new Mutator(1), findings)) {
+            kafka.sendLongLists();
+
+            // As in Kafka, offsets that do not fit into one batch get UNKNOWN_SERVER_ERROR.
+            assertThat(findings.all()).allMatch(finding -> finding.contains("larger than the maximum batch size"));
+            assertReachesTheHandlers(findings.takeOutcomes());
+        }
     }
 
     private void search(long seed) throws IOException, StartupException {

@@ -81,7 +81,7 @@ public final class Mutator {
             "(.*)*b",
             "((a{1000}){1000}){1000}");
 
-    /** How often an entry is repeated. Kafka's classes need minutes to encode a list with thousands of equal keys. */
+    /** How often an entry is repeated. Kafka's JSON converters need minutes for thousands of equal keys. */
     private static final List<Integer> REPEATS = List.of(1, 1, 2, 20, SeededTestRunner.size(100, 400));
 
     private final Random random;

@@ -16,6 +16,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResultCollection;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.requests.DeleteTopicsResponse;
@@ -29,7 +30,9 @@ public final class DeleteTopicsApi {
     }
 
     public AbstractResponse answer(DeleteTopicsRequest request, ClientRequestContext source) {
-        DeleteTopicsResponseData response = new DeleteTopicsResponseData();
+        // Unknown ids have no name. Kafka's hash table would need minutes to grow with thousands of equal keys.
+        DeleteTopicsResponseData response = new DeleteTopicsResponseData()
+                .setResponses(new DeletableTopicResultCollection(request.numberOfTopics() + 1));
         Set<DeleteTopicState> repeated = AdminErrors.repeated(request.topics(), topic -> topic);
         for (DeleteTopicState topic : new LinkedHashSet<>(request.topics())) {
             response.responses()

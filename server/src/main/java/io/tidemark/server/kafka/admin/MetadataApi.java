@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -66,6 +67,9 @@ public final class MetadataApi {
                             source.entries().allowsQuietly(TOPIC, topic.name().value()))
                     .forEach(topic -> response.topics().add(metadata(topic, source)));
         } else {
+            // Unknown ids have no name. Kafka's hash table would need minutes to grow with thousands of equal keys.
+            response.setTopics(
+                    new MetadataResponseTopicCollection(request.data().topics().size() + 1));
             // Describe each topic only once. Otherwise a small request could ask for a huge response.
             Set<Object> seen = new HashSet<>();
             for (MetadataRequestTopic asked : request.data().topics()) {

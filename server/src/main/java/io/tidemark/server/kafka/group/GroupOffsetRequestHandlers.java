@@ -233,6 +233,10 @@ final class GroupOffsetRequestHandlers {
         boolean hasIds = request.version() >= FIRST_VERSION_WITH_TOPIC_IDS;
         List<OffsetFetchResponseTopics> refused = new ArrayList<>();
         OffsetFetchRequestGroup known = group.duplicate();
+        if (group.memberId() == null && group.memberEpoch() >= 0) {
+            // Kafka's coordinator would look for the member null, and fail.
+            known.setMemberId("");
+        }
         if (group.topics() == null) {
             coordinator.topicUpdater().refreshIfOld();
         } else {

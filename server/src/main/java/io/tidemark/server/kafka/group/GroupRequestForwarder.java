@@ -83,6 +83,7 @@ public final class GroupRequestForwarder {
         if (groups.isHeartbeatOverdue()) {
             throw RetriedErrors.of(response.apiKey()).exception("Another server may coordinate this group now.");
         }
+        CoordinatorErrorTexts.shorten(response.data());
         return KafkaReply.of(response);
     }
 

@@ -112,9 +112,11 @@ final class RequestParser {
         return new RequestHeader(data.setClientId(Objects.requireNonNullElse(data.clientId(), "")), headerVersion);
     }
 
-    private AbstractRequest parseBody(RequestHeader header, Readable reader) {
+    private AbstractRequest parseBody(RequestHeader header, FieldCountingReader reader) {
         // A request that is not served is parsed too, so that it can get an error.
         if (header.apiKey().isVersionSupported(header.apiVersion())) {
+            FieldCountingReader ahead = new FieldCountingReader(reader.buffer().slice(), reader.maxFields);
+            RepeatedKeys.check(header.apiKey(), header.apiVersion(), ahead.buffer(), ahead::count);
             return AbstractRequest.parseRequest(header.apiKey(), header.apiVersion(), reader).request;
         }
         if (header.apiKey() == ApiKeys.API_VERSIONS) {

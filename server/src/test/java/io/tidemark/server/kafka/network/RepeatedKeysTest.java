@@ -1,0 +1,24 @@
+package io.tidemark.server.kafka.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.utils.ImplicitLinkedHashCollection;
+import org.junit.jupiter.api.Test;
+
+final class RepeatedKeysTest {
+    /** A new release of Kafka can add such requests. */
+    @Test
+    void eachRequestWithAHashTableIsChecked() {
+        assertThat(Stream.of(ApiKeys.values()).filter(RepeatedKeysTest::hasHashTable))
+                .contains(ApiKeys.PRODUCE)
+                .isSubsetOf(RepeatedKeys.CHECKED);
+    }
+
+    private static boolean hasHashTable(ApiKeys api) {
+        return api.hasValidVersion()
+                && Stream.of(api.messageType.newRequest().getClass().getDeclaredClasses())
+                        .anyMatch(ImplicitLinkedHashCollection.class::isAssignableFrom);
+    }
+}
