@@ -164,7 +164,8 @@ final class Trial implements AutoCloseable {
                     () -> workload.producers() == 0 || tally.counts().acknowledged() > 0);
             Instant start = plannedStart.orElseGet(
                     () -> time.instant().plus(setup.earlierStream()).plus(warmUp()));
-            if (time.instant().plus(warmUp()).minus(interval).isAfter(start)) {
+            if (plannedStart.isPresent()
+                    && time.instant().plus(warmUp()).minus(interval).isAfter(start)) {
                 doubts.add("the producers have started too late");
             }
             time.sleepUntil(start);
