@@ -43,13 +43,6 @@ final class ClientPace {
     /** A narrow client gets enough answers to send a batch for each of its partitions in this time. */
     private static final Duration NARROW_ROUND = Duration.ofMillis(1_250);
 
-    // As parts of the mean time between the client's records.
-    private static final double LEAST_SPACE_OF_FIRST_RECORD = 1.0 / 16;
-    private static final double LEAST_SPACE_OF_LATER_RECORD = 0.5;
-
-    /** The first request of a window brings what the client has collected. All others must be spaced. */
-    private static final int SPACED_SERIES = FULL_WINDOW_REQUESTS - 1;
-
     /** With a short interval, callers can need more than half of it for an upload and their work. */
     private static final long MAX_ROUND_TRIP_MS = 150;
 
@@ -61,6 +54,7 @@ final class ClientPace {
     private final Duration interval;
     private final SpeedProbe probe;
     private final StreamPauses pauses;
+    private final RequestSpacing spacing;
     private final Deque<Batches> held = new ArrayDeque<>();
     private final Map<PartitionId, Long> heldBytes = new LinkedHashMap<>();
     private int unanswered;
@@ -68,9 +62,6 @@ final class ClientPace {
     private int promptInARow;
     private boolean followsAnswer;
     private boolean isTransactional;
-    private Instant lastArrival = Instant.EPOCH;
-    private int spacedInARow;
-    private boolean followsLargeRequest;
     private Optional<Instant> lastAnswer = Optional.empty();
 
     /** Whether the client has never had several partitions in a request, nor more requests than a window. */
@@ -93,7 +84,7 @@ final class ClientPace {
      * @param isExempt whether the request continues a series of prompt requests
      * @param window how many requests the client seems to send without waiting for an answer
      */
-    record Arrival(boolean isExempt, int window) {}
+    record Arrival(Instant time, boolean isExempt, int window) {}
 
     /**
      * The valid batches of a request.
@@ -107,6 +98,7 @@ final class ClientPace {
         this.interval = interval;
         this.probe = new SpeedProbe(interval);
         this.pauses = new StreamPauses(interval);
+        this.spacing = new RequestSpacing(interval);
     }
 
     /**
@@ -134,21 +126,21 @@ final class ClientPace {
         pauses.requestArrived(now);
         int window = Math.max(unanswered, unansweredAtLastArrival);
         unansweredAtLastArrival = unanswered;
-        return new Arrival(isExempt, window);
+        return new Arrival(now, isExempt, window);
     }
 
-    /** @param waits whether the client waits for an answer that only a probe could make come earlier */
-    void hold(Instant now, Batches request, boolean waits) {
+    /**
+     * Notes a request that has been validated. A busy server does that in clumps, so its spacing follows its arrival.
+     *
+     * @param waits whether the client waits for an answer that only a probe could make come earlier
+     */
+    void hold(Instant now, Arrival arrival, Batches request, boolean waits) {
         forgetFlushed();
         held.add(request);
         request.bytes().forEach((partition, bytes) -> heldBytes.merge(partition, (long) bytes, Long::sum));
-        // A large request takes time, or leaves records behind. So the next one comes close behind it, even in a
-        // stream.
-        boolean isSpaced = followsLargeRequest || isSpaced(now, request.records());
-        spacedInARow = isSpaced ? Math.min(spacedInARow + 1, SPACED_SERIES) : 0;
-        followsLargeRequest =
-                request.bytes().values().stream().mapToLong(Integer::longValue).sum() >= FULL_BATCH_BYTES;
-        lastArrival = now;
+        long totalBytes =
+                request.bytes().values().stream().mapToLong(Integer::longValue).sum();
+        spacing.add(arrival.time(), request.records(), totalBytes, probe.nanosBetweenRecords());
         boolean isLikeAStream = isLikeAStream(now);
         isStreaming = unanswered > 1 && (isStreaming || isLikeAStream);
         probe.sent(now, request.records(), waits, isLikeAStream);
@@ -162,22 +154,16 @@ final class ClientPace {
         }
     }
 
-    /** Returns whether a stream could have made these records since the last request. Its first one can come early. */
-    private boolean isSpaced(Instant now, long records) {
-        double share = LEAST_SPACE_OF_FIRST_RECORD + LEAST_SPACE_OF_LATER_RECORD * (double) (records - 1);
-        return now.isAfter(lastArrival.plusNanos((long) (share * (double) probe.nanosBetweenRecords())));
-    }
-
     /** Callers that wait for their answers send in clumps, soon after the flush. A stream sends at any time. */
     private boolean isLikeAStream(Instant now) {
         // After a pause or a commit, even a stream can only send for a short time.
-        boolean goesOn = unanswered > 1 && spacedInARow > 0;
+        boolean goesOn = unanswered > 1 && spacing.isLastSpaced();
         if (pauses.hasResumed() || (isTransactional && goesOn)) {
             return goesOn;
         }
         // A full window hides the rest of the tick.
         boolean isWindowFull = unanswered == FULL_WINDOW_REQUESTS;
-        if (isWindowFull && spacedInARow == SPACED_SERIES) {
+        if (isWindowFull && spacing.isWindowSpaced()) {
             return true;
         }
         long intervalMs = Math.max(1, interval.toMillis());

@@ -137,7 +137,7 @@ final class FlushSchedule {
         boolean waits = mayWait(request) && !isUrgent && !isStopping;
         request.records = batches.records();
         boolean isPrompt = timing.hasInterval() && request.arrival.isExempt();
-        client.hold(clock.instant(), batches, waits && !isPrompt && request.sender.wantsAnswer());
+        client.hold(clock.instant(), request.arrival, batches, waits && !isPrompt && request.sender.wantsAnswer());
         request.sender.transactionalId().map(this::transaction).ifPresent(transaction -> {
             transaction.hasBatches = true;
             transaction.hasWaited |= waits && !isPrompt && !client.probe().isReleased();

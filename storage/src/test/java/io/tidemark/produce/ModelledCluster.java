@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 final class ModelledCluster {
     private static final double NETWORK_MS = 0.5;
 
-    /** The time to send and check a batch. The requests of a connection queue behind a large one. */
-    private static final double BATCH_MS = 0.1;
+    /** The time to send a batch, and again to validate it. Other requests queue behind a large one. */
+    private static final double BATCH_MS = 0.05;
 
     private static final double ITEM_MS = 5;
     private static final double MAX_GATHER_MS = 3;
@@ -147,7 +147,7 @@ final class ModelledCluster {
         private final IntervalWriter.Sender sender;
         private final ClientPace pace = new ClientPace(Duration.ofMillis(intervalMs));
         private final Deque<Request> unanswered = new ArrayDeque<>();
-        private double busyUntil;
+        private double sendsUntil;
 
         Connection(Server server, Optional<String> transactionalId, boolean isOnLane) {
             this.server = server;
@@ -156,12 +156,14 @@ final class ModelledCluster {
 
         /** @param whenAnswered gets the pause that the server asks for */
         void send(List<Batch> batches, DoubleConsumer whenAnswered) {
-            busyUntil = Math.max(busyUntil, now) + BATCH_MS * (batches.size() - 1);
-            after(busyUntil - now + NETWORK_MS, () -> {
+            double workMs = BATCH_MS * (batches.size() - 1);
+            sendsUntil = Math.max(sendsUntil, now) + workMs;
+            after(sendsUntil - now + NETWORK_MS, () -> {
                 Request request =
                         new Request(this, server.schedule.arrived(pace, sender), batches.size(), whenAnswered);
                 unanswered.add(request);
-                server.receive(request, batches);
+                server.busyUntil = Math.max(server.busyUntil, now) + workMs;
+                after(server.busyUntil - now, () -> server.receive(request, batches));
             });
         }
 
@@ -179,6 +181,7 @@ final class ModelledCluster {
         private final List<Commit> commits = new ArrayList<>();
         private final FlushSchedule schedule;
         private int uploads;
+        private double busyUntil;
         private boolean isMarkerIntervalRunning;
 
         Server() {
@@ -210,8 +213,9 @@ final class ModelledCluster {
                     request.scheduled, new ClientPace.Batches(bytes, records, () -> request.waiting > 0), false);
             if (!due.isEmpty()) {
                 // Requests that arrive together share a flush. Without an interval, so do those of one window.
-                double restOfWindowMs =
-                        intervalMs == 0 && batches.size() > 1 ? request.connection.busyUntil + NETWORK_MS - now : 0;
+                double restOfWindowMs = intervalMs == 0 && batches.size() > 1
+                        ? Math.max(busyUntil, request.connection.sendsUntil + NETWORK_MS) - now
+                        : 0;
                 after(0.1 + Math.max(0, Math.min(restOfWindowMs, MAX_GATHER_MS)), this::flushIfDue);
             }
         }
