@@ -25,6 +25,7 @@ PLUMBING = (
     "servers()",
     "internalTopicWriter()",
     "newRecords()",
+    "useSchemas(java.util.function.Function,java.util.function.Supplier)",
     "registryStore()",
     "newIntervalWriter(java.util.concurrent.Executor)",
 )
@@ -89,7 +90,7 @@ def types_to_follow(name: str, declaration: str) -> set[str]:
     """Returns the types in the signatures of a type, without those that only Tidemark itself needs."""
     lines = declaration.splitlines()
     if name == "io.tidemark.Tidemark":
-        lines = [line for line in lines if not any(f" {method}" in line for method in PLUMBING)]
+        lines = [line for line in lines if not any(f" {method.partition('(')[0]}(" in line for method in PLUMBING)]
     elif name not in ENTRANCES and "extends java.lang.Record" not in lines[0]:
         # A program gets a service such as TopicAdmin from Tidemark, and never sees the parts in its constructor.
         lines = [line for line in lines if f" {name}(" not in line]

@@ -4,6 +4,7 @@ import io.tidemark.admin.TopicAdmin;
 import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.concurrent.Scheduler;
+import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.DeleteRecordsService;
@@ -48,12 +49,14 @@ import io.tidemark.range.RangeSelection;
 import io.tidemark.range.TimeRangeService;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.ValueCheck;
 import io.tidemark.registry.RegistryStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.table.TableAdmin;
 import io.tidemark.table.TableRegistry;
+import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.AddPartitionsToTxnService;
 import io.tidemark.transaction.EndTransactionRequest;
@@ -74,6 +77,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The entry point of the library: a durable, ordered log with Kafka's semantics. Stores record batches in an object
@@ -112,6 +116,7 @@ public final class Tidemark {
     private final MaintenanceRunner maintenance;
     private final Function<Scheduler, IntervalWriter> intervalWriters;
     private volatile Consumer<TopicPartition> appendListener = partition -> {};
+    private volatile Supplier<UnaryOperator<DeliveredRecord>> decoders = UnaryOperator::identity;
 
     public Tidemark(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
         this(objects, items, environment, TidemarkSettings.DEFAULT);
@@ -157,7 +162,14 @@ public final class Tidemark {
         this.subscriptions = new SubscriptionService(
                 heads.observedItems(),
                 new SubscriptionService.LogAccess(
-                        topics, partitions, heads, partitionReader, fetch, listOffsets, this::produce),
+                        topics,
+                        partitions,
+                        heads,
+                        partitionReader,
+                        fetch,
+                        listOffsets,
+                        this::produce,
+                        () -> decoders.get()),
                 environment);
         this.tables = new TableRegistry(items, topics, environment.clock());
         this.tableAdmin = new TableAdmin(tables, topics, readableRanges);
@@ -254,6 +266,17 @@ public final class Tidemark {
                 answer -> answer.map(record -> appended.add(new TopicPartition(request.topic(), record.partition()))));
         appended.forEach(appendListener);
         return answers;
+    }
+
+    /**
+     * Connects the log to a schema registry. It is internal, and may change.
+     *
+     * @param checks creates the check for one batch of a topic that validates its values
+     * @param decoders creates what decodes the records of one call to a subscriber
+     */
+    public void useSchemas(Function<TopicName, ValueCheck> checks, Supplier<UnaryOperator<DeliveredRecord>> decoders) {
+        append.checkValuesWith(checks);
+        this.decoders = decoders;
     }
 
     /** Sets a listener for the appends of this instance. The listener must be fast, and must not throw. */

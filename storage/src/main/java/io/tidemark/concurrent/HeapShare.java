@@ -8,7 +8,9 @@ public enum HeapShare {
     /** Batches that wait for the commit interval. If there are more, they are flushed early. */
     WAITING_BATCHES(32),
     /** What new batches grow by in their topic's codec, and the lists of their invalid records. */
-    GROWN_BATCHES(48),
+    GROWN_BATCHES(64),
+    /** What the records of HTTP requests grow by when they are encoded with a schema. */
+    ENCODED_RECORDS(192),
     /** Batches that were read for a fetch that is expected. */
     PREFETCHED_BATCHES(24),
     /** Cached heads of partitions. */
@@ -30,10 +32,10 @@ public enum HeapShare {
     /** Schemas of the registry, with their decoders. */
     SCHEMAS(96),
     /** Each of the {@link #SMALL_CACHES} caches of small entries, such as topics or transactions. */
-    SMALL_CACHE(420);
+    SMALL_CACHE(440);
 
     /** How many caches of a server have the size {@link #SMALL_CACHE}. */
-    public static final int SMALL_CACHES = 22;
+    public static final int SMALL_CACHES = 23;
 
     /** The largest request, batch or record that this process builds in one piece. */
     public static final int LARGEST_PIECE_BYTES =

@@ -21,6 +21,7 @@ import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicPartition;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +62,10 @@ final class PartitionDeliveryWorker {
     private final DeliveryMemory recordMemory = new DeliveryMemory(HeapShare.DELIVERED_RECORDS.bytes());
     private final RuntimeEnvironment environment;
 
-    record Reader(TopicAndPartitionFinder partitions, PartitionFetcher fetch) {}
+    record Reader(
+            TopicAndPartitionFinder partitions,
+            PartitionFetcher fetch,
+            Supplier<UnaryOperator<DeliveredRecord>> decoders) {}
 
     PartitionDeliveryWorker(
             SubscriptionStore subscriptions,
@@ -194,24 +199,38 @@ final class PartitionDeliveryWorker {
                     return skipTo(outOfRange.logStartOffset(), cursor);
                 }
                 if (fetched instanceof FetchResult.FailedFetch failed) {
-                    String error =
-                            "cannot read the records: " + failed.details().message();
-                    return save(cursor, rules.afterRefusal(cursor, new Answer.Unavailable(error, false), now()), true);
+                    return tryLater(
+                            cursor,
+                            "cannot read the records: " + failed.details().message());
                 }
                 ahead = Optional.of((FetchedBatches) fetched);
             }
             try (DeliveryMemory.Reservation forRecords = recordMemory.reservation()) {
-                Optional<RecordsToDeliver> unpacked = unpack(name, cursor, forRecords);
+                Optional<RecordsToDeliver> unpacked;
+                try {
+                    unpacked = unpack(name, cursor, forRecords);
+                } catch (StoreUnavailableException e) {
+                    return tryLater(cursor, "cannot read a schema: " + e.kind().advice());
+                }
                 // The wait for memory can take too long. The next round then stops the delivery.
                 return unpacked.isPresent() ? deliver(cursor, unpacked.get()) : Optional.of(cursor);
             }
         }
 
+        /** Pauses after a failure that is not the fault of the function. */
+        private Optional<SubscriptionCursor> tryLater(SubscriptionCursor cursor, String error) {
+            return save(cursor, rules.afterRefusal(cursor, new Answer.Unavailable(error, false), now()), true);
+        }
+
         /** Returns the next records; empty after the deadline. A small batch can become a large event. */
         private Optional<RecordsToDeliver> unpack(
                 TopicPartition name, SubscriptionCursor cursor, DeliveryMemory.Reservation forRecords) {
-            Supplier<RecordsToDeliver> records =
-                    () -> RecordsToDeliver.of(subscription, name, cursor, ahead.orElseThrow());
+            Supplier<RecordsToDeliver> records = () -> RecordsToDeliver.of(
+                    subscription,
+                    name,
+                    cursor,
+                    ahead.orElseThrow(),
+                    reader.decoders().get());
             Optional<RecordsToDeliver> next = Optional.of(records.get());
             // A call that needed all the memory would wait for ever while small calls overlap.
             long sizeBytes = Math.min(next.get().sizeBytes(), HeapShare.DELIVERED_RECORDS.bytes() / 2);
@@ -286,9 +305,9 @@ final class PartitionDeliveryWorker {
                         decision.deadLetter().get(),
                         after.attempts().lastError());
                 if (stored instanceof ResultOrError.Failure<BatchAppendResult> refused) {
-                    String error =
-                            "cannot store a dead letter: " + refused.details().message();
-                    return save(leased, rules.afterRefusal(leased, new Answer.Unavailable(error, false), now()), true);
+                    return tryLater(
+                            leased,
+                            "cannot store a dead letter: " + refused.details().message());
                 }
             }
             return save(leased, after, after.next() < sent.stable());

@@ -12,6 +12,7 @@ import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The records for one invocation of a subscriber function.
@@ -34,14 +35,25 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
     /**
      * Selects the fetched records that the subscriber function gets in its next invocation. Stops at the subscription's
      * batch size, or when the function's payload is full.
+     *
+     * @param decoder is used if the subscription asks for JSON. It throws if the store fails.
      */
     static RecordsToDeliver of(
-            Subscription subscription, TopicPartition partition, SubscriptionCursor cursor, FetchedBatches fetched) {
+            Subscription subscription,
+            TopicPartition partition,
+            SubscriptionCursor cursor,
+            FetchedBatches fetched,
+            UnaryOperator<DeliveredRecord> decoder) {
         long stable = Math.min(fetched.lastStableOffset(), cursor.until().orElse(Long.MAX_VALUE));
         int limit = cursor.attempts().batchSize() == 0
                 ? subscription.settings().batchSize()
                 : cursor.attempts().batchSize();
-        Collector collector = new Collector(subscription.isRedrive(), partition, cursor.next(), limit);
+        Collector collector = new Collector(
+                subscription.isRedrive(),
+                subscription.settings().decodes() ? decoder : UnaryOperator.identity(),
+                partition,
+                cursor.next(),
+                limit);
         try (collector.memory) {
             for (StoredBatch batch : fetched.visibleBatches(IsolationLevel.READ_COMMITTED)) {
                 if (collector.cutAt.isEmpty() && batch.baseOffset() < stable) {
@@ -61,6 +73,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
     /** Collects records until the invocation payload is full. */
     private static final class Collector implements StoredBatch.RecordSink {
         private final boolean restoresSource;
+        private final UnaryOperator<DeliveredRecord> decoder;
         private final TopicPartition partition;
         private final long next;
         private final int limit;
@@ -71,8 +84,14 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
         private Optional<Long> cutAt = Optional.empty();
         private boolean isTooLarge;
 
-        Collector(boolean restoresSource, TopicPartition partition, long next, int limit) {
+        Collector(
+                boolean restoresSource,
+                UnaryOperator<DeliveredRecord> decoder,
+                TopicPartition partition,
+                long next,
+                int limit) {
             this.restoresSource = restoresSource;
+            this.decoder = decoder;
             this.partition = partition;
             this.next = next;
             this.limit = limit;
@@ -88,7 +107,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
             if (record.offset() < next) {
                 return true;
             }
-            DeliveredRecord delivered = delivered(record);
+            DeliveredRecord delivered = decodedIfItFits(delivered(record));
             sizeBytes += delivered.maxJsonBytes();
             boolean isTooMuch = sizeBytes > SubscriberInvoker.MAX_EVENT_BYTES
                     || (restoresSource && DeadLetterTopics.lacksContent(record));
@@ -101,6 +120,11 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
             memory.growTo(sizeBytes);
             records.add(delivered);
             return true;
+        }
+
+        private DeliveredRecord decodedIfItFits(DeliveredRecord stored) {
+            DeliveredRecord decoded = decoder.apply(stored);
+            return ENVELOPE_BYTES + decoded.maxJsonBytes() <= SubscriberInvoker.MAX_EVENT_BYTES ? decoded : stored;
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.tidemark.delivery;
 
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.partition.ParallelTaskRunner;
@@ -34,6 +35,7 @@ final class SubscriptionCreator {
     static final int MAX_BATCH_SIZE = 10_000;
     static final int MAX_TRIES = 100;
 
+    private static final int LAYOUT_FOR_DECODE = 4;
     private static final int PARALLEL = 32;
     private static final int DEFAULT_BATCH_SIZE = 100;
     private static final int DEFAULT_TRIES = 5;
@@ -42,6 +44,7 @@ final class SubscriptionCreator {
     private final SubscriptionStore store;
     private final SubscriptionStartOffsetLookup startFinder;
     private final DeadLetterTopics deadLetters;
+    private final StoreLayout layout;
     private final RuntimeEnvironment environment;
 
     SubscriptionCreator(
@@ -49,11 +52,13 @@ final class SubscriptionCreator {
             SubscriptionStore store,
             SubscriptionStartOffsetLookup startFinder,
             DeadLetterTopics deadLetters,
+            StoreLayout layout,
             RuntimeEnvironment environment) {
         this.topics = topics;
         this.store = store;
         this.startFinder = startFinder;
         this.deadLetters = deadLetters;
+        this.layout = layout;
         this.environment = environment;
     }
 
@@ -82,8 +87,10 @@ final class SubscriptionCreator {
                 request.function(),
                 start,
                 request.batchSize().orElse(DEFAULT_BATCH_SIZE),
-                request.tries().orElse(DEFAULT_TRIES));
+                request.tries().orElse(DEFAULT_TRIES),
+                request.decodes().orElse(false));
         return checked(settings)
+                .then(this::checkLayout)
                 .then(valid -> existing.isPresent() ? ResultOrError.of(valid) : checkTotal(valid, topic, maxPartitions))
                 .then(valid -> deadLetterTopic(request, name))
                 .then(letters -> complete(
@@ -109,6 +116,13 @@ final class SubscriptionCreator {
         }
         return settings.start() < Settings.EARLIEST
                 ? refused("The start must be earliest, latest or a time from 1970 on.")
+                : ResultOrError.of(settings);
+    }
+
+    private ResultOrError<Settings> checkLayout(Settings settings) {
+        return settings.decodes() && !layout.reaches(LAYOUT_FOR_DECODE)
+                ? refused("decode needs layout " + LAYOUT_FOR_DECODE + ", because a process of an earlier release would"
+                        + " deliver the stored bytes. Upgrade all processes, then run `tidemark migrate`.")
                 : ResultOrError.of(settings);
     }
 

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param tries maximum number of attempts for a failing record
  * @param deadLetters whether records that the function cannot handle are stored in another topic. Otherwise such a
  *     record blocks delivery.
+ * @param decodes whether the function gets JSON for each key and value that has a schema
  */
 public record SubscriptionRequest(
         TopicName topic,
@@ -21,4 +22,18 @@ public record SubscriptionRequest(
         Optional<Long> start,
         Optional<Integer> batchSize,
         Optional<Integer> tries,
-        Optional<Boolean> deadLetters) {}
+        Optional<Boolean> deadLetters,
+        Optional<Boolean> decodes) {
+
+    /** Creates a request for a subscription that gets the stored bytes. */
+    public SubscriptionRequest(
+            TopicName topic,
+            String name,
+            String function,
+            Optional<Long> start,
+            Optional<Integer> batchSize,
+            Optional<Integer> tries,
+            Optional<Boolean> deadLetters) {
+        this(topic, name, function, start, batchSize, tries, deadLetters, Optional.empty());
+    }
+}

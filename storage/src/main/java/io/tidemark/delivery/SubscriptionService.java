@@ -2,6 +2,7 @@ package io.tidemark.delivery;
 
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.Subscription.Settings;
 import io.tidemark.layout.SubscriptionCursor;
@@ -41,6 +42,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -65,6 +67,7 @@ public final class SubscriptionService {
      * The services through which subscriptions access the log.
      *
      * @param produce used to write to dead-letter topics
+     * @param decoders creates what decodes the records of one call
      */
     public record LogAccess(
             TopicAdmin topics,
@@ -73,7 +76,8 @@ public final class SubscriptionService {
             PartitionReader reader,
             PartitionFetcher fetch,
             ListOffsetsService listOffsets,
-            Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {}
+            Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce,
+            Supplier<UnaryOperator<DeliveredRecord>> decoders) {}
 
     public SubscriptionService(ItemStore items, LogAccess log, RuntimeEnvironment environment) {
         DeliveryRetryTimerStore retryTimers = new DeliveryRetryTimerStore(items);
@@ -81,12 +85,13 @@ public final class SubscriptionService {
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
         this.startFinder = new SubscriptionStartOffsetLookup(log.listOffsets());
-        this.creation = new SubscriptionCreator(topics, store, startFinder, deadLetters, environment);
+        this.creation = new SubscriptionCreator(
+                topics, store, startFinder, deadLetters, new StoreLayout(items, environment.clock()), environment);
         this.delivery = new PartitionDeliveryWorker(
                 store,
                 retryTimers,
                 deadLetters,
-                new PartitionDeliveryWorker.Reader(log.partitions(), log.fetch()),
+                new PartitionDeliveryWorker.Reader(log.partitions(), log.fetch(), log.decoders()),
                 environment);
         this.starter = new SubscriptionDeliveryStarter(store, retryTimers, log.heads(), environment);
         this.reader = log.reader();
@@ -283,7 +288,7 @@ public final class SubscriptionService {
                 letters.name(),
                 letters.id(),
                 SubscriptionCreator.REDRIVE,
-                new Settings(own.function(), Settings.EARLIEST, own.batchSize(), own.tries()),
+                new Settings(own.function(), Settings.EARLIEST, own.batchSize(), own.tries(), own.decodes()),
                 Optional.of(letters.name()),
                 false,
                 existing.map(Subscription::incarnationId)

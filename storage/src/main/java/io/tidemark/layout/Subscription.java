@@ -43,6 +43,7 @@ public record Subscription(
     private static final AttributePath BATCH_SIZE = AttributePath.of("batch");
     private static final AttributePath TRIES = AttributePath.of("tries");
     private static final AttributePath DEAD_LETTERS = AttributePath.of("dead");
+    private static final AttributePath DECODES = AttributePath.of("decode");
     private static final AttributePath PAUSED = AttributePath.of("paused");
 
     /**
@@ -53,10 +54,16 @@ public record Subscription(
      *     the log, or -2 for its beginning
      * @param batchSize maximum number of records in one invocation of the function
      * @param tries maximum number of tries for a failing record
+     * @param decodes whether the function gets JSON for each key and value that has a schema
      */
-    public record Settings(String function, long start, int batchSize, int tries) {
+    public record Settings(String function, long start, int batchSize, int tries, boolean decodes) {
         public static final long LATEST = -1;
         public static final long EARLIEST = -2;
+
+        /** Creates the settings of a subscription that gets the stored bytes. */
+        public Settings(String function, long start, int batchSize, int tries) {
+            this(function, start, batchSize, tries, false);
+        }
     }
 
     public static ItemKey key(TopicId topic, SubscriptionName name) {
@@ -97,6 +104,11 @@ public record Subscription(
                 .set(BATCH_SIZE, ItemValue.of(settings.batchSize()))
                 .set(TRIES, ItemValue.of(settings.tries()));
         sameSubscriptionConditions().forEach(update::when);
+        if (settings.decodes()) {
+            update.set(DECODES, ItemValue.of(1));
+        } else {
+            update.remove(DECODES);
+        }
         return deadLetters
                 .map(name -> update.set(DEAD_LETTERS, ItemValue.of(name.value())))
                 .orElseGet(() -> update.remove(DEAD_LETTERS))
@@ -120,6 +132,9 @@ public record Subscription(
                 .set(PAUSED, ItemValue.of(paused ? 1 : 0))
                 .set(INCARNATION_ID, ItemValue.of(incarnationId));
         deadLetters.ifPresent(name -> item.set(DEAD_LETTERS, ItemValue.of(name.value())));
+        if (settings.decodes()) {
+            item.set(DECODES, ItemValue.of(1));
+        }
         return item.build();
     }
 
@@ -134,7 +149,8 @@ public record Subscription(
                         attributes.text(FUNCTION.attribute()),
                         attributes.number(START),
                         Math.toIntExact(attributes.number(BATCH_SIZE)),
-                        Math.toIntExact(attributes.number(TRIES))),
+                        Math.toIntExact(attributes.number(TRIES)),
+                        item.attribute(DECODES.attribute()).isPresent()),
                 item.attribute(DEAD_LETTERS.attribute())
                         .map(present -> new TopicName(attributes.text(DEAD_LETTERS.attribute()))),
                 attributes.number(PAUSED) != 0,

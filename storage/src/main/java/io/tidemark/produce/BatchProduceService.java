@@ -8,13 +8,16 @@ import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.record.BatchValidator;
+import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.ValidatedBatch;
+import io.tidemark.record.ValueCheck;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +47,11 @@ public final class BatchProduceService {
     /** The objects and the text of one entry in a list of invalid records. */
     private static final int RECORD_ERROR_BYTES = 256;
 
+    private static final ValueCheck WITHOUT_REGISTRY = (value, headers) -> Optional.of(new KafkaErrorDetails(
+            KafkaError.POLICY_VIOLATION,
+            "The topic has " + TopicConfig.SCHEMA_VALIDATE + ", but this process has no schema registry. Write through"
+                    + " the HTTP API or the Kafka port."));
+
     private final MemoryBudget growth = new MemoryBudget("grown_batches", HeapShare.GROWN_BATCHES.bytes());
     private final TopicAndPartitionFinder partitions;
     private final BatchValidator validator;
@@ -50,6 +59,7 @@ public final class BatchProduceService {
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
     private final RetentionWarnings retentionWarnings;
+    private volatile Function<TopicName, ValueCheck> valueChecks = topic -> WITHOUT_REGISTRY;
 
     public BatchProduceService(
             ObjectStore objects,
@@ -100,6 +110,19 @@ public final class BatchProduceService {
         };
     }
 
+    /** Sets what creates the check for each batch of a topic that validates its values. */
+    public void checkValuesWith(Function<TopicName, ValueCheck> checks) {
+        valueChecks = checks;
+    }
+
+    /** Checks a batch by the rules of its topic, and returns what to store. */
+    ResultOrError<ValidatedBatch> prepare(Topic topic, Bytes batch) {
+        Optional<ValueCheck> values =
+                topic.config().validatesValues() ? Optional.of(valueChecks.apply(topic.name())) : Optional.empty();
+        return validator.prepare(
+                batch, topic.config().batchRules(), values, environment.clock().instant());
+    }
+
     FlushQueue queue() {
         return queue;
     }
@@ -143,11 +166,7 @@ public final class BatchProduceService {
         ResultOrError<ResolvedPartition> partition = request.leader().isPresent()
                 ? partitions.find(batch.partition())
                 : partitions.findWritable(batch.partition());
-        return partition.then(found -> validator
-                .prepare(
-                        batch.batch(),
-                        found.topic().config().batchRules(),
-                        environment.clock().instant())
+        return partition.then(found -> prepare(found.topic(), batch.batch())
                 .then(content -> checkProducer(request.transactionalId(), false, content))
                 .map(content -> accept(batch.partition(), found, content, client)));
     }

@@ -6,7 +6,6 @@ import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.producer.IdempotencyKey;
-import io.tidemark.record.BatchValidator;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.KafkaError;
@@ -42,7 +41,6 @@ public final class RecordProduceService {
     private final BatchProduceService append;
     private final TopicAndPartitionFinder partitions;
     private final PartitionReader reader;
-    private final BatchValidator validator;
     private final RuntimeEnvironment environment;
 
     public RecordProduceService(
@@ -53,7 +51,6 @@ public final class RecordProduceService {
         this.append = append;
         this.partitions = partitions;
         this.reader = reader;
-        this.validator = new BatchValidator(ProduceLimits.MAX_APPENDED_INFLATED_BYTES);
         this.environment = environment;
     }
 
@@ -163,9 +160,11 @@ public final class RecordProduceService {
         TopicPartition name = new TopicPartition(topic.name(), group.partition());
         PendingBatch.Client client =
                 new PendingBatch.Client(request.transactionalId(), true, request.deadline(), Optional.empty());
-        return TopicAndPartitionFinder.findWritable(topic, group.partition())
-                .then(found ->
-                        prepare(request, topic, group).map(content -> append.accept(name, found, content, client)));
+        return PartitionErrorConverter.guard(
+                name,
+                () -> TopicAndPartitionFinder.findWritable(topic, group.partition())
+                        .then(found -> prepare(request, topic, group)
+                                .map(content -> append.accept(name, found, content, client))));
     }
 
     private ResultOrError<ValidatedBatch> prepare(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {
@@ -187,15 +186,13 @@ public final class RecordProduceService {
                     new KafkaErrorDetails(KafkaError.MESSAGE_TOO_LARGE, "some records are too large", tooLarge));
         }
         boolean transactional = request.transactionalId().isPresent();
-        return validator
-                .prepare(
+        return append.prepare(
+                        topic,
                         BatchWriter.write(
                                 group.records(),
                                 CompressionCodec.UNCOMPRESSED,
                                 idAndSequence(request, topic),
-                                transactional),
-                        topic.config().batchRules(),
-                        environment.clock().instant())
+                                transactional))
                 .then(batch -> BatchProduceService.checkProducer(
                         request.transactionalId(), request.idempotencyKey().isPresent(), batch));
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.record.internal.DefaultRecord;
+import org.apache.kafka.common.record.internal.PartialDefaultRecord;
 
 /**
  * Checks the records of a client's batch one by one. After the last record, says whether the batch must be
@@ -33,6 +34,7 @@ final class BatchRecordsValidator {
     private static final long NO_TIMESTAMP = -1;
 
     private final BatchValidationSettings rules;
+    private final Optional<ValueCheck> values;
     private final CompressionCodec source;
     private final CompressionCodec target;
     private final boolean claimsLogAppendTime;
@@ -44,8 +46,14 @@ final class BatchRecordsValidator {
     private long maxTimestampMs = NO_TIMESTAMP;
     private long sizeBytes = SerializedBatch.HEADER_SIZE_BYTES;
 
-    BatchRecordsValidator(BatchValidationSettings rules, SerializedBatch batch, CompressionCodec source, long nowMs) {
+    BatchRecordsValidator(
+            BatchValidationSettings rules,
+            Optional<ValueCheck> values,
+            SerializedBatch batch,
+            CompressionCodec source,
+            long nowMs) {
         this.rules = rules;
+        this.values = values;
         this.source = source;
         this.target = rules.compression().orElse(source);
         this.claimsLogAppendTime = batch.kafka().timestampType() == TimestampType.LOG_APPEND_TIME.kafka();
@@ -68,11 +76,31 @@ final class BatchRecordsValidator {
         } else if (!changesCodec() && record.offset() != index) {
             errors.add(
                     index, KafkaError.INVALID_RECORD, "the offset delta is " + record.offset() + ", expected " + index);
+        } else if (values.isPresent() && record.hasValue()) {
+            checkValue(record, values.get());
         }
         minTimestampMs = Math.min(minTimestampMs, Math.max(NO_TIMESTAMP, timestampMs));
         maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
         sizeBytes += record.sizeInBytes();
         index++;
+    }
+
+    private void checkValue(DefaultRecord record, ValueCheck check) {
+        if (record instanceof PartialDefaultRecord) {
+            errors.add(
+                    index,
+                    KafkaError.INVALID_RECORD,
+                    "a record above " + (ValueCheck.MAX_RECORD_BYTES >> 20) + " MiB, or with more than "
+                            + RecordReader.MAX_HEADERS + " headers, cannot be validated");
+            return;
+        }
+        check.refusal(Bytes.shareOrCopy(record.value()), StoredBatch.headersOf(record))
+                .ifPresent(refusal -> {
+                    if (refusal.error() != KafkaError.INVALID_RECORD) {
+                        throw new CorruptBatchException(refusal.error(), refusal.message());
+                    }
+                    errors.add(index, refusal.error(), refusal.message());
+                });
     }
 
     /**

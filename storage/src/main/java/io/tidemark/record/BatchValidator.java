@@ -61,18 +61,25 @@ public final class BatchValidator {
      * @param now the time of the append
      */
     public ResultOrError<ValidatedBatch> prepare(Bytes raw, BatchValidationSettings rules, Instant now) {
+        return prepare(raw, rules, Optional.empty(), now);
+    }
+
+    /** Also gives each value to a check, in the same pass over the records. Throws what that check throws. */
+    public ResultOrError<ValidatedBatch> prepare(
+            Bytes raw, BatchValidationSettings rules, Optional<ValueCheck> values, Instant now) {
         try {
             return SerializedBatch.parseSingle(raw)
                     .then(batch -> BatchHeaderValidator.check(batch, rules))
-                    .then(batch -> prepare(batch, rules, now.toEpochMilli()));
+                    .then(batch -> prepare(batch, rules, values, now.toEpochMilli()));
         } catch (CorruptBatchException e) {
             return ResultOrError.failure(e.details());
         }
     }
 
-    private ResultOrError<ValidatedBatch> prepare(SerializedBatch batch, BatchValidationSettings rules, long nowMs) {
+    private ResultOrError<ValidatedBatch> prepare(
+            SerializedBatch batch, BatchValidationSettings rules, Optional<ValueCheck> values, long nowMs) {
         try (BufferSupplier buffers = BufferSupplier.create()) {
-            BatchRecordsValidator checked = checkRecords(batch, rules, nowMs, buffers);
+            BatchRecordsValidator checked = checkRecords(batch, rules, values, nowMs, buffers);
             Optional<KafkaErrorDetails> refusal = checked.details();
             if (refusal.isPresent()) {
                 return ResultOrError.failure(refusal.get());
@@ -85,12 +92,16 @@ public final class BatchValidator {
     }
 
     private BatchRecordsValidator checkRecords(
-            SerializedBatch batch, BatchValidationSettings rules, long nowMs, BufferSupplier buffers) {
+            SerializedBatch batch,
+            BatchValidationSettings rules,
+            Optional<ValueCheck> values,
+            long nowMs,
+            BufferSupplier buffers) {
         BatchRecordsValidator checked =
-                new BatchRecordsValidator(rules, batch, batch.codec().orElseThrow(), nowMs);
+                new BatchRecordsValidator(rules, values, batch, batch.codec().orElseThrow(), nowMs);
         try (RecordReader records = RecordReader.open(batch, 0, maxInflatedBytes, buffers)) {
             while (records.hasNext()) {
-                checked.add(records.nextOutline());
+                checked.add(values.isPresent() ? records.nextUpTo(ValueCheck.MAX_RECORD_BYTES) : records.nextOutline());
             }
         }
         return checked;

@@ -384,9 +384,13 @@ public final class StoredBatch {
     private static StoredRecord logRecord(DefaultRecord record) {
         Optional<Bytes> key = Optional.ofNullable(record.key()).map(Bytes::copyOf);
         Optional<Bytes> value = Optional.ofNullable(record.value()).map(Bytes::copyOf);
-        List<RecordHeader> headers =
-                Arrays.stream(record.headers()).map(StoredBatch::recordHeader).toList();
-        return new StoredRecord(record.offset(), record.timestamp(), key, value, headers);
+        return new StoredRecord(record.offset(), record.timestamp(), key, value, headersOf(record));
+    }
+
+    static List<RecordHeader> headersOf(DefaultRecord record) {
+        return record.headers().length == 0
+                ? List.of()
+                : Arrays.stream(record.headers()).map(StoredBatch::recordHeader).toList();
     }
 
     private static RecordHeader recordHeader(Header header) {

@@ -42,6 +42,9 @@ public final class TopicConfig {
     /** The name of the config with which the topic's records and commits never wait for the commit interval. */
     public static final String COMMIT_IMMEDIATE = "tidemark.commit.immediate";
 
+    /** The name of the config with which each value must fit a schema of the topic's subject. */
+    public static final String SCHEMA_VALIDATE = "tidemark.schema.validate";
+
     public static final TopicConfig DEFAULTS = new TopicConfig(Map.of(), Map.of(), Map.of());
 
     private final Map<String, String> overrides;
@@ -172,6 +175,10 @@ public final class TopicConfig {
 
     public boolean isCommitImmediate() {
         return Boolean.parseBoolean(value(TopicConfigKeys.COMMIT_IMMEDIATE));
+    }
+
+    public boolean validatesValues() {
+        return Boolean.parseBoolean(value(TopicConfigKeys.SCHEMA_VALIDATE));
     }
 
     public boolean isTableEnabled() {

@@ -86,11 +86,12 @@ final class TopicConfigKeys {
     }
 
     static final TopicConfigKey COMMIT_IMMEDIATE = own(TopicConfig.COMMIT_IMMEDIATE, new Flag(), "false", 4);
+    static final TopicConfigKey SCHEMA_VALIDATE = own(TopicConfig.SCHEMA_VALIDATE, new Flag(), "false", 4);
     static final TopicConfigKey TABLE_COLUMNS = own(TopicConfig.TABLE_COLUMNS, new Columns(), "", 3);
     static final TopicConfigKey TABLE_ENABLE = own(TopicConfig.TABLE_ENABLE, new Flag(), "false", 3);
 
     /** The configs that Kafka does not have, sorted by name. */
-    static final List<TopicConfigKey> OWN = List.of(COMMIT_IMMEDIATE, TABLE_COLUMNS, TABLE_ENABLE);
+    static final List<TopicConfigKey> OWN = List.of(COMMIT_IMMEDIATE, SCHEMA_VALIDATE, TABLE_COLUMNS, TABLE_ENABLE);
 
     private static final Map<String, TopicConfigKey> BY_NAME =
             Stream.concat(DEFINED.stream(), OWN.stream()).collect(toUnmodifiableMap(TopicConfigKey::name, identity()));

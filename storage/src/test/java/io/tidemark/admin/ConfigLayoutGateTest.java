@@ -46,6 +46,17 @@ final class ConfigLayoutGateTest {
     }
 
     @Test
+    void validationIsRefusedInLayout3() {
+        storeHas(3);
+        env.create(ORDERS.value(), 1, Map.of());
+
+        assertThat(set(TopicConfig.SCHEMA_VALIDATE, "true"))
+                .isInstanceOfSatisfying(
+                        ResultOrError.Failure.class,
+                        refused -> assertThat(refused.details().message()).contains("validate needs layout 4"));
+    }
+
+    @Test
     void firstTopicOfANewStoreMayHaveAConfigOfLayout4() {
         assertThat(env.create(ORDERS.value(), 1, IMMEDIATE).config().isCommitImmediate())
                 .isTrue();

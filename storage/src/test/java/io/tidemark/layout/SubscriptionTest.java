@@ -56,6 +56,21 @@ final class SubscriptionTest {
     }
 
     @Test
+    void subscriptionThatDecodesHasOneMoreAttribute() {
+        Subscription decoding = new Subscription(
+                SUBSCRIPTION.topic(),
+                TOPIC,
+                SUBSCRIPTION.name(),
+                new Settings("f", 0, 1, 1, true),
+                Optional.empty(),
+                false,
+                1);
+
+        assertThat(decoding.encode().attribute("decode")).contains(ItemValue.of(1));
+        assertThat(Subscription.decode(decoding.key(), decoding.encode())).isEqualTo(decoding);
+    }
+
+    @Test
     void subscriptionCursorEncodingMatchesGoldenFile() {
         StoredItemExample golden = StoredItemExample.read("subscription-cursor.txt");
 

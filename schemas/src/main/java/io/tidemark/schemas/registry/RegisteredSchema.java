@@ -13,7 +13,7 @@ import java.util.function.Function;
 public final class RegisteredSchema {
     private final StoredSchema stored;
     private final ParsedSchema parsed;
-    private final int memoryBytes;
+    private volatile int memoryBytes;
     private final Map<Class<?>, Object> derived = new ConcurrentHashMap<>();
 
     RegisteredSchema(StoredSchema stored, ParsedSchema parsed, int memoryBytes) {
@@ -53,7 +53,12 @@ public final class RegisteredSchema {
         return kind.cast(known);
     }
 
-    int memoryBytes() {
+    /** Estimates the memory of the parsed schema, and of what is derived from it. */
+    public int memoryBytes() {
         return memoryBytes;
+    }
+
+    void setMemoryBytes(int bytes) {
+        memoryBytes = bytes;
     }
 }

@@ -70,6 +70,16 @@ public final class SchemaLookup {
         return idOf(guid).flatMap(this::byId);
     }
 
+    /** Counts memory that something derived from a schema needs beyond the usual estimate. */
+    public void grow(RegisteredSchema schema, int bytes) {
+        // The size of a value must not change while the cache has it.
+        synchronized (parsed) {
+            parsed.remove(schema.id());
+            schema.setMemoryBytes(schema.memoryBytes() + bytes);
+            parsed.put(schema.id(), schema);
+        }
+    }
+
     /** Reads the highest id from the store; 0 if there is no schema. */
     public int highestId() {
         return store.schemaWithHighestId().map(StoredSchema::id).orElse(0);

@@ -64,6 +64,12 @@ public final class DescribeConfigsApi {
                         ConfigDef.Importance.MEDIUM,
                         "The records and commits of the topic never wait for the commit interval.")
                 .define(
+                        TopicConfig.SCHEMA_VALIDATE,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.MEDIUM,
+                        "Each value must fit a live version of the topic's subject in the schema registry.")
+                .define(
                         TopicConfig.TABLE_ENABLE,
                         ConfigDef.Type.BOOLEAN,
                         false,

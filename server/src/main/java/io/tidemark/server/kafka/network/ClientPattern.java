@@ -2,119 +2,36 @@ package io.tidemark.server.kafka.network;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import java.lang.reflect.Field;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
+import io.tidemark.schemas.record.RegexSize;
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 
-/**
- * A regular expression from a client, whose size is checked before it is compiled. RE2/J writes out each repetition, so
- * {@code ((a{1000}){1000}){1000}} would have a billion steps.
- *
- * <p>The size comes from the tree of RE2/J's own parser, which is not public. A second parser could read a pattern
- * differently, and so let a large one pass.
- */
+/** A regular expression from a client, whose size is checked before it is compiled. */
 public final class ClientPattern {
-    /** The limit for the characters of a pattern, and for its steps. A step is about one character or operator. */
-    static final int MAX_STEPS = 10_000;
-
-    /** The limit for groups, and for classes such as {@code \pL}. Each step of a match has room for all groups. */
-    static final int MAX_GROUPS = 200;
-
-    private static final int STEP_BYTES = 40;
-
-    /** The flags with which {@link Pattern#compile(String)} parses. */
-    private static final int PERL_SYNTAX = 212;
-
-    private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[msU]*i");
-    private static final Pattern BEYOND_ASCII = Pattern.compile("[^\\x00-\\x7f]|\\\\x\\{");
-    private static final Tree TREE = Tree.open();
-
     private final String text;
-    private long steps;
-    private int groups;
+    private final RegexSize size;
 
-    private record Tree(Method parse, Field operator, Field children, Field characters, Field min, Field max) {
-        static Tree open() {
-            try {
-                Method parse =
-                        Class.forName("com.google.re2j.Parser").getDeclaredMethod("parse", String.class, int.class);
-                parse.setAccessible(true);
-                return new Tree(parse, field("op"), field("subs"), field("runes"), field("min"), field("max"));
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("this version of RE2/J has another parser", e);
-            }
-        }
-
-        private static Field field(String name) throws ReflectiveOperationException {
-            Field field = Class.forName("com.google.re2j.Regexp").getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        }
-    }
-
-    private ClientPattern(String text) {
+    private ClientPattern(String text, RegexSize size) {
         this.text = text;
+        this.size = size;
     }
 
     /** @throws InvalidRegularExpression if the pattern is invalid or too large */
     public static ClientPattern of(String text) {
-        if (text.length() > MAX_STEPS || count(text, "\\p") + count(text, "\\P") > MAX_GROUPS) {
-            throw tooLarge();
-        }
-        // RE2/J never ends its search for the other case of some letters, such as U+1C80.
-        if (IGNORES_CASE.matcher(text).find() && BEYOND_ASCII.matcher(text).find()) {
-            throw new InvalidRegularExpression("A regular expression with the flag i may have only ASCII characters.");
-        }
-        ClientPattern pattern = new ClientPattern(text);
         try {
-            pattern.steps = pattern.countSteps(TREE.parse().invoke(null, text, PERL_SYNTAX), 0);
-        } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof PatternSyntaxException invalid) {
-                // This is the message of Kafka's coordinator.
-                throw new InvalidRegularExpression("SubscribedTopicRegex `" + text
-                        + "` is not a valid regular expression: " + invalid.getDescription() + ".");
-            }
-            throw tooLarge();
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException("the fields were made accessible", e);
+            return new ClientPattern(text, RegexSize.of(text));
+        } catch (PatternSyntaxException e) {
+            // This is the message of Kafka's coordinator.
+            throw new InvalidRegularExpression("SubscribedTopicRegex `" + text + "` is not a valid regular expression: "
+                    + e.getDescription() + ".");
+        } catch (IllegalArgumentException e) {
+            throw new InvalidRegularExpression(e.getMessage());
         }
-        return pattern;
-    }
-
-    private static int count(String text, String part) {
-        return (text.length() - text.replace(part, "").length()) / part.length();
-    }
-
-    private long countSteps(Object node, int depth) throws IllegalAccessException {
-        String operator = TREE.operator().get(node).toString();
-        if (depth > 4 * MAX_GROUPS || (operator.equals("CAPTURE") && ++groups > MAX_GROUPS)) {
-            throw tooLarge();
-        }
-        long count = operator.equals("LITERAL") ? ((int[]) TREE.characters().get(node)).length : 1;
-        if (TREE.children().get(node) instanceof Object[] children) {
-            for (Object child : children) {
-                count += countSteps(child, depth + 1);
-            }
-        }
-        if (operator.equals("REPEAT")) {
-            count *= Math.max(1, Math.max(TREE.min().getInt(node), TREE.max().getInt(node)));
-        }
-        if (count > MAX_STEPS) {
-            throw tooLarge();
-        }
-        return count;
-    }
-
-    private static InvalidRegularExpression tooLarge() {
-        return new InvalidRegularExpression("The regular expression is too large. It may have " + MAX_STEPS
-                + " characters with all repetitions written out, and " + MAX_GROUPS + " groups.");
     }
 
     /** Returns about how much memory the compiled pattern needs during a match. */
     public long sizeBytes() {
-        return steps * (STEP_BYTES + 8L * groups);
+        return size.sizeBytes();
     }
 
     /** Returns a test of whether a whole text matches. */

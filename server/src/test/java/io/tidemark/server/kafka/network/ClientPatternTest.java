@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.schemas.record.RegexSize;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,10 +29,10 @@ final class ClientPatternTest {
                 "a{1000}\\Q\\E{1000}",
                 "[+-[:alpha:](?:a{1000}){1000}]",
                 "(?:){1000}(?i){1000}",
-                "(a)".repeat(ClientPattern.MAX_GROUPS + 1),
+                "(a)".repeat(RegexSize.MAX_GROUPS + 1),
                 "(?:".repeat(1_500) + "a" + ")*b".repeat(1_500),
-                "\\pL".repeat(ClientPattern.MAX_GROUPS + 1),
-                "a".repeat(ClientPattern.MAX_STEPS + 1));
+                "\\pL".repeat(RegexSize.MAX_GROUPS + 1),
+                "a".repeat(RegexSize.MAX_STEPS + 1));
     }
 
     @ParameterizedTest

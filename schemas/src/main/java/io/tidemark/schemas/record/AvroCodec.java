@@ -1,0 +1,38 @@
+package io.tidemark.schemas.record;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.schemas.avro.AvroSchema;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.apache.avro.Schema;
+
+/** The codec of an Avro schema. */
+final class AvroCodec implements Codec {
+    private static final AvroVisitor IGNORE = new AvroVisitor() {};
+
+    private final Schema schema;
+
+    AvroCodec(AvroSchema parsed) {
+        this.schema = parsed.schema();
+    }
+
+    @Override
+    public void check(TaggedBytes data) {
+        try {
+            AvroWalker.walk(schema, data.data().toByteArray(), IGNORE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void decode(TaggedBytes data, JsonGenerator json) throws IOException {
+        AvroWalker.walk(schema, data.data().toByteArray(), new AvroJsonWriter(json));
+    }
+
+    @Override
+    public void encode(JsonNode value, ByteOutput out) {
+        new AvroEncoder(out).encode(schema, value);
+    }
+}

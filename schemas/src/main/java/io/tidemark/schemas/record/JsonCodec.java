@@ -1,0 +1,61 @@
+package io.tidemark.schemas.record;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.JsonSchema;
+import io.tidemark.schemas.json.JsonSchemaDocument;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+
+/** The codec of a JSON Schema. Its data is JSON already, so decoding needs no validator. */
+final class JsonCodec implements Codec {
+    private final JsonSchemaDocument document;
+    private final IntConsumer onGrowth;
+    private final AtomicBoolean isCounted = new AtomicBoolean();
+    private volatile Optional<Consumer<JsonNode>> validator = Optional.empty();
+
+    JsonCodec(JsonSchemaDocument document, IntConsumer onGrowth) {
+        this.document = document;
+        this.onGrowth = onGrowth;
+    }
+
+    @Override
+    public void check(TaggedBytes data) {
+        JsonValues.withTree(data.data().toByteArray(), validator());
+    }
+
+    @Override
+    public void decode(TaggedBytes data, JsonGenerator json) {
+        JsonValues.withTree(data.data().toByteArray(), value -> JsonValues.copy(value, json));
+    }
+
+    @Override
+    public void encode(JsonNode value, ByteOutput out) {
+        validator().accept(value);
+        JsonValues.write(out, json -> JsonValues.copy(value, json));
+    }
+
+    /** Takes no lock, because compiling can wait for memory. At worst, several threads compile. */
+    private Consumer<JsonNode> validator() {
+        return validator.orElseGet(this::compile);
+    }
+
+    private Consumer<JsonNode> compile() {
+        Consumer<JsonNode> compiled;
+        try (JsonSchemaCompiler compiler = new JsonSchemaCompiler(document)) {
+            JsonSchema schema = compiler.compile();
+            if (!isCounted.getAndSet(true)) {
+                onGrowth.accept(compiler.memoryBytes());
+            }
+            compiled = value -> JsonValidation.run(schema, value);
+        } catch (MisfitException e) {
+            compiled = value -> {
+                throw new MisfitException("the schema cannot validate, because " + e.reason());
+            };
+        }
+        validator = Optional.of(compiled);
+        return compiled;
+    }
+}

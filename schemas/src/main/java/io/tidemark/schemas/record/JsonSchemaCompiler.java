@@ -1,0 +1,240 @@
+package io.tidemark.schemas.record;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.JsonMetaSchema;
+import com.networknt.schema.JsonNodePath;
+import com.networknt.schema.JsonSchema;
+import com.networknt.schema.JsonSchemaException;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.JsonValidator;
+import com.networknt.schema.Keyword;
+import com.networknt.schema.PathType;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaValidatorsConfig;
+import com.networknt.schema.ValidationContext;
+import com.networknt.schema.ValidatorTypeCode;
+import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.schemas.format.SchemaLimits;
+import io.tidemark.schemas.json.JsonSchemaDocument;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds networknt's validator for a JSON Schema. Used once, by one thread.
+ *
+ * <p>The library gets only the keywords that check a value, each as a {@link CountedKeyword}. It never sees an address:
+ * {@code $ref} follows the targets that were found at the registration, and {@code $schema} only names a draft.
+ */
+final class JsonSchemaCompiler implements AutoCloseable {
+    private static final String REF = "$ref";
+    private static final Set<String> UNSUPPORTED = Set.of("$dynamicRef", "$recursiveRef");
+
+    /** Keywords that only describe a value. Formats are among them, as in the newer drafts. */
+    private static final Set<String> IGNORED =
+            Set.of("id", "format", "contentEncoding", "contentMediaType", "readOnly", "writeOnly", "notAllowed");
+
+    /** The keywords whose schemas apply to the same value as the schema around them. */
+    private static final Set<String> IN_PLACE =
+            Set.of(REF, "allOf", "anyOf", "oneOf", "not", "if", "then", "else", "dependencies", "dependentSchemas");
+
+    private static final int PART_BYTES = 400;
+    private static final int MAX_BYTES = 16 << 20;
+    private static final int MAX_COPIED_DEPTH = 2 * SchemaLimits.MAX_DEPTH;
+
+    private final JsonSchemaDocument document;
+    private final ValidationContext context;
+    private final WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
+    private final Map<String, JsonPattern> patterns = new HashMap<>();
+    private final IdentityHashMap<JsonNode, Target> targets = new IdentityHashMap<>();
+    private final Queue<Runnable> uncompiled = new ArrayDeque<>();
+    private long memoryBytes;
+
+    /** The target of a {@code $ref}. It is compiled later than the {@code $ref}, because it can contain it. */
+    private static final class Target {
+        private Optional<JsonSchema> schema = Optional.empty();
+    }
+
+    JsonSchemaCompiler(JsonSchemaDocument document) {
+        this.document = document;
+        JsonMetaSchema dialect = dialect(draft(document.root().path("$schema").asText()));
+        JsonSchemaFactory factory = JsonSchemaFactory.builder()
+                .metaSchema(dialect)
+                .defaultMetaSchemaIri(dialect.getIri())
+                .metaSchemaFactory((address, any, config) -> dialect)
+                .schemaLoaders(loaders -> loaders.add(address -> {
+                    throw new IllegalStateException("no keyword may load " + address);
+                }))
+                .build();
+        SchemaValidatorsConfig config = SchemaValidatorsConfig.builder()
+                .preloadJsonSchema(false)
+                .pathType(PathType.JSON_PATH)
+                .regularExpressionFactory(text -> pattern(text)::isFoundIn)
+                .build();
+        this.context = new ValidationContext(dialect, factory, config);
+    }
+
+    private static JsonMetaSchema draft(String address) {
+        if (address.contains("draft-04")) {
+            return JsonMetaSchema.getV4();
+        }
+        if (address.contains("2019-09")) {
+            return JsonMetaSchema.getV201909();
+        }
+        return address.contains("2020-12") ? JsonMetaSchema.getV202012() : JsonMetaSchema.getV7();
+    }
+
+    private JsonMetaSchema dialect(JsonMetaSchema draft) {
+        JsonMetaSchema.Builder dialect = JsonMetaSchema.builder("urn:tidemark")
+                .specification(draft.getSpecification())
+                .idKeyword("urn:tidemark:no-id")
+                .unknownKeywordFactory((name, any) -> null);
+        Stream.concat(draft.getKeywords().values().stream(), Stream.of(ValidatorTypeCode.TRUE, ValidatorTypeCode.FALSE))
+                .filter(keyword -> keyword instanceof ValidatorTypeCode && !IGNORED.contains(keyword.getValue()))
+                .forEach(keyword -> dialect.keyword(new Counted(keyword)));
+        return dialect.build();
+    }
+
+    /** @throws MisfitException with the reason why the schema cannot validate */
+    JsonSchema compile() {
+        Target root = sharedTarget(document.root());
+        try {
+            while (!uncompiled.isEmpty()) {
+                uncompiled.remove().run();
+            }
+        } catch (JsonSchemaException e) {
+            throw e.getCause() instanceof MisfitException reason
+                    ? reason
+                    : new MisfitException("a keyword has a value that its draft does not allow: " + e.getMessage());
+        }
+        return root.schema.orElseThrow();
+    }
+
+    /** Returns about how much memory the compiled schema needs. */
+    int memoryBytes() {
+        return (int) memoryBytes;
+    }
+
+    private void take(long bytes) {
+        memoryBytes += bytes;
+        if (memoryBytes > MAX_BYTES) {
+            throw new MisfitException("its validator would need more than " + (MAX_BYTES >> 20) + " MiB");
+        }
+        memory.growTo(memoryBytes);
+    }
+
+    private JsonPattern pattern(String text) {
+        return patterns.computeIfAbsent(text, any -> {
+            JsonPattern pattern = JsonPattern.compile(text);
+            take(pattern.size().sizeBytes());
+            return pattern;
+        });
+    }
+
+    /**
+     * The library finds what {@code unevaluatedProperties} has left by the path through the schema. So a target that
+     * such a keyword looks into is compiled once more, below its {@code $ref}.
+     */
+    private Target target(JsonSchema withRef, JsonNodePath path) {
+        JsonNode node = document.target(withRef.getSchemaNode());
+        if (!isSeenByUnevaluated(withRef)) {
+            return sharedTarget(node);
+        }
+        if (path.getNameCount() > MAX_COPIED_DEPTH) {
+            throw new MisfitException("its $ref leads in a circle");
+        }
+        return compileLater(node, path, withRef);
+    }
+
+    private static boolean isSeenByUnevaluated(JsonSchema schema) {
+        JsonSchema parent = schema.getParentSchema();
+        if (schema.getSchemaNode().has("unevaluatedProperties")
+                || schema.getSchemaNode().has("unevaluatedItems")) {
+            return true;
+        }
+        return parent != null
+                && IN_PLACE.contains(schema.getEvaluationPath()
+                        .getName(parent.getEvaluationPath().getNameCount()))
+                && isSeenByUnevaluated(parent);
+    }
+
+    private Target sharedTarget(JsonNode node) {
+        JsonNodePath path = new JsonNodePath(PathType.JSON_PATH).append(targets.size());
+        return targets.computeIfAbsent(node, any -> compileLater(node, path, null));
+    }
+
+    private Target compileLater(JsonNode node, JsonNodePath path, @Nullable JsonSchema parent) {
+        Target target = new Target();
+        uncompiled.add(
+                () -> target.schema = Optional.of(context.newSchema(SchemaLocation.DOCUMENT, path, node, parent)));
+        return target;
+    }
+
+    /** Returns the steps of all patterns that a keyword tries. */
+    private long patternSteps(String keyword, JsonNode schema) {
+        Stream<String> texts = switch (keyword) {
+            case "pattern" -> Stream.of(schema.path(keyword).asText());
+            case "patternProperties", "additionalProperties" ->
+                schema.path("patternProperties").propertyStream().map(Map.Entry::getKey);
+            default -> Stream.empty();
+        };
+        return texts.mapToLong(text -> pattern(text).size().steps()).sum();
+    }
+
+    @Override
+    public void close() {
+        memory.close();
+    }
+
+    /** A keyword of the library, whose validators count their work. */
+    private final class Counted implements Keyword {
+        private final Keyword original;
+
+        Counted(Keyword original) {
+            this.original = original;
+        }
+
+        @Override
+        public String getValue() {
+            return original.getValue();
+        }
+
+        @Override
+        public JsonValidator newValidator(
+                SchemaLocation location, JsonNodePath path, JsonNode value, JsonSchema parent, ValidationContext same)
+                throws Exception {
+            try {
+                if (UNSUPPORTED.contains(getValue())) {
+                    throw new MisfitException("it has " + getValue() + ", which is not supported");
+                }
+                KeywordCost cost = KeywordCost.of(getValue(), value, patternSteps(getValue(), parent.getSchemaNode()));
+                take(PART_BYTES * (1 + cost.schemaSize() / 2));
+                return new CountedKeyword(
+                        location, path, this, value, cost, check(location, path, value, parent, same));
+            } catch (MisfitException e) {
+                // The library logs each other exception.
+                throw new JsonSchemaException(e);
+            }
+        }
+
+        private CountedKeyword.Check check(
+                SchemaLocation location, JsonNodePath path, JsonNode value, JsonSchema parent, ValidationContext same)
+                throws Exception {
+            if (getValue().equals(REF)) {
+                Target target = target(parent, path);
+                return (run, node, root, place) -> target.schema.orElseThrow().validate(run, node, root, place);
+            }
+            CountedKeyword.Check check = original.newValidator(location, path, value, parent, same)::validate;
+            // The library would compare the values of an object too.
+            return getValue().equals("uniqueItems")
+                    ? (run, node, root, place) -> node.isArray() ? check.run(run, node, root, place) : Set.of()
+                    : check;
+        }
+    }
+}

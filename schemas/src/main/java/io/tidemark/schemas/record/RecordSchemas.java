@@ -1,0 +1,67 @@
+package io.tidemark.schemas.record;
+
+import io.tidemark.Tidemark;
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.record.ValueCheck;
+import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.schemas.registry.SchemaRegistry;
+import io.tidemark.subject.Subject;
+import io.tidemark.subject.SubjectVersion;
+import io.tidemark.topic.TopicName;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** What the log needs from the registry: it validates new values, and decodes records for subscribers. Thread-safe. */
+public final class RecordSchemas {
+    /** A value whose version was deleted passes for at most this long. */
+    static final Duration SUBJECT_MAX_AGE = Duration.ofSeconds(30);
+
+    private static final int MAX_SUBJECTS = 1_000;
+    private static final int FINGERPRINT_BYTES = 48;
+
+    private final SchemaLookup lookup;
+    private final Clock clock;
+    private final LruCache<String, LiveVersions> subjects = LruCache.ofVaryingEntries(
+            MAX_SUBJECTS,
+            live -> 2 * LruCache.SMALL_ENTRY_BYTES
+                    + FINGERPRINT_BYTES * live.fingerprints().size());
+
+    /** The schemas of a subject's live versions. An import can give one schema several ids, so these are no ids. */
+    record LiveVersions(Set<UUID> fingerprints, Instant readAt) {}
+
+    RecordSchemas(SchemaLookup lookup, Clock clock) {
+        this.lookup = lookup;
+        this.clock = clock;
+    }
+
+    /** Lets a log use the schemas of a registry. Call this before its first request. */
+    public static void connect(Tidemark log, SchemaRegistry registry, Clock clock) {
+        RecordSchemas schemas = new RecordSchemas(registry.lookup(), clock);
+        log.useSchemas(schemas::newCheck, () -> new RecordDecoder(registry.lookup())::decode);
+    }
+
+    ValueCheck newCheck(TopicName topic) {
+        return new BatchValueCheck(Subject.forValuesOf(topic), this, new SchemaFinder(lookup), clock);
+    }
+
+    Optional<LiveVersions> cached(String subject) {
+        Instant oldest = clock.instant().minus(SUBJECT_MAX_AGE);
+        return subjects.get(subject).filter(live -> live.readAt().isAfter(oldest));
+    }
+
+    LiveVersions read(String subject) {
+        Instant now = clock.instant();
+        LiveVersions live = new LiveVersions(
+                lookup.subject(subject).liveVersions().stream()
+                        .map(SubjectVersion::fingerprint)
+                        .collect(Collectors.toUnmodifiableSet()),
+                now);
+        subjects.put(subject, live);
+        return live;
+    }
+}
