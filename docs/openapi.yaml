@@ -12,7 +12,8 @@ info:
     the links that v3 requires for them, including a group's `coordinator`, lead to status 404. Only a server with logins
     has ACLs. The `timestamp` of a
     stored record is a number. A consumer's `assignments` is a list and not a link. The fields about a consumer are null
-    if no member reads the partition. Keys and values need a `type`, and cannot use a schema registry.
+    if no member reads the partition. A key or value needs a `type` unless it names a subject or a schema, and has no
+    `subject_name_strategy`.
 
     **Numbers** are 64-bit: offsets, and timestamps in epoch milliseconds. Use a JSON library that keeps them exact.
 
@@ -2722,7 +2723,8 @@ components:
       default: read_uncommitted
     Format:
       description: |
-        `auto` returns JSON objects and arrays as JSON, other text as STRING, and everything else as BINARY.
+        `auto` returns JSON objects and arrays as JSON, other text as STRING, and everything else as BINARY. With
+        `binary`, a key or value is not decoded with its schema.
       enum: [auto, binary, string, json]
       default: auto
     PayloadType:
@@ -2731,6 +2733,10 @@ components:
         * `STRING`: a string; the bytes are UTF-8.
         * `JSON`: any JSON value; the bytes are its JSON text.
       enum: [BINARY, STRING, JSON]
+
+    EncodedType:
+      description: The data is JSON, and is stored in the format of its schema, with the id of the schema in front.
+      enum: [AVRO, JSONSCHEMA, PROTOBUF]
     KafkaError:
       description: Kafka's name of the error, or NONE
       type: string
@@ -2740,9 +2746,9 @@ components:
       required: [error_code, message]
       properties:
         error_code:
-          description: five digits; the first three are the HTTP status
+          description: five digits; the first three are the HTTP status. An incompatible schema has 409.
           type: integer
-          minimum: 40000
+          minimum: 409
           maximum: 59999
         message: {type: string}
         kafka_error:
@@ -3013,6 +3019,10 @@ components:
             delivery waits at this record
           type: [boolean, "null"]
           default: true
+        decode:
+          description: whether the function gets JSON for each key and value that has a schema; needs layout 4
+          type: [boolean, "null"]
+          default: false
       additionalProperties: false
     SubscriptionSeek:
       description: either `timestamp`, or `partition_id` and `offset`
@@ -3058,6 +3068,7 @@ components:
         batch_size: {type: integer}
         tries: {type: integer}
         dead_letters: {type: boolean}
+        decode: {type: boolean}
         state:
           $ref: "#/components/schemas/SubscriptionState"
         partitions:
@@ -3298,6 +3309,45 @@ components:
               data:
                 type: [string, "null"]
       additionalProperties: false
+    EncodedPayload:
+      description: |
+        A key or value that is encoded with a schema. Give at most one of `schema`, `schema_id` and `schema_version`.
+        Without them, the latest version of the subject is used. `type` is optional beside `subject`, `schema_id` or
+        `schema_version`. Data that does not fit fails the whole request with 400. A schema that is missing, invalid or
+        incompatible fails it with the error code of the registry.
+      type: object
+      properties:
+        type:
+          $ref: "#/components/schemas/EncodedType"
+        subject:
+          description: by default `<topic>-key` or `<topic>-value`. On AWS Lambda, `schema` allows only these two.
+          type: [string, "null"]
+        schema:
+          description: the text of a schema without references; it is registered under the subject
+          type: [string, "null"]
+        schema_id: {type: [integer, "null"], minimum: 1}
+        schema_version: {type: [integer, "null"], minimum: 1}
+        data:
+          description: null or absent for a record without a key, or for a tombstone
+      additionalProperties: false
+
+    Decoded:
+      description: |
+        A key or value that names a schema of the registry. It has either `data` or `error`. The stored bytes stay in
+        `key` and `value`.
+      type: object
+      required: [type, schema_id]
+      properties:
+        type:
+          $ref: "#/components/schemas/EncodedType"
+        schema_id: {type: integer}
+        data:
+          description: any JSON value
+        error:
+          description: the path in the data, and why it cannot be decoded
+          type: string
+      additionalProperties: false
+
     Header:
       type: object
       required: [name]
@@ -3329,10 +3379,12 @@ components:
         key:
           anyOf:
             - $ref: "#/components/schemas/Payload"
+            - $ref: "#/components/schemas/EncodedPayload"
             - type: "null"
         value:
           anyOf:
             - $ref: "#/components/schemas/Payload"
+            - $ref: "#/components/schemas/EncodedPayload"
             - type: "null"
         timestamp:
           description: the current time if it is absent
@@ -3383,7 +3435,12 @@ components:
       required: [type, size]
       properties:
         type:
-          $ref: "#/components/schemas/PayloadType"
+          enum: [BINARY, STRING, JSON, AVRO, JSONSCHEMA, PROTOBUF]
+        schema_id: {type: integer}
+        subject:
+          description: absent if only `schema_id` has chosen the schema; the same holds for `schema_version`
+          type: string
+        schema_version: {type: integer}
         size:
           description: size in bytes
           type: integer
@@ -3535,6 +3592,10 @@ components:
                 $ref: "#/components/schemas/Payload"
               value:
                 $ref: "#/components/schemas/Payload"
+              decoded_key:
+                $ref: "#/components/schemas/Decoded"
+              decoded_value:
+                $ref: "#/components/schemas/Decoded"
             additionalProperties: false
       additionalProperties: false
     RangeOrder:
@@ -3626,6 +3687,10 @@ components:
           $ref: "#/components/schemas/Payload"
         value:
           $ref: "#/components/schemas/Payload"
+        decoded_key:
+          $ref: "#/components/schemas/Decoded"
+        decoded_value:
+          $ref: "#/components/schemas/Decoded"
         aborted:
           description: true if the record belongs to an aborted transaction; otherwise absent
           type: boolean

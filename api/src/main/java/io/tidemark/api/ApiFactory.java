@@ -26,9 +26,12 @@ public final class ApiFactory {
     private static HttpApi add(
             HttpApi api, HttpLambdaFunction function, HandlerDependencies service, boolean isServer) {
         return switch (function) {
-            case PRODUCE -> api.add(new ProduceRoutes(service).byId());
+            case PRODUCE -> api.add(new ProduceRoutes(service, isServer).byId());
             case FETCH ->
-                api.add(new FetchRoutes(service, isServer).byId()).add(new TimeRangeRoutes(service.tidemark()).byId());
+                api.add(new FetchRoutes(service, isServer).byId())
+                        .add(new TimeRangeRoutes(
+                                        service.tidemark(), service.schemas().lookup())
+                                .byId());
             case LOOKUP -> api.add(new OffsetLookupRoutes(service).byId());
             case TRANSACTIONS -> api.add(new TransactionRoutes(service).byId());
             case SCHEMAS -> api.add(RegistryRoutes.byId(service.schemas()));

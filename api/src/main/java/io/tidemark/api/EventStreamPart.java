@@ -2,9 +2,11 @@ package io.tidemark.api;
 
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,13 +27,21 @@ final class EventStreamPart {
     private final List<Bytes> pieces = new ArrayList<>();
 
     /**
-     * Returns the reply to an error in the middle of a stream. A temporary error is tried again. The HTTP status is
-     * already sent, so any other error just ends the stream. The client sees the error when it connects again.
+     * Returns the next reply in the middle of a stream. A temporary error is tried again. The HTTP status is already
+     * sent, so any other error just ends the stream. The client sees the error when it connects again.
      */
-    static ApiReply after(KafkaErrorDetails error, Supplier<ApiReply> retry) {
-        return HttpErrorConverter.problem(error).status() == 503
-                ? new EventStreamPart().comment().thenAfter(RETRY_PAUSE, retry)
-                : new EventStreamPart().reply();
+    static ApiReply orRetry(Supplier<ResultOrError<ApiReply>> next, Supplier<ApiReply> retry) {
+        try {
+            return HttpErrorConverter.valueOf(next.get());
+        } catch (HttpErrorException e) {
+            return e.problem().status() == 503 ? pause(retry) : new EventStreamPart().reply();
+        } catch (StoreUnavailableException e) {
+            return pause(retry);
+        }
+    }
+
+    private static ApiReply pause(Supplier<ApiReply> retry) {
+        return new EventStreamPart().comment().thenAfter(RETRY_PAUSE, retry);
     }
 
     /** @param fields the lines before the data, each with its line break */

@@ -66,9 +66,7 @@ final class FetchRoutes {
         if (request.answerType() == MediaType.EVENTS) {
             FetchRequest first = fetchRequest(request, Duration.ZERO);
             return reply(
-                    request,
-                    service.tidemark().fetch(first),
-                    new RecordEventStream(service.tidemark(), first, form, limit)::send);
+                    request, service.tidemark().fetch(first), new RecordEventStream(service, first, form, limit)::send);
         }
         Duration wait = request.invocation()
                 .capToTimeLeft(Duration.ofMillis(request.query()
@@ -77,7 +75,10 @@ final class FetchRoutes {
         FetchRequest fetch = fetchRequest(request, isServer ? Duration.ZERO : wait);
         Function<FetchedBatches, ApiReply> encode = fetched -> request.answerType() == MediaType.OCTETS
                 ? binary(fetch, fetched)
-                : json(fetched, FetchedRecordsJson.of(fetch, fetched, form, limit));
+                : json(
+                        fetched,
+                        FetchedRecordsJson.of(
+                                fetch, fetched, form, service.schemas().lookup(), limit));
         Instant end = service.clock().instant().plus(wait);
         FetchResult result = service.tidemark().fetch(fetch);
         return isServer ? poll(request, fetch, result, encode, end) : reply(request, result, encode);
@@ -134,9 +135,10 @@ final class FetchRoutes {
         return encode.apply(fetched);
     }
 
-    private static ApiReply binary(FetchRequest fetch, FetchedBatches fetched) {
+    private ApiReply binary(FetchRequest fetch, FetchedBatches fetched) {
         return BinaryFetchReply.of(fetched)
-                .orElseThrow(() -> new HttpErrorException(FetchTooLargeError.asBatch(fetch, fetched)));
+                .orElseThrow(() -> new HttpErrorException(FetchTooLargeError.asBatch(
+                        fetch, fetched, service.schemas().lookup())));
     }
 
     private static ApiReply json(FetchedBatches fetched, FetchedRecordsJson records) {

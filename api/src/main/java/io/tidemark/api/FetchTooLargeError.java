@@ -7,6 +7,7 @@ import io.tidemark.api.json.RecordJson;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.StoredBatch;
+import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.Optional;
 
 /** The errors for records that do not fit into a reply. Each names the limit, and a way to read them that works. */
@@ -30,10 +31,10 @@ final class FetchTooLargeError {
     }
 
     /** Returns the error for a first batch that is too large for a binary reply. */
-    static HttpError asBatch(FetchRequest request, FetchedBatches fetched) {
+    static HttpError asBatch(FetchRequest request, FetchedBatches fetched, SchemaLookup schemas) {
         StoredBatch batch = fetched.batches().get(0);
         RecordJson automatic = new RecordJson(Optional.empty(), Optional.empty(), true);
-        FetchedRecordsJson first = FetchedRecordsJson.of(request, fetched, automatic, 1);
+        FetchedRecordsJson first = FetchedRecordsJson.of(request, fetched, automatic, schemas, 1);
         String reason = batch.sizeBytes() > HttpLimits.MAX_BINARY_BYTES
                 ? " is too large for one answer: it has " + batch.sizeBytes() + " bytes, and the limit is "
                         + HttpLimits.MAX_BINARY_BYTES + " bytes."

@@ -41,8 +41,10 @@ final class ProduceRoutes {
     private static final System.Logger LOG = System.getLogger(ProduceRoutes.class.getName());
 
     private final HandlerDependencies service;
+    private final boolean isServer;
 
-    ProduceRoutes(HandlerDependencies service) {
+    ProduceRoutes(HandlerDependencies service, boolean isServer) {
+        this.isServer = isServer;
         this.service = service;
     }
 
@@ -55,18 +57,22 @@ final class ProduceRoutes {
 
     private ApiReply records(ApiRequest request) {
         TopicName topic = request.topic();
-        ProduceRequestJson body =
-                ProduceRequestJson.readStream(request, service.clock().millis());
-        var answers = produce(request, body, topic);
-        return ApiReply.json(200, replyJson(topic, answers).stream(body.records(), answers));
+        try (ProduceEncoder encoder = new ProduceEncoder(service, request, isServer)) {
+            ProduceRequestJson body =
+                    ProduceRequestJson.readStream(request, service.clock().millis(), encoder);
+            var answers = produce(request, body, topic);
+            return ApiReply.json(200, replyJson(topic, answers).stream(body.records(), answers));
+        }
     }
 
     private ApiReply recordsBatch(ApiRequest request) {
         TopicName topic = request.topic();
-        ProduceRequestJson body =
-                ProduceRequestJson.readBatch(request, service.clock().millis());
-        var answers = produce(request, body, topic);
-        return ApiReply.json(MULTI_STATUS, replyJson(topic, answers).batch(body, answers));
+        try (ProduceEncoder encoder = new ProduceEncoder(service, request, isServer)) {
+            ProduceRequestJson body =
+                    ProduceRequestJson.readBatch(request, service.clock().millis(), encoder);
+            var answers = produce(request, body, topic);
+            return ApiReply.json(MULTI_STATUS, replyJson(topic, answers).batch(body, answers));
+        }
     }
 
     private ProduceReplyJson replyJson(TopicName topic, List<ResultOrError<RecordAppendResult>> answers) {

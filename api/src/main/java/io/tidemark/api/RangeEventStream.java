@@ -6,9 +6,9 @@ import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionOffsets;
-import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Sends the pages of a time range as server-sent events. Each page ends with a checkpoint, whose id is the token. */
 final class RangeEventStream {
@@ -28,30 +29,31 @@ final class RangeEventStream {
 
     private final Tidemark tidemark;
     private final RangeQuery query;
-    private final PageLimits limits;
-    private final RangePageJson json;
+    private final int pageRecords;
+    private final Supplier<RangePageJson> pages;
 
-    RangeEventStream(Tidemark tidemark, RangeQuery query, PageLimits limits, RangePageJson json) {
+    RangeEventStream(Tidemark tidemark, RangeQuery query, int pageRecords, Supplier<RangePageJson> pages) {
         this.tidemark = tidemark;
         this.query = query;
-        this.limits = limits;
-        this.json = json;
+        this.pageRecords = pageRecords;
+        this.pages = pages;
     }
 
     ApiReply start(Optional<String> token) {
-        return token.equals(Optional.of(END))
-                ? ApiReply.noContent()
-                : send(HttpErrorConverter.valueOf(tidemark.readRange(query, token, limits)));
+        return token.equals(Optional.of(END)) ? ApiReply.noContent() : HttpErrorConverter.valueOf(read(token));
     }
 
     private ApiReply next(String token) {
-        ResultOrError<RangePage> result = tidemark.readRange(query, Optional.of(token), limits);
-        return result instanceof ResultOrError.Failure<RangePage> failure
-                ? EventStreamPart.after(failure.details(), () -> next(token))
-                : send(HttpErrorConverter.valueOf(result));
+        return EventStreamPart.orRetry(() -> read(Optional.of(token)), () -> next(token));
     }
 
-    private ApiReply send(RangePage page) {
+    private ResultOrError<ApiReply> read(Optional<String> token) {
+        RangePageJson json = pages.get();
+        return tidemark.readRange(query, token, json.limits(pageRecords, RequestDeadline.NONE))
+                .map(page -> send(page, json));
+    }
+
+    private ApiReply send(RangePage page, RangePageJson json) {
         EventStreamPart part = new EventStreamPart();
         page.records().forEach(record -> part.event("", json.record(record)));
         if (page.nextToken().isEmpty()) {

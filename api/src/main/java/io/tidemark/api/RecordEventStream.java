@@ -10,19 +10,23 @@ import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.schemas.registry.SchemaLookup;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends the records of a partition as server-sent events, and then its new records. Used by one thread at a time. */
 final class RecordEventStream {
     private final Tidemark tidemark;
+    private final SchemaLookup schemas;
     private final RecordJson form;
     private FetchRequest fetch;
     private long recordsLeft;
     private boolean isWaiting;
 
-    RecordEventStream(Tidemark tidemark, FetchRequest first, RecordJson form, long limit) {
-        this.tidemark = tidemark;
+    RecordEventStream(HandlerDependencies service, FetchRequest first, RecordJson form, long limit) {
+        this.tidemark = service.tidemark();
+        this.schemas = service.schemas().lookup();
         this.fetch = first;
         this.form = form;
         this.recordsLeft = limit;
@@ -41,7 +45,7 @@ final class RecordEventStream {
             return part.reply().followedBy(change, () -> change.join() ? next() : send(fetched));
         }
         isWaiting = false;
-        FetchedRecordsJson records = FetchedRecordsJson.of(fetch, fetched, form, recordsLeft);
+        FetchedRecordsJson records = FetchedRecordsJson.of(fetch, fetched, form, schemas, recordsLeft);
         records.entries().forEach(entry -> add(part, "", entry.offset(), entry.json()));
         long nextOffset = records.nextOffset();
         if (records.isBlocked()) {
@@ -61,12 +65,16 @@ final class RecordEventStream {
     }
 
     private ApiReply next() {
+        return EventStreamPart.orRetry(this::read, this::next);
+    }
+
+    private ResultOrError<ApiReply> read() {
         FetchResult result = FetchRoutes.afterChange(tidemark, fetch);
         if (result instanceof FetchedBatches fetched) {
-            return send(fetched);
+            return ResultOrError.of(send(fetched));
         }
         return result instanceof FetchResult.FailedFetch failed
-                ? EventStreamPart.after(failed.details(), this::next)
-                : new EventStreamPart().reply();
+                ? ResultOrError.failure(failed.details())
+                : ResultOrError.of(new EventStreamPart().reply());
     }
 }

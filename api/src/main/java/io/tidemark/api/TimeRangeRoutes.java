@@ -20,12 +20,11 @@ import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.range.Histogram;
-import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.RequestDeadline;
+import io.tidemark.schemas.registry.SchemaLookup;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -38,8 +37,10 @@ final class TimeRangeRoutes {
             Map.of("time", RangeQuery.Order.TIME, "partition", RangeQuery.Order.PARTITION);
 
     private final Tidemark tidemark;
+    private final SchemaLookup schemas;
 
-    TimeRangeRoutes(Tidemark tidemark) {
+    TimeRangeRoutes(Tidemark tidemark, SchemaLookup schemas) {
+        this.schemas = schemas;
         this.tidemark = tidemark;
     }
 
@@ -66,26 +67,23 @@ final class TimeRangeRoutes {
                 parameters.text("follow").isPresent()
                         ? parameters.flag("follow")
                         : isStream && selection.times().toMs().isEmpty());
-        RangePageJson json = new RangePageJson(RecordJson.of(parameters));
+        RecordJson form = RecordJson.of(parameters);
         int limit = parameters
                 .number("limit", 1, Integer.MAX_VALUE)
                 .map(Long::intValue)
                 .orElse(Integer.MAX_VALUE);
         Optional<String> token = parameters.text("page_token");
         if (isStream) {
-            return new RangeEventStream(tidemark, query, limits(limit, json, RequestDeadline.NONE), json)
+            return new RangeEventStream(tidemark, query, limit, () -> new RangePageJson(form, schemas))
                     .start(request.header("last-event-id")
                             .filter(id -> !id.isEmpty())
                             .or(() -> token));
         }
+        RangePageJson json = new RangePageJson(form, schemas);
         RangePage page = HttpErrorConverter.valueOf(tidemark.readRange(
-                query, token, limits(limit, json, request.invocation().deadline())));
+                query, token, json.limits(limit, request.invocation().deadline())));
         request.invocation().add(InvocationMetric.RECORDS, page.records().size());
         return ApiReply.json(200, json.page(page));
-    }
-
-    private static PageLimits limits(int maxRecords, RangePageJson json, RequestDeadline deadline) {
-        return new PageLimits(maxRecords, RangePageJson.MAX_RECORDS_BYTES, json::sizeOf, deadline);
     }
 
     private ApiReply histogram(ApiRequest request) {

@@ -12,6 +12,7 @@ import io.tidemark.functions.delivery.LambdaSubscriberInvoker;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
 import io.tidemark.migration.Migration;
+import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -105,6 +106,7 @@ final class HandlerDependencyFactory {
                         new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
                         settings.maintenanceMargin())
                 .with(delivery(settings));
+        RecordSchemas.connect(service.tidemark(), service.schemas(), environment.clock());
         List<Runnable> priming = new ArrayList<>();
         priming.add(new SnapStartWarmup(environment)::handlers);
         if (settings.handler().equals(HttpLambdaFunction.SCHEMAS.handlerName())) {

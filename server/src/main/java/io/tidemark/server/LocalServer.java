@@ -10,6 +10,7 @@ import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.cost.SharedUsage;
+import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.server.access.AccessRoutes;
 import io.tidemark.server.access.Security;
 import io.tidemark.server.cost.CostRoute;
@@ -141,6 +142,7 @@ public final class LocalServer implements AutoCloseable {
                 new LocalSubscriptionDelivery(options.location(), new EnvironmentVariables(System.getenv()), system);
         HandlerDependencies service =
                 new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());
+        RecordSchemas.connect(tidemark, service.schemas(), system.clock());
         LocalTables maintain =
                 new LocalTables(new MaintenanceJob(service), tidemark, options.location(), system.clock());
         Job wake = new DeliveryTriggerJob(service);

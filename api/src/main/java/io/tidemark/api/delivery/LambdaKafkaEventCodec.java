@@ -81,8 +81,8 @@ public final class LambdaKafkaEventCodec {
         json.writeStringField(
                 "timestampType",
                 delivered.timestampType() == TimestampType.LOG_APPEND_TIME ? "LOG_APPEND_TIME" : "CREATE_TIME");
-        write(json, "key", record.key());
-        write(json, "value", record.value());
+        write(json, "key", record.key(), delivered.decodedKey());
+        write(json, "value", record.value(), delivered.decodedValue());
         json.writeArrayFieldStart("headers");
         for (RecordHeader header : record.headers()) {
             json.writeStartObject();
@@ -95,9 +95,17 @@ public final class LambdaKafkaEventCodec {
     }
 
     /** Writes a key or value. Leaves out a missing one, as Lambda's Kafka trigger does. */
-    private static void write(JsonGenerator json, String name, Optional<Bytes> payload) throws IOException {
-        if (payload.isPresent()) {
-            json.writeBinaryField(name, payload.get().toByteArray());
+    private static void write(
+            JsonGenerator json, String name, Optional<Bytes> stored, Optional<DeliveredRecord.Json> decoded)
+            throws IOException {
+        if (decoded.isPresent()) {
+            json.writeBinaryField(name, decoded.get().text().toByteArray());
+            json.writeObjectFieldStart(name + "SchemaMetadata");
+            json.writeStringField("dataFormat", decoded.get().dataFormat());
+            json.writeStringField("schemaId", Integer.toString(decoded.get().schemaId()));
+            json.writeEndObject();
+        } else if (stored.isPresent()) {
+            json.writeBinaryField(name, stored.get().toByteArray());
         }
     }
 

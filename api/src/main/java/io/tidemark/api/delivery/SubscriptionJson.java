@@ -38,7 +38,7 @@ final class SubscriptionJson {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.read(text),
-                List.of("function", "start", "batch_size", "tries", "dead_letters"));
+                List.of("function", "start", "batch_size", "tries", "dead_letters", "decode"));
         String function = body.required("function", body.text("function"));
         if (function.length() > MAX_FUNCTION_LENGTH) {
             throw body.invalid("function", "is longer than " + MAX_FUNCTION_LENGTH + " characters");
@@ -50,7 +50,8 @@ final class SubscriptionJson {
                 body.text("start").map(start -> start(body, start)),
                 body.number("batch_size", Integer.MIN_VALUE, Integer.MAX_VALUE).map(Long::intValue),
                 body.number("tries", Integer.MIN_VALUE, Integer.MAX_VALUE).map(Long::intValue),
-                body.flag("dead_letters"));
+                body.flag("dead_letters"),
+                body.flag("decode"));
     }
 
     private static long start(JsonFieldReader body, String text) {
@@ -107,6 +108,7 @@ final class SubscriptionJson {
                 .put("batch_size", settings.batchSize())
                 .put("tries", settings.tries())
                 .put("dead_letters", subscription.deadLetters().isPresent())
+                .put("decode", settings.decodes())
                 .put("state", status.state().name());
         ArrayNode partitions = json.putArray("partitions");
         status.partitions().forEach(progress -> put(partitions.addObject(), progress));

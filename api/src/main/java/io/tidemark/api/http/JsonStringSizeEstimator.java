@@ -17,8 +17,13 @@ public final class JsonStringSizeEstimator {
      * bytes for every control character, although some have a shorter escape, like {@code \n}.
      */
     public static long sizeOf(byte[] utf8) {
-        long size = utf8.length;
-        for (byte character : utf8) {
+        return sizeOf(Bytes.wrap(utf8));
+    }
+
+    public static long sizeOf(Bytes utf8) {
+        long size = utf8.size();
+        for (int i = 0; i < utf8.size(); i++) {
+            byte character = utf8.at(i);
             if (character == '"' || character == '\\') {
                 size++;
             } else if (character >= 0 && character < ' ') {

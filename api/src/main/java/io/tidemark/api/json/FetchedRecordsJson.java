@@ -9,6 +9,8 @@ import io.tidemark.range.RangeRecord;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.schemas.record.RecordDecoder;
+import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +29,7 @@ public final class FetchedRecordsJson {
     private final FetchRequest request;
     private final FetchedBatches fetched;
     private final RecordJson form;
+    private final RecordDecoder decoder;
     private final long limit;
     private final List<Entry> entries = new ArrayList<>();
     private long carriedBytes = RESERVED_FOR_HEAD_BYTES;
@@ -37,10 +40,12 @@ public final class FetchedRecordsJson {
     /** One record as a JSON object. */
     public record Entry(long offset, Bytes json) {}
 
-    private FetchedRecordsJson(FetchRequest request, FetchedBatches fetched, RecordJson form, long limit) {
+    private FetchedRecordsJson(
+            FetchRequest request, FetchedBatches fetched, RecordJson form, RecordDecoder decoder, long limit) {
         this.request = request;
         this.fetched = fetched;
         this.form = form;
+        this.decoder = decoder;
         this.limit = limit;
     }
 
@@ -48,9 +53,11 @@ public final class FetchedRecordsJson {
      * Converts as many records as fit into one response.
      *
      * @param limit maximum number of records; at least 1
+     * @throws io.tidemark.store.StoreUnavailableException if a schema cannot be read
      */
-    public static FetchedRecordsJson of(FetchRequest request, FetchedBatches fetched, RecordJson form, long limit) {
-        FetchedRecordsJson records = new FetchedRecordsJson(request, fetched, form, limit);
+    public static FetchedRecordsJson of(
+            FetchRequest request, FetchedBatches fetched, RecordJson form, SchemaLookup schemas, long limit) {
+        FetchedRecordsJson records = new FetchedRecordsJson(request, fetched, form, new RecordDecoder(schemas), limit);
         for (StoredBatch batch : fetched.visibleBatches(request.isolation())) {
             batch.read(HttpLimits.MAX_CARRIED_BYTES, records.new RecordJsonWriter(batch));
             if (records.cutAt.isPresent()) {
@@ -133,6 +140,7 @@ public final class FetchedRecordsJson {
                 new RangeRecord(request.partition().partition(), record, batch.timestampType(), false, false);
         long room = HttpLimits.MAX_CARRIED_BYTES - RESERVED_FOR_HEAD_BYTES;
         boolean fits = RecordJson.surelyFits(record, room) || form.carriedSize(record) <= room;
-        return (fits ? form : form.withoutHeaderText()).bytes(found);
+        RecordJson used = fits ? form : form.withoutHeaderText();
+        return used.bytes(found, used.fitting(record, form.decode(record, decoder), room));
     }
 }

@@ -1,15 +1,14 @@
 package io.tidemark.api.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
+import io.tidemark.schemas.record.RecordPart;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -24,8 +23,8 @@ import java.util.stream.IntStream;
  */
 public record NewRecordJson(
         ProduceRecordsRequest.RecordWithPartition entry,
-        Optional<Payload> key,
-        Optional<Payload> value,
+        Optional<NewPayload> key,
+        Optional<NewPayload> value,
         List<String> warnings) {
     static final List<String> FIELDS = List.of("partition_id", "headers", "key", "value", "timestamp");
 
@@ -34,23 +33,8 @@ public record NewRecordJson(
     /** Base64 from an encoder has padding, or mixes upper and lower case. A typed word has neither. */
     private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z0-9/+]+|[A-Z0-9]+");
 
-    private static final Map<String, RecordDataFormat> TYPES = Map.of(
-            "BINARY", RecordDataFormat.BINARY,
-            "JSON", RecordDataFormat.JSON,
-            "STRING", RecordDataFormat.STRING);
-
     public NewRecordJson {
         warnings = List.copyOf(warnings);
-    }
-
-    /** The key or value of a record, with its type in JSON. The bytes are absent if the client sent null. */
-    public record Payload(RecordDataFormat type, Optional<Bytes> bytes) {
-
-        /** Adds the type and byte size of this key or value to the JSON of the produce response. */
-        ObjectNode putInto(ObjectNode report) {
-            return report.put("type", type.name())
-                    .put("size", bytes.map(Bytes::size).orElse(0));
-        }
     }
 
     /**
@@ -58,15 +42,15 @@ public record NewRecordJson(
      *
      * @param nowMs the current time in epoch milliseconds; used if the record has no timestamp
      */
-    static NewRecordJson read(JsonFieldReader fields, long nowMs) {
+    static NewRecordJson read(JsonFieldReader fields, long nowMs, NewPayload.Encoder encoder) {
         Optional<Integer> partition = fields.number("partition_id", Integer.MIN_VALUE, Integer.MAX_VALUE)
                 .map(Long::intValue);
-        Optional<Payload> key = payload(fields, "key");
-        Optional<Payload> value = payload(fields, "value");
+        Optional<NewPayload> key = payload(fields, "key", RecordPart.KEY, encoder);
+        Optional<NewPayload> value = payload(fields, "value", RecordPart.VALUE, encoder);
         NewRecord record = new NewRecord(
                 timestamp(fields).orElse(nowMs),
-                key.flatMap(Payload::bytes),
-                value.flatMap(Payload::bytes),
+                key.flatMap(NewPayload::bytes),
+                value.flatMap(NewPayload::bytes),
                 headers(fields));
         List<String> warnings = new ArrayList<>();
         fields.value("timestamp")
@@ -95,12 +79,9 @@ public record NewRecordJson(
                         .orElse(false);
     }
 
-    private static Optional<Payload> payload(JsonFieldReader record, String name) {
-        return record.value(name).map(node -> {
-            JsonFieldReader fields = JsonFieldReader.of(record.at(name), node, List.of("type", "data"));
-            RecordDataFormat type = fields.required("type", fields.choice("type", TYPES));
-            return new Payload(type, fields.value("data").map(data -> type.decode(data, record.at(name))));
-        });
+    private static Optional<NewPayload> payload(
+            JsonFieldReader record, String name, RecordPart part, NewPayload.Encoder encoder) {
+        return record.value(name).map(node -> NewPayload.read(part, record.at(name), node, encoder));
     }
 
     private static Optional<Long> timestamp(JsonFieldReader record) {

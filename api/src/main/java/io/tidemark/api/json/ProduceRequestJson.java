@@ -38,7 +38,7 @@ public record ProduceRequestJson(
      * Reads a stream of records: one JSON object for each record. The first object can also have the fields of an
      * idempotent producer, such as the producer id.
      */
-    public static ProduceRequestJson readStream(ApiRequest request, long nowMs) {
+    public static ProduceRequestJson readStream(ApiRequest request, long nowMs, NewPayload.Encoder encoder) {
         List<JsonNode> nodes = recordNodes(request.text());
         if (nodes.isEmpty()) {
             throw HttpErrorException.badRequest("The body is empty: send one JSON object for each record.");
@@ -49,7 +49,7 @@ public record ProduceRequestJson(
             JsonFieldReader fields = records.isEmpty()
                     ? first
                     : JsonFieldReader.of("Record " + (records.size() + 1), node, NewRecordJson.FIELDS);
-            records.add(NewRecordJson.read(fields, nowMs));
+            records.add(NewRecordJson.read(fields, nowMs, encoder));
         }
         return new ProduceRequestJson(records, List.of(), IdempotenceAndTransactionFields.read(request, first));
     }
@@ -67,7 +67,7 @@ public record ProduceRequestJson(
     }
 
     /** Parses a body of the form {@code {"entries": [...]}}. Each entry is a record with a client-chosen id. */
-    public static ProduceRequestJson readBatch(ApiRequest request, long nowMs) {
+    public static ProduceRequestJson readBatch(ApiRequest request, long nowMs, NewPayload.Encoder encoder) {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.readWithRecords(request.text()),
@@ -90,7 +90,7 @@ public record ProduceRequestJson(
                 throw fields.invalid("id", "is \"" + id + "\", the same as in an earlier entry");
             }
             ids.add(id);
-            records.add(NewRecordJson.read(fields, nowMs));
+            records.add(NewRecordJson.read(fields, nowMs, encoder));
         }
         return new ProduceRequestJson(records, ids, IdempotenceAndTransactionFields.read(request, body));
     }

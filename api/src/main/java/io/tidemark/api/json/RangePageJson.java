@@ -3,27 +3,40 @@ package io.tidemark.api.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeRecord;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.schemas.record.RecordDecoder;
+import io.tidemark.schemas.registry.SchemaLookup;
 import java.io.IOException;
 
-/** Writes the pages of a time range as JSON, and says how much of a page a record needs. Thread-safe. */
+/** Writes one page of a time range as JSON, and says how much of it a record needs. Thread-safe. */
 public final class RangePageJson {
     /** The room for records. The rest is for the token and the lost offsets of 1,000 partitions. */
-    public static final int MAX_RECORDS_BYTES = HttpLimits.MAX_CARRIED_BYTES - 130_000;
+    static final int MAX_RECORDS_BYTES = HttpLimits.MAX_CARRIED_BYTES - 130_000;
 
     private final RecordJson wanted;
 
-    public RangePageJson(RecordJson wanted) {
+    /** A record is decoded for its size, and again to be written. To keep the JSON of all matches would need memory. */
+    private final RecordDecoder decoder;
+
+    public RangePageJson(RecordJson wanted, SchemaLookup schemas) {
         this.wanted = wanted;
+        this.decoder = new RecordDecoder(schemas);
     }
 
     /** Returns at least the bytes that a record needs. The number is exact where it decides whether the record fits. */
-    public long sizeOf(StoredRecord record) {
-        long atMost = RecordJson.maxCarriedSize(record);
-        return atMost <= MAX_RECORDS_BYTES ? atMost : formOf(record).carriedSize(record);
+    long sizeOf(StoredRecord record) {
+        DecodedParts decoded = wanted.decode(record, decoder);
+        long atMost = RecordJson.maxCarriedSize(record) + decoded.maxCarriedSize();
+        if (atMost <= MAX_RECORDS_BYTES) {
+            return atMost;
+        }
+        long stored = formOf(record).carriedSize(record);
+        return stored + decoded.within(MAX_RECORDS_BYTES - stored).maxCarriedSize();
     }
 
     /** Escapes can make a text too large for a page. It then comes as base64, so that an export does not lose it. */
@@ -40,7 +53,7 @@ public final class RangePageJson {
             writeProgress(json, page);
             json.writeArrayFieldStart("data");
             for (RangeRecord found : page.records()) {
-                formOf(found.record()).write(json, found);
+                write(json, found);
             }
             json.writeEndArray();
             json.writeEndObject();
@@ -48,7 +61,17 @@ public final class RangePageJson {
     }
 
     public Bytes record(RangeRecord found) {
-        return Bytes.wrap(formOf(found.record()).bytes(found));
+        return Bytes.wrap(StrictJsonMapper.write(json -> write(json, found)));
+    }
+
+    private void write(JsonGenerator json, RangeRecord found) throws IOException {
+        StoredRecord record = found.record();
+        RecordJson form = formOf(record);
+        form.write(json, found, form.fitting(record, wanted.decode(record, decoder), MAX_RECORDS_BYTES));
+    }
+
+    public PageLimits limits(int maxRecords, RequestDeadline deadline) {
+        return new PageLimits(maxRecords, MAX_RECORDS_BYTES, this::sizeOf, deadline);
     }
 
     /** Returns an object with the fields of a page that say how far the read is. */

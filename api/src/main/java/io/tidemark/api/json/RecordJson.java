@@ -10,6 +10,8 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
+import io.tidemark.schemas.record.RecordDecoder;
+import io.tidemark.schemas.record.RecordPart;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -49,11 +51,29 @@ public record RecordJson(
         return new RecordJson(keyFormat, valueFormat, false);
     }
 
-    byte[] bytes(RangeRecord found) {
-        return StrictJsonMapper.write(json -> write(json, found));
+    /** Decodes the key and the value, unless their format is binary. */
+    DecodedParts decode(StoredRecord record, RecordDecoder decoder) {
+        return new DecodedParts(
+                isBinary(keyFormat) ? Optional.empty() : decoder.decode(RecordPart.KEY, record),
+                isBinary(valueFormat) ? Optional.empty() : decoder.decode(RecordPart.VALUE, record));
     }
 
-    void write(JsonGenerator json, RangeRecord found) throws IOException {
+    private static boolean isBinary(Optional<RecordDataFormat> format) {
+        return format.isPresent() && format.get() == RecordDataFormat.BINARY;
+    }
+
+    /** Returns those decoded parts that fit into so many bytes together with their record. */
+    DecodedParts fitting(StoredRecord record, DecodedParts decoded, long maxBytes) {
+        return decoded.isEmpty() || maxCarriedSize(record) + decoded.maxCarriedSize() <= maxBytes
+                ? decoded
+                : decoded.within(maxBytes - carriedSize(record));
+    }
+
+    byte[] bytes(RangeRecord found, DecodedParts decoded) {
+        return StrictJsonMapper.write(json -> write(json, found, decoded));
+    }
+
+    void write(JsonGenerator json, RangeRecord found, DecodedParts decoded) throws IOException {
         StoredRecord record = found.record();
         json.writeStartObject();
         json.writeNumberField("partition_id", found.partition());
@@ -69,6 +89,7 @@ public record RecordJson(
         RecordDataFormat.write(json, keyFormat, record.key());
         json.writeFieldName("value");
         RecordDataFormat.write(json, valueFormat, record.value());
+        decoded.write(json);
         if (found.isAborted()) {
             json.writeBooleanField("aborted", true);
         }
@@ -96,10 +117,13 @@ public record RecordJson(
         json.writeEndObject();
     }
 
-    /** Returns how many bytes a record needs in a Lambda response, in any partition, and with the comma after it. */
+    /**
+     * Returns how many bytes a record needs in a Lambda response, in any partition, and with the comma after it. Its
+     * decoded parts do not count.
+     */
     long carriedSize(StoredRecord record) {
         RangeRecord longest = new RangeRecord(Integer.MAX_VALUE, record, TimestampType.LOG_APPEND_TIME, true, false);
-        return JsonStringSizeEstimator.sizeOf(bytes(longest)) + 1;
+        return JsonStringSizeEstimator.sizeOf(bytes(longest, DecodedParts.NONE)) + 1;
     }
 
     /** Returns an upper limit of {@link #carriedSize} for all formats, without writing the record. */

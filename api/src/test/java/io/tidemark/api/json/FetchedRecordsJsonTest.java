@@ -13,6 +13,9 @@ import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.record.StoredBatch;
+import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.schemas.registry.SchemaRegistry;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
@@ -79,7 +82,9 @@ class FetchedRecordsJsonTest {
                 Bytes.concat(batches.stream().map(StoredBatch::bytesWithOffset).toList());
         FetchedBatches fetched = new FetchedBatches(9, 9, 0, 9, batches, bytes.asByteBuffer(), aborted);
         List<Long> offsets = new ArrayList<>();
-        StrictJsonMapper.read(FetchedRecordsJson.of(request, fetched, RecordJson.BASE64, Long.MAX_VALUE)
+        SchemaLookup schemas =
+                new SchemaRegistry(new TestEnvironment(1).process().registryStore()).lookup();
+        StrictJsonMapper.read(FetchedRecordsJson.of(request, fetched, RecordJson.BASE64, schemas, Long.MAX_VALUE)
                         .toResponse()
                         .utf8())
                 .path("data")

@@ -29,6 +29,9 @@ public abstract class ApiSuite {
     class Registry extends RegistryRoutesTest {}
 
     @Nested
+    class SchemaRecords extends SchemaRecordsTest {}
+
+    @Nested
     class StoreFailureReply extends StoreFailureReplyTest {}
 
     @Nested

@@ -11,6 +11,7 @@ import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.record.Bytes;
+import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,9 @@ public final class InMemoryApiClient implements AutoCloseable {
 
     public InMemoryApiClient(Tidemark tidemark, Clock clock) {
         this.tidemark = tidemark;
-        host.start(new HandlerDependencies(tidemark, CLUSTER, clock));
+        HandlerDependencies service = new HandlerDependencies(tidemark, CLUSTER, clock);
+        RecordSchemas.connect(tidemark, service.schemas(), clock);
+        host.start(service);
     }
 
     @Override

@@ -109,7 +109,7 @@ abstract class ProduceHandlerTest {
                 "{\"partition_id\":\"0\"}                    | partition_id is not a whole number",
                 "{\"key\":\"k\"}                             | Record 1, key is not a JSON object. Send an object; its allowed fields are type",
                 "{\"key\":{\"data\":\"k\"}}                  | Record 1, key: type is missing",
-                "{\"key\":{\"type\":\"AVRO\",\"data\":1}}    | must be one of BINARY, JSON, STRING",
+                "{\"key\":{\"type\":\"XML\",\"data\":1}}    | must be one of AVRO, BINARY, JSON, JSONSCHEMA, PROTOBUF, STRING",
                 "{\"key\":{\"type\":\"STRING\",\"data\":1}}  | data of type STRING is not a string",
                 "{\"value\":{\"type\":\"BINARY\",\"data\":\"?\"}} | is not valid base64",
                 "{\"value\":{\"type\":\"STRING\",\"data\":\"\\ud800\"}} | an unpaired surrogate",

@@ -51,11 +51,14 @@ public final class ChangedHttpRequests implements AutoCloseable {
     /** The optional fields that no {@link RouteCase} has. */
     private static final List<RouteCase> MORE = Stream.of(
                     "POST topics/$topic/records {'partition_id':0,'timestamp':'2026-05-01T12:00:00Z','headers':[{'name':'h','value':'AA=='}],'key':{'type':'BINARY','data':'AAH/'},'value':{'type':'JSON','data':{'a':[1.5,null]}}}",
+                    "POST topics/$topic/records {'value':{'type':'AVRO','subject':'avro','schema':'{\\'type\\':\\'map\\',\\'values\\':[\\'null\\',{\\'type\\':\\'long\\',\\'logicalType\\':\\'timestamp-micros\\'}]}','data':{'a':null,'b':'2026-05-01T12:00:00Z'}}}",
+                    "POST topics/$topic/records {'value':{'type':'PROTOBUF','subject':'proto','schema':'message M { repeated M m = 1; map<int32, double> n = 2; optional bytes b = 3; }','data':{'m':[{'n':{'1':0.5}}],'b':'AA=='}}}",
+                    "POST topics/$topic/records {'key':{'subject':'proto','schema_version':1,'data':{'b':''}},'value':{'schema_id':1,'data':{}}}",
                     "POST topics/$topic/records:read {'from':0,'to':'2100-01-01T00:00:00Z','limit':2,'contains':'a','order':'time','partition':0,'value_format':'json'}",
                     "POST topics {'topic_name':'$topic-more','partitions_count':2,'replication_factor':1,'configs':[{'name':'cleanup.policy','value':'compact'},{'name':'tidemark.table.columns','value':'id long'}]}",
                     "POST topics/$topic/configs:alter {'data':[{'name':'segment.ms','value':'60000'},{'name':'min.cleanable.dirty.ratio','value':'0.5'},{'name':'message.timestamp.after.max.ms','value':'1'},{'name':'retention.bytes','operation':'DELETE'}]}",
                     "POST producers {'transactional_id':'$id','transaction_timeout_ms':60000,'producer_id':$producer,'producer_epoch':0}",
-                    "PUT topics/$topic/subscriptions/more {'function':'$function','start':0,'batch_size':2,'tries':2,'dead_letters':true}",
+                    "PUT topics/$topic/subscriptions/more {'function':'$function','start':0,'batch_size':2,'tries':2,'dead_letters':true,'decode':true}",
                     "POST topics/$topic/subscriptions/mailer:seek {'timestamp':0}",
                     "POST consumer-groups/$group/offsets:reset {'topic_name':'$topic','timestamp':0}")
             .map(line -> line.split(" ", 3))
@@ -88,6 +91,7 @@ public final class ChangedHttpRequests implements AutoCloseable {
         Map<String, String> topics = new TreeMap<>(Map.of(
                 "compacted", "'cleanup.policy','value':'compact'",
                 "recompressed", "'compression.type','value':'lz4'",
+                "validated", "'tidemark.schema.validate','value':'true'",
                 "stamped", "'message.timestamp.type','value':'LogAppendTime'"));
         topics.forEach((name, config) ->
                 admin.json("POST", "topics", "{'topic_name':'" + name + "','configs':[{'name':" + config + "}]}"));

@@ -45,6 +45,7 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
     /** Each route needs at least one. */
     static final List<RouteCase> ALL = List.of(
             of("POST " + T + "/records", "{" + VALUE + "}", topic(WRITE)),
+            of("POST " + T + "/records", "{'key':{'type':'JSONSCHEMA','schema':'{}','data':1}}", topic(WRITE)),
             of("POST topics/$encoded/records", "{" + VALUE + "}", topic(WRITE)),
             of(
                     "POST " + T + "/records",

@@ -1,0 +1,171 @@
+package io.tidemark.api;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.NewPayload;
+import io.tidemark.api.json.SchemaChoice;
+import io.tidemark.api.schemas.SubjectRights;
+import io.tidemark.concurrent.HeapShare;
+import io.tidemark.concurrent.MemoryBudget;
+import io.tidemark.record.Bytes;
+import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.schemas.format.SchemaException;
+import io.tidemark.schemas.record.MisfitException;
+import io.tidemark.schemas.record.RecordEncoder;
+import io.tidemark.schemas.registry.RegisteredSchema;
+import io.tidemark.schemas.registry.SchemaDefinition;
+import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.schemas.registry.SubjectReader;
+import io.tidemark.subject.Subject;
+import io.tidemark.subject.SubjectVersion;
+import io.tidemark.topic.TopicName;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Encodes the keys and values of one produce request with their schemas. Holds the memory by which they have grown
+ * until it is closed. Used by one thread.
+ */
+final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
+    /** Each choice can cost requests to the store, and holds its schema in memory. */
+    private static final int MAX_CHOICES = 20;
+
+    /** So much growth is not counted. The number of threads limits it. */
+    private static final int FREE_GROWTH_BYTES = 16 << 10;
+
+    /** Defaults can make a record far larger than its JSON. */
+    private static final MemoryBudget GROWTH = new MemoryBudget("encoded_records", HeapShare.ENCODED_RECORDS.bytes());
+
+    private final HandlerDependencies service;
+    private final ApiRequest request;
+    private final boolean isServer;
+    private final Map<SchemaChoice, Chosen> chosen = new HashMap<>();
+    private long grownBytes;
+    private long reservedBytes;
+
+    private record Chosen(int id, RecordEncoder encoder, ObjectNode description) {}
+
+    ProduceEncoder(HandlerDependencies service, ApiRequest request, boolean isServer) {
+        this.service = service;
+        this.request = request;
+        this.isServer = isServer;
+    }
+
+    @Override
+    public NewPayload encode(SchemaChoice choice, Bytes json, String where) {
+        if (!chosen.containsKey(choice) && chosen.size() == MAX_CHOICES) {
+            throw HttpErrorException.badRequest(
+                    "The request has more than " + MAX_CHOICES + " schemas: send the rest in another request.");
+        }
+        if (request.invocation().isLate()) {
+            throw new HttpErrorException(HttpError.unavailable(
+                    "There was not enough time to encode the records. Send fewer in one request."));
+        }
+        try {
+            Chosen schema = chosen.computeIfAbsent(choice, any -> choose(choice, where));
+            Bytes encoded = encode(schema, json, where);
+            grow(encoded.size() - json.size());
+            return new NewPayload(Optional.of(encoded), schema.description());
+        } catch (SchemaException e) {
+            throw e.error().exception(where + ": " + e.getMessage());
+        }
+    }
+
+    private static Bytes encode(Chosen schema, Bytes json, String where) {
+        try {
+            return schema.encoder().encode(json);
+        } catch (MisfitException e) {
+            throw HttpErrorException.badRequest(
+                    where + ": data does not fit schema " + schema.id() + ": " + e.getMessage());
+        }
+    }
+
+    private Chosen choose(SchemaChoice choice, String where) {
+        SchemaLookup lookup = service.schemas().lookup();
+        ObjectNode description = StrictJsonMapper.object();
+        int id;
+        if (choice.id().isPresent() && choice.subject().isEmpty()) {
+            id = choice.id().get();
+        } else {
+            String subject = choice.subject().orElseGet(() -> choice.part().subjectOf(request.topic()));
+            SubjectVersion version = choice.text().isPresent() ? register(subject, choice) : find(subject, choice);
+            description.put("subject", subject).put("schema_version", version.number());
+            id = choice.id().orElse(version.id());
+        }
+        RegisteredSchema schema = byId(id);
+        String type = SchemaChoice.nameOf(schema.type());
+        if (choice.type().filter(wanted -> wanted != schema.type()).isPresent()) {
+            throw HttpErrorException.badRequest(
+                    where + ": type must be " + type + ", because schema " + id + " is one.");
+        }
+        return new Chosen(
+                id,
+                new RecordEncoder(schema, lookup),
+                description.put("type", type).put("schema_id", id));
+    }
+
+    private RegisteredSchema byId(int id) {
+        return service.schemas()
+                .lookup()
+                .byId(id)
+                .orElseThrow(() -> SchemaError.NO_SCHEMA.exception("There is no schema with the id " + id + "."));
+    }
+
+    private SubjectVersion find(String name, SchemaChoice choice) {
+        new SubjectRights(request.permissions()).requireRead(name);
+        Subject subject = service.schemas().subjects().existing(name, /* includeDeleted= */ false);
+        if (choice.id().isEmpty()) {
+            return SubjectReader.version(
+                    subject, choice.version().orElse(SchemaDefinition.LATEST), /* includeDeleted= */ false);
+        }
+        return subject.liveVersionOf(byId(choice.id().get()).fingerprint())
+                .orElseThrow(() -> SchemaError.NO_SCHEMA.exception("The subject " + SchemaException.quoted(name)
+                        + " has no version with the schema " + choice.id().get() + "."));
+    }
+
+    /** On Lambda, IAM has only checked the path of the request, which names the topic. */
+    private SubjectVersion register(String subject, SchemaChoice choice) {
+        TopicName topic = request.topic();
+        if (!isServer && !Subject.topicOf(subject).equals(Optional.of(topic.value()))) {
+            throw new HttpErrorException(new HttpError(
+                    40301,
+                    "This route registers schemas only under " + Subject.forKeysOf(topic) + " and "
+                            + Subject.forValuesOf(topic) + ". Register others with POST /subjects/SUBJECT/versions."));
+        }
+        new SubjectRights(request.permissions()).requireRegister(subject);
+        // A mistyped topic must not leave a subject behind.
+        HttpErrorConverter.valueOf(service.tidemark().topics().find(topic, List.of()));
+        SchemaDefinition definition =
+                new SchemaDefinition(choice.type().orElseThrow(), choice.text().orElseThrow(), List.of());
+        return service.schemas().registrar().register(subject, definition);
+    }
+
+    private void grow(long bytes) {
+        grownBytes += bytes;
+        long lacking = grownBytes - FREE_GROWTH_BYTES - reservedBytes;
+        if (lacking <= 0) {
+            return;
+        }
+        if (reservedBytes >= GROWTH.limitBytes()) {
+            throw new HttpErrorException(new HttpError(
+                    41300,
+                    "The records are far larger than their JSON when they are encoded: send fewer in one request."));
+        }
+        if (!GROWTH.tryReserve(lacking)) {
+            throw new HttpErrorException(
+                    HttpError.unavailable("There is no memory now to encode the records. Send the request again."));
+        }
+        reservedBytes += lacking;
+    }
+
+    @Override
+    public void close() {
+        GROWTH.release(reservedBytes);
+    }
+}

@@ -1,0 +1,74 @@
+package io.tidemark.api.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tidemark.api.http.JsonStringSizeEstimator;
+import io.tidemark.record.Bytes;
+import io.tidemark.schemas.record.Decoded;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The fields {@code decoded_key} and {@code decoded_value} of a record. */
+record DecodedParts(Optional<Decoded> key, Optional<Decoded> value) {
+    static final DecodedParts NONE = new DecodedParts(Optional.empty(), Optional.empty());
+
+    /** The most that names, numbers and punctuation need, with a short error in place of the data. */
+    private static final int FRAME_BYTES = 200;
+
+    private static final String NO_ROOM = "$: with its JSON, the record is too large for an answer";
+
+    boolean isEmpty() {
+        return key.isEmpty() && value.isEmpty();
+    }
+
+    /** Returns an upper limit for the bytes that these fields need in a Lambda response. */
+    long maxCarriedSize() {
+        return maxCarriedSize(key) + maxCarriedSize(value);
+    }
+
+    private static long maxCarriedSize(Optional<Decoded> part) {
+        return part.map(decoded -> FRAME_BYTES
+                        + decoded.json().map(JsonStringSizeEstimator::sizeOf).orElse(0L)
+                        + JsonStringSizeEstimator.sizeEscapedTwice(
+                                Bytes.utf8(decoded.error().orElse(""))))
+                .orElse(0L);
+    }
+
+    /** Returns what fits into so many bytes. Data gives way to an error, and an error to the stored record. */
+    DecodedParts within(long roomBytes) {
+        return Stream.of(
+                        this,
+                        new DecodedParts(key, withoutData(value)),
+                        new DecodedParts(withoutData(key), value),
+                        new DecodedParts(withoutData(key), withoutData(value)))
+                .filter(parts -> parts.maxCarriedSize() <= roomBytes)
+                .findFirst()
+                .orElse(NONE);
+    }
+
+    private static Optional<Decoded> withoutData(Optional<Decoded> part) {
+        return part.map(decoded -> decoded.json().isPresent() ? decoded.withError(NO_ROOM) : decoded);
+    }
+
+    void write(JsonGenerator json) throws IOException {
+        if (key.isPresent()) {
+            write(json, "decoded_key", key.get());
+        }
+        if (value.isPresent()) {
+            write(json, "decoded_value", value.get());
+        }
+    }
+
+    private static void write(JsonGenerator json, String name, Decoded decoded) throws IOException {
+        json.writeObjectFieldStart(name);
+        json.writeStringField("type", SchemaChoice.nameOf(decoded.type()));
+        json.writeNumberField("schema_id", decoded.schemaId());
+        if (decoded.json().isPresent()) {
+            json.writeFieldName("data");
+            json.writeRawValue(decoded.json().get().utf8());
+        } else {
+            json.writeStringField("error", decoded.error().orElseThrow());
+        }
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,308 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.schemas.registry.SchemaDefinition;
+import io.tidemark.schemas.registry.SchemaRegistry;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.subject.SchemaType;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests how records are written and read with schemas. In JSON, ' stands for ". */
+abstract class SchemaRecordsTest {
+    private static final String RECORDS = TOPICS + "/orders/records";
+    private static final String FETCH = TOPICS + "/orders/partitions/0/records?offset=0";
+    private static final String ORDER = "{'type':'record','name':'Order','fields':[{'name':'id','type':'long'}]}";
+
+    /** Each element has one byte, and 100 KB of JSON. */
+    private static final String WIDE =
+            "{'type':'array','items':{'type':'enum','name':'E','symbols':['" + "S".repeat(100_000) + "']}}";
+
+    private final TopicEnvironment env = TopicEnvironment.inMemory(1);
+    private final FaultInjector faults = new FaultInjector();
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient(env.process(faults), env.clock());
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "AVRO | " + ORDER + " | {'id':9007199254740993} | AAAAAAGCgICAgICAIA==",
+                "JSONSCHEMA | {'required':['id']} | {'id':1.10} | AAAAAAF7ImlkIjoxLjEwfQ==",
+                "PROTOBUF | syntax = 'proto3'; message Order { int32 order_id = 1; } | {'order_id':5} | AAAAAAEACAU="
+            })
+    void producedDataIsStoredInTheWireFormatAndReadBesideItsBytes(
+            String type, String schema, String data, String stored) {
+        JsonNode report = post("{'value':{'type':'" + type + "','schema':" + text(schema) + ",'data':" + data + "}}")
+                .json();
+
+        assertThat(report.path("value"))
+                .isEqualTo(json("{'type':'%s','subject':'orders-value','schema_id':1,'schema_version':1,'size':%d}"
+                        .formatted(type, Base64.getDecoder().decode(stored).length)));
+        for (String path : List.of(FETCH, RECORDS)) {
+            JsonNode record = api.get(path).json().at("/data/0");
+            assertThat(record.at("/value/data").asText()).isEqualTo(stored);
+            assertThat(record.path("decoded_value"))
+                    .isEqualTo(json("{'type':'" + type + "','schema_id':1,'data':" + data + "}"));
+            assertThat(record.has("decoded_key")).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "'type':'AVRO' | 2",
+                "'schema_version':1 | 1",
+                "'schema_id':3 | 3",
+                "'subject':'other' | 3",
+                "'subject':'orders-value','schema_id':1,'type':'avro' | 1"
+            })
+    void fieldsSelectTheSchemaAndTheDefaultIsTheLatestOfTheTopic(String fields, int id) {
+        register("orders-value", "'int'");
+        register("orders-value", "'long'");
+        register("other", "'double'");
+
+        HttpAnswer answer = api.postAsTyped(RECORDS, "application/json", quoted("{'value':{" + fields + ",'data':1}}"));
+
+        assertThat(answer.json().at("/value/schema_id").intValue()).isEqualTo(id);
+        assertThat(api.get(FETCH).json().at("/data/0/decoded_value/schema_id").intValue())
+                .isEqualTo(id);
+    }
+
+    @Test
+    void keyUsesItsOwnSubjectAndNullIsATombstone() {
+        register("orders-key", "'string'");
+
+        api.post(
+                RECORDS + ":batch",
+                quoted("{'entries':[{'id':'a','key':{'type':'AVRO','data':'k'},'value':{'type':'AVRO'}}]}"));
+
+        JsonNode record = api.get(FETCH).json().at("/data/0");
+        assertThat(record.at("/decoded_key/data").asText()).isEqualTo("k");
+        assertThat(record.at("/value/data").isNull()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "'type':'AVRO','data':{'id':1,'typo':2} | 40000 | data does not fit schema 1: $.typo: the record Order has no such field",
+                "'type':'AVRO','data':{'id':1.5} | 40000 | data does not fit schema 1: $.id: expected a whole number",
+                "'type':'PROTOBUF','data':{} | 40000 | type must be AVRO",
+                "'type':'JSON','schema_id':1,'data':{} | 40000 | schema_id is only for the types",
+                "'schema_id':1,'schema_version':1,'data':{} | 40000 | schema, schema_id and schema_version exclude each other",
+                "'schema':'{}','data':{} | 40000 | type is missing",
+                "'subject':'none','data':{} | 40401 | There is no subject",
+                "'schema_version':2,'data':{} | 40402 | The subject",
+                "'schema_id':2,'data':{} | 40403 | There is no schema with the id 2",
+                "'type':'AVRO','schema':'{','data':{} | 42201 | The schema is invalid",
+                "'type':'AVRO','schema':'[]','data':{} | 409 | The schema is incompatible"
+            })
+    void badRecordFailsTheRequestWithItsPlaceAndCause(String fields, int code, String message) {
+        register("orders-value", ORDER);
+
+        JsonNode error = post("{'value':{'type':'AVRO','data':{'id':1}}}{'value':{" + fields + "}}")
+                .json();
+
+        assertThat(error.path("error_code").intValue()).isEqualTo(code);
+        assertThat(error.path("message").asText()).startsWith("Record 2, value: " + message);
+        assertThat(api.get(FETCH).json().path("data")).isEmpty();
+    }
+
+    @Test
+    void missingTopicLeavesNoSubjectBehind() {
+        HttpAnswer answer =
+                api.post(TOPICS + "/typo/records", quoted("{'value':{'type':'JSONSCHEMA','schema':'{}','data':1}}"));
+
+        assertThat(answer.status()).isEqualTo(404);
+        assertThat(api.tidemark().registryStore().subjects()).isEmpty();
+    }
+
+    @Test
+    void recordsThatGrowFarBeyondTheirJsonAreRefusedAndGiveTheirMemoryBack() {
+        register(
+                "orders-value",
+                "{'type':'record','name':'R','fields':[{'name':'a','type':'string','default':'" + "x".repeat(200_000)
+                        + "'}]}");
+        String record = "{'value':{'type':'AVRO','data':{}}}";
+
+        assertThat(post(record.repeat(5_000)).status()).isEqualTo(413);
+        assertThat(post(record).json().path("error_code").intValue()).isEqualTo(200);
+    }
+
+    @Test
+    void encodingEndsWithTheTimeOfTheRequest() {
+        register("orders-value", ORDER);
+        faults.beforeFirst(SchemaRecordsTest::isForRegistry, () -> env.passes(Duration.ofSeconds(30)));
+
+        HttpAnswer answer = post("{'value':{'type':'AVRO','data':{'id':1}}}".repeat(2));
+
+        assertThat(answer.json().path("message").asText()).startsWith("There was not enough time to encode");
+    }
+
+    @Test
+    void undecodableRecordComesAsBytesAndTheFormatBinaryOmitsDecoding() {
+        register("orders-value", ORDER);
+        append(Optional.of(tagged(1, "02")), tagged(1, "80"));
+        append(Optional.empty(), tagged(7, "02"));
+
+        for (String path : List.of(FETCH + "&", RECORDS + "?")) {
+            JsonNode records = api.get(path + "value_format=auto").json().path("data");
+            assertThat(records.at("/0/value/data").asText()).isEqualTo("AAAAAAGA");
+            assertThat(records.at("/0/decoded_value"))
+                    .isEqualTo(json("{'type':'AVRO','schema_id':1,'error':'$.id: the data ends too early'}"));
+            assertThat(records.get(1).has("decoded_value")).isFalse();
+
+            JsonNode binary = api.get(path + "value_format=binary").json().at("/data/0");
+            assertThat(binary.has("decoded_value")).isFalse();
+            assertThat(binary.at("/decoded_key/data/id").intValue()).isOne();
+        }
+    }
+
+    @Test
+    void decodedSizesEndAnAnswerAndARecordThatFitsOnlyWithoutThemGetsAnError() {
+        register("wide", WIDE);
+        Bytes large = tagged(1, "46" + "00".repeat(36));
+        append(Optional.empty(), large);
+        append(Optional.of(large), large);
+
+        JsonNode page = api.get(RECORDS).json();
+        assertThat(page.path("data")).hasSize(1);
+        assertThat(api.get(FETCH).json().path("data")).hasSize(1);
+
+        for (String path :
+                List.of(RECORDS + "?page_token=" + page.path("next_page_token").asText(), FETCH.replace("=0", "=1"))) {
+            JsonNode record = api.get(path).json().at("/data/0");
+            assertThat(record.at("/decoded_key/data").size()).isEqualTo(35);
+            assertThat(record.at("/decoded_value/error").asText()).endsWith("too large for an answer");
+        }
+    }
+
+    @Test
+    void knownIdAndRecordsWithoutSchemasCostNoRequestToTheRegistry() {
+        register("orders-value", ORDER);
+        post("{'value':{'type':'AVRO','data':{'id':1}}}");
+        faults.fail(SchemaRecordsTest::isForRegistry);
+
+        assertThat(post("{'value':{'schema_id':1,'data':{'id':2}}}{'value':{'type':'STRING','data':'a'}}")
+                        .values())
+                .allMatch(report -> report.path("error_code").intValue() == 200);
+        append(
+                Optional.of(Bytes.wrap(
+                        ByteBuffer.allocate(Long.BYTES).putLong(4_711).array())),
+                Bytes.utf8("{}"));
+
+        assertThat(api.get(FETCH).json().at("/data/1/decoded_value/data/id").intValue())
+                .isEqualTo(2);
+        assertThat(api.get(RECORDS).json().path("data")).hasSize(4);
+    }
+
+    @Test
+    void failingRegistryGives503AndNeverARecordWithoutItsJson() {
+        register("orders-value", ORDER);
+        append(Optional.empty(), tagged(1, "02"));
+        faults.fail(SchemaRecordsTest::isForRegistry);
+
+        assertThat(api.get(FETCH).status()).isEqualTo(503);
+        assertThat(api.get(RECORDS).status()).isEqualTo(503);
+        assertThat(post("{'value':{'type':'AVRO','data':{'id':1}}}").status()).isEqualTo(503);
+    }
+
+    @Test
+    void validatingTopicRefusesEachInvalidRecordAndEachBatchWithOne() {
+        register("orders-value", ORDER);
+        api.send(
+                "PUT",
+                TOPICS + "/orders/configs/tidemark.schema.validate",
+                Map.of("content-type", "application/json"),
+                quoted("{'value':'true'}"));
+
+        List<JsonNode> reports =
+                post("{'value':{'type':'JSON','data':{'id':1}}}{'value':{'type':'AVRO','data':{'id':1}}}")
+                        .values();
+        HttpAnswer batch = api.sendBinary(
+                "POST",
+                TOPICS + "/orders/partitions/0/records",
+                Map.of("content-type", "application/octet-stream"),
+                batch(Optional.empty(), tagged(1, "80")).toByteArray());
+
+        assertThat(reports)
+                .extracting(report -> report.path("error_code").intValue())
+                .containsExactly(42200, 200);
+        assertThat(batch.json().path("kafka_error").asText()).isEqualTo("INVALID_RECORD");
+        assertThat(batch.json().at("/record_errors/0/message").asText()).contains("$.id: the data ends too early");
+    }
+
+    @Test
+    void subscriptionKeepsItsSettingDecode() {
+        String path = TOPICS + "/orders/subscriptions/billing";
+        api.send("PUT", path, Map.of("content-type", "application/json"), quoted("{'function':'arn:f','decode':true}"));
+
+        assertThat(api.get(path).json().path("decode").booleanValue()).isTrue();
+    }
+
+    private static boolean isForRegistry(StoreCall call) {
+        return !call.isForObjects() && call.key().startsWith("R");
+    }
+
+    private void register(String subject, String avro) {
+        new SchemaRegistry(env.process().registryStore())
+                .registrar()
+                .register(subject, new SchemaDefinition(SchemaType.AVRO, quoted(avro), List.of()));
+    }
+
+    private void append(Optional<Bytes> key, Bytes value) {
+        TestEnvironment.value(TopicEnvironment.produce(env.process(), 0, batch(key, value)));
+    }
+
+    private Bytes batch(Optional<Bytes> key, Bytes value) {
+        return BatchWriter.plain(
+                List.of(new NewRecord(env.clock().millis(), key, Optional.of(value), List.of())), Optional.empty());
+    }
+
+    private static Bytes tagged(int id, String hex) {
+        return Bytes.wrap(HexFormat.of().parseHex("00%08x%s".formatted(id, hex)));
+    }
+
+    private HttpAnswer post(String body) {
+        return api.post(RECORDS, quoted(body));
+    }
+
+    private static String text(String schema) {
+        return TextNode.valueOf(quoted(schema)).toString();
+    }
+
+    private static JsonNode json(String text) {
+        return StrictJsonMapper.read(quoted(text));
+    }
+
+    private static String quoted(String text) {
+        return text.replace('\'', '"');
+    }
+}
