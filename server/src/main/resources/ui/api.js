@@ -1,5 +1,7 @@
 /** Calls the HTTP API of the server that has sent this page. */
 
+import { parseAnswer } from './decoded.js';
+
 const MAX_LOOKUPS = 1000;
 let cluster = '';
 
@@ -35,7 +37,7 @@ async function call(path, options) {
   }
   // The answer has one JSON value for each written record. This page writes only one record at a time, so there is only
   // one value.
-  return text ? JSON.parse(text) : undefined;
+  return text ? parseAnswer(text) : undefined;
 }
 
 /** Asks the server for the path of its cluster. Must be called before all other functions. */

@@ -1,6 +1,7 @@
 /** Writes the committed records of a query into a file. */
 
 import { quote, user } from './api.js';
+import { decodedText } from './decoded.js';
 import { count, iso, size } from './format.js';
 import { rangePages } from './reader.js';
 
@@ -16,12 +17,13 @@ const FORMATS = {
     type: 'text/csv',
     // Without the byte order mark, Excel does not read the file as UTF-8.
     header: '\ufefftime,partition,offset,key,value\r\n',
-    line: (record) => `${[iso(record.timestamp), record.partition_id, record.offset, cell(record.key), cell(record.value)].join(',')}\r\n`,
+    line: (record) => `${[iso(record.timestamp), record.partition_id, record.offset,
+      cell(record.key, record.decoded_key), cell(record.value, record.decoded_value)].join(',')}\r\n`,
   },
 };
 
-function cell({ data }) {
-  const text = data ?? '';
+function cell({ data }, decoded) {
+  const text = decodedText(decoded) ?? data ?? '';
   return `"${FORMULA.test(text) ? "'" : ''}${text.replaceAll('"', '""')}"`;
 }
 

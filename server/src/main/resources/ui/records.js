@@ -1,4 +1,5 @@
 import { curlEvents, get, topicPath, url, withQuery } from './api.js';
+import { parseAnswer } from './decoded.js';
 import { copyButton, h } from './dom.js';
 import { exportRecords } from './export.js';
 import { count, iso } from './format.js';
@@ -236,7 +237,7 @@ export class RecordTable {
 
   #arrived(events) {
     for (const json of events) {
-      const row = this.#row(JSON.parse(json));
+      const row = this.#row(parseAnswer(json));
       row.classList.add('new');
       row.dataset.characters = json.length;
       this.body.prepend(row);

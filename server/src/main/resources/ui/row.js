@@ -1,5 +1,6 @@
 /** Shows one record as a row of the table. */
 
+import { decodedText } from './decoded.js';
 import { h } from './dom.js';
 import { iso, moment } from './format.js';
 
@@ -11,14 +12,31 @@ export function recordRow(record, showsPartition) {
   return h('tr', { class: record.aborted && 'aborted' },
     h('td', { class: 'time' }, time ? h('time', { datetime: time, title: time }, moment(record.timestamp)) : record.timestamp),
     h('td', { class: 'offset' }, showsPartition ? `${record.partition_id}, ${record.offset}` : record.offset),
-    h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, payload(record.key))),
+    h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, part(record.key, record.decoded_key))),
     h('td', { class: 'value' },
       record.aborted && badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.'),
-      record.too_large ? badge('too large', 'A Kafka client can read this record.') : payload(record.value),
+      record.too_large ? badge('too large', 'A Kafka client can read this record.') : part(record.value, record.decoded_value),
       headers(record.headers)));
 }
 
 const badge = (text, title) => h('span', { class: 'badge', title }, text);
+
+/** Shows the decoded JSON of a key or value if there is any, and else what is stored. */
+function part(stored, decoded) {
+  if (!decoded) {
+    return payload(stored);
+  }
+  const schema = `${decoded.type} schema ${decoded.schema_id}`;
+  return decoded.error
+    ? [payload(asBinary(stored)), h('div', { class: 'quiet undecoded' }, `Not decoded with ${schema}. ${decoded.error}`)]
+    : h('div', { title: `Decoded with ${schema}` }, payload({ type: 'JSON', data: decodedText(decoded) }));
+}
+
+/** Encoded data can be valid text by chance. Its control characters would be unreadable. */
+function asBinary({ type, data }) {
+  const base64 = () => btoa(Array.from(new TextEncoder().encode(data), (byte) => String.fromCharCode(byte)).join(''));
+  return { type: 'BINARY', data: type === 'BINARY' ? data : base64() };
+}
 
 /** Shows a key or value. JSON is shown on one line until the user opens it. */
 function payload({ type, data }) {

@@ -32,6 +32,7 @@ public final class InputFile {
             Optional<Instant> above,
             InputFormat format,
             String beginning,
+            Optional<ValueEncoder> encoder,
             Consumer<InputRecord> progress) {}
 
     /** The state of one reading of the file, from its start. */
@@ -56,6 +57,7 @@ public final class InputFile {
                             source.format(),
                             JsonEnvelope.recordsField(beginning, source.format(), options, times.spellings()),
                             fields,
+                            source.encoder(),
                             badRows);
                 case LOG -> new LogParser(beginning, options, times, badRows);
             };
@@ -77,6 +79,7 @@ public final class InputFile {
      *
      * @param clock gives the time of day and the zone of this machine
      * @param above the time of a line before the first one. It counts more than --year and --date.
+     * @param encoder changes the value of each record, in each pass
      * @param progress gets each record, perhaps more than once
      */
     public static InputFile check(
@@ -84,11 +87,15 @@ public final class InputFile {
             InputOptions options,
             Clock clock,
             Optional<Instant> above,
+            Optional<ValueEncoder> encoder,
             Consumer<InputRecord> progress) {
         String beginning = beginning(file, options);
         TimeSpellings spellings = new TimeParser(options, clock, Reading.DAY_FIRST).spellings();
         InputFormat format = FormatDetector.detect(file.name(), beginning, options, spellings);
-        Source source = new Source(file, options, clock, above, format, beginning, progress);
+        if (encoder.isPresent() && format != InputFormat.JSON && format != InputFormat.JSONL && !beginning.isBlank()) {
+            throw new InputException("--subject needs JSON objects, but the format is " + format + ".");
+        }
+        Source source = new Source(file, options, clock, above, format, beginning, encoder, progress);
         InputFile checked = checkInEitherOrder(source);
         // The first pass has only found out what the times in a repeated hour mean.
         return checked.reading.repeatedHours().orders().isEmpty()

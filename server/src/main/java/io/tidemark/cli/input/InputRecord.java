@@ -1,10 +1,19 @@
 package io.tidemark.cli.input;
 
+import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import java.util.Optional;
 
 /**
  * A record of a file, and the line on which it begins.
  *
  * @param hasOwnTime false if the timestamp is the time of the load, and so differs in each pass
  */
-public record InputRecord(long line, NewRecord record, boolean hasOwnTime) {}
+public record InputRecord(long line, NewRecord record, boolean hasOwnTime) {
+    public InputRecord withValue(Bytes value) {
+        return new InputRecord(
+                line,
+                new NewRecord(record.timestampMs(), record.key(), Optional.of(value), record.headers()),
+                hasOwnTime);
+    }
+}

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.tidemark.cli.input.InputException.BadRow;
+import io.tidemark.record.Bytes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -31,13 +32,20 @@ final class JsonRecordParser implements RecordParser {
     private final InputFormat format;
     private final Optional<String> arrayField;
     private final TimeAndKeyFields fields;
+    private final Optional<ValueEncoder> encoder;
     private final BadRows badRows;
     private boolean hasExports;
 
-    JsonRecordParser(InputFormat format, Optional<String> arrayField, TimeAndKeyFields fields, BadRows badRows) {
+    JsonRecordParser(
+            InputFormat format,
+            Optional<String> arrayField,
+            TimeAndKeyFields fields,
+            Optional<ValueEncoder> encoder,
+            BadRows badRows) {
         this.format = format;
         this.arrayField = arrayField;
         this.fields = fields;
+        this.encoder = encoder;
         this.badRows = badRows;
     }
 
@@ -135,11 +143,18 @@ final class JsonRecordParser implements RecordParser {
     private Optional<InputRecord> goodRecord(long line, String json) throws IOException {
         try {
             badRows.requireText(line, json);
-            return Optional.of(record(line, json));
+            return Optional.of(encoded(record(line, json)));
         } catch (BadRow e) {
             badRows.add(e);
             return Optional.empty();
         }
+    }
+
+    private InputRecord encoded(InputRecord input) {
+        Optional<Bytes> json = input.record().value();
+        return encoder.isEmpty() || json.isEmpty()
+                ? input
+                : input.withValue(encoder.get().encode(json.get(), reason -> new BadRow(input.line(), reason)));
     }
 
     private InputRecord record(long line, String json) throws IOException {

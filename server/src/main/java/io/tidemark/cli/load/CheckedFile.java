@@ -13,9 +13,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param bytes how much of the file that is
  * @param growth how its last record can still change
  * @param startOption the --date or --year of the load
+ * @param schema what its values are encoded with
  */
 record CheckedFile(
-        SourceFile source, InputFile content, long bytes, LastValue.Growth growth, Optional<String> startOption) {
+        SourceFile source,
+        InputFile content,
+        long bytes,
+        LastValue.Growth growth,
+        Optional<String> startOption,
+        Optional<FileEncoder.Choice> schema) {
     /** Takes the records of a file. The first one has the number 1. */
     interface RecordSink {
         void accept(long number, InputRecord record);

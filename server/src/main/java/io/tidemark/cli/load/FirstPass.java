@@ -7,6 +7,7 @@ import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.LineEnds;
+import io.tidemark.cli.input.ValueEncoder;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +18,13 @@ import java.util.Optional;
  * Checks a file. A last line without an end belongs to a finished file, but not to one whose writer is in the middle
  * of that line. Only the signs of a writer tell the two apart.
  */
-record FirstPass(InputOptions options, boolean again, LoadHistory history, Pace pace, Report report) {
+record FirstPass(
+        InputOptions options,
+        Optional<LoadSchemas> schemas,
+        boolean again,
+        LoadHistory history,
+        Pace pace,
+        Report report) {
     /** A file that has not changed for so long has no writer in the middle of a line. */
     static final Duration AT_REST = Duration.ofMinutes(1);
 
@@ -30,7 +37,7 @@ record FirstPass(InputOptions options, boolean again, LoadHistory history, Pace 
     private static final long MAX_RECORD_BYTES = 4_400_000;
 
     FirstPass with(LoadHistory ofTopic) {
-        return new FirstPass(options, again, ofTopic, pace, report);
+        return new FirstPass(options, schemas, again, ofTopic, pace, report);
     }
 
     /** Checks the file as it is now. Leaves out a last line that is probably being written, and says so. */
@@ -136,6 +143,7 @@ record FirstPass(InputOptions options, boolean again, LoadHistory history, Pace 
     }
 
     private CheckedFile read(SourceFile file, long size, boolean isLineEnd, Optional<Instant> above) {
+        Optional<FileEncoder> encoder = schemas.map(ofSubject -> new FileEncoder(ofSubject, history, again));
         InputFile content;
         try (Progress progress = report.progress()) {
             content = InputFile.check(
@@ -143,11 +151,17 @@ record FirstPass(InputOptions options, boolean again, LoadHistory history, Pace 
                     options,
                     pace.clock(),
                     above,
+                    encoder.map(ValueEncoder.class::cast),
                     record -> progress.show(() -> "checking line " + record.line()));
         }
         requireFitsRequest(content.summary());
         return new CheckedFile(
-                file, content, size, LastValue.Growth.of(content.summary().format(), isLineEnd), options.start());
+                file,
+                content,
+                size,
+                LastValue.Growth.of(content.summary().format(), isLineEnd),
+                options.start(),
+                encoder.flatMap(FileEncoder::choice));
     }
 
     static void requireFitsRequest(InputSummary summary) {

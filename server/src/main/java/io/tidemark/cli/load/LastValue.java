@@ -7,7 +7,6 @@ import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.RecordHashes;
 import io.tidemark.record.Bytes;
-import io.tidemark.record.NewRecord;
 import java.util.List;
 import java.util.Optional;
 
@@ -101,7 +100,7 @@ record LastValue(Growth growth, Beginning whole, Beginning stem) {
             return record;
         }
         Bytes old = valueOf(record).slice(0, loadedBytes(record));
-        return withValue(record, growth == Growth.OPEN_ROW ? Bytes.concat(List.of(old, END_OF_ROW)) : old);
+        return record.withValue(growth == Growth.OPEN_ROW ? Bytes.concat(List.of(old, END_OF_ROW)) : old);
     }
 
     /** Returns what the record has gained, as a record with the same time. A part of a row is useless, so a row stays whole. */
@@ -119,7 +118,7 @@ record LastValue(Growth growth, Beginning whole, Beginning stem) {
         }
         return start == value.size()
                 ? Optional.empty()
-                : Optional.of(withValue(record, value.slice(start, value.size() - start)));
+                : Optional.of(record.withValue(value.slice(start, value.size() - start)));
     }
 
     private int loadedBytes(InputRecord record) {
@@ -128,14 +127,6 @@ record LastValue(Growth growth, Beginning whole, Beginning stem) {
 
     private static Bytes valueOf(InputRecord record) {
         return record.record().value().orElse(Bytes.EMPTY);
-    }
-
-    private static InputRecord withValue(InputRecord input, Bytes value) {
-        NewRecord record = input.record();
-        return new InputRecord(
-                input.line(),
-                new NewRecord(record.timestampMs(), record.key(), Optional.of(value), record.headers()),
-                input.hasOwnTime());
     }
 
     ObjectNode encode() {

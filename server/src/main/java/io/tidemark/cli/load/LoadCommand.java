@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
             "",
             "  tidemark load packages docs/sample/debian-packages.log",
             "  tidemark load orders orders.csv --time ordered_at --key customer --zone Europe/Berlin",
+            "  tidemark load orders orders.jsonl --subject orders-value",
             "  tidemark load app /var/log/app.log --follow",
             "  kubectl logs --timestamps web-0 | tidemark load web -"
         })
@@ -55,6 +56,12 @@ public final class LoadCommand implements Callable<Integer> {
 
     @Mixin
     InputOptions input;
+
+    @Option(
+            names = "--subject",
+            paramLabel = "SUBJECT",
+            description = "encode each JSON object with the latest schema of this subject")
+    Optional<String> subject = Optional.empty();
 
     @Option(names = "--partitions", paramLabel = "N", description = "the number of partitions, if the topic is new")
     Optional<Integer> partitions = Optional.empty();
@@ -90,7 +97,8 @@ public final class LoadCommand implements Callable<Integer> {
         }
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
-        FirstPass firstPass = new FirstPass(input, again, new LoadHistory(), pace, report);
+        Optional<LoadSchemas> schemas = subject.map(name -> new LoadSchemas(connection.connectToRegistry(), name));
+        FirstPass firstPass = new FirstPass(input, schemas, again, new LoadHistory(), pace, report);
         List<SourceFile> opened = new ArrayList<>();
         try {
             if (dryRun) {

@@ -39,6 +39,7 @@ final class LoadHistory {
     private final Deque<String> continued = new ArrayDeque<>();
     private final Map<String, LastLoad> lastLoads = new HashMap<>();
     private final Map<String, Instant> firstSeen = new HashMap<>();
+    private final Map<String, EncodedFile> encodedFiles = new HashMap<>();
     private final UndatedLogs undated = new UndatedLogs();
 
     /**
@@ -49,6 +50,8 @@ final class LoadHistory {
      * @param times empty for a note of release 7f21046a
      */
     record LastLoad(Optional<Part> part, long fileBytes, Optional<TimeSpan> times) {}
+
+    private record EncodedFile(int schemaId, String lastPart) {}
 
     /** Returns the note that a file with this name exists. Files that were changed later may be its rotations. */
     static ObjectNode seenNote(String file, Instant modified) {
@@ -95,6 +98,12 @@ final class LoadHistory {
         Optional<TimeSpan> times = Optional.ofNullable(note.get("times")).map(TimeSpan::decode);
         lastLoads.put(
                 file, new LastLoad(Optional.of(part), note.path("file_bytes").asLong(), times));
+        if (note.has("schema")) {
+            FileEncoder.Choice choice = FileEncoder.Choice.decode(note.path("schema"));
+            encodedFiles.put(
+                    choice.beginning(),
+                    new EncodedFile(choice.schemaId(), part.to().hash()));
+        }
         if (note.has("undated")) {
             undated.take(
                     note.path("undated"),
@@ -160,6 +169,13 @@ final class LoadHistory {
 
     boolean isFinished(String hash) {
         return finished.contains(hash);
+    }
+
+    /** Returns the id of the schema of the last load that had this {@link FileEncoder.Choice#beginning}. */
+    Optional<Integer> schemaOf(String beginning, boolean onlyIfUnfinished) {
+        return Optional.ofNullable(encodedFiles.get(beginning))
+                .filter(file -> !onlyIfUnfinished || !isFinished(file.lastPart()))
+                .map(EncodedFile::schemaId);
     }
 
     UndatedLogs undated() {

@@ -138,6 +138,7 @@ final class Loader {
                 history.beginNote(part, file.name(), fileBytes, file.source().modified());
         note.set("times", TimeSpan.of(hashes).encode());
         UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));
+        file.schema().ifPresent(schema -> note.set("schema", schema.encode()));
         notes.write(note);
         return history.part(part.to().hash()).filter(part::equals);
     }

@@ -69,11 +69,19 @@ public final class SubscriptionsCommand implements Runnable {
                 description = "keep records that failed too often in a topic")
         Optional<Boolean> deadLetters = Optional.empty();
 
+        @Option(
+                names = "--decode",
+                paramLabel = "true|false",
+                arity = "1",
+                description = "give the function JSON for keys and values that have a schema")
+        Optional<Boolean> decode = Optional.empty();
+
         ObjectNode putInto(ObjectNode body) {
             function.ifPresent(value -> body.put("function", value));
             batchSize.ifPresent(value -> body.put("batch_size", value));
             tries.ifPresent(value -> body.put("tries", value));
             deadLetters.ifPresent(value -> body.put("dead_letters", value));
+            decode.ifPresent(value -> body.put("decode", value));
             return body;
         }
     }
@@ -102,7 +110,8 @@ public final class SubscriptionsCommand implements Runnable {
     @Command(aliases = "lag", description = "show a subscription, and its lag in each partition")
     void describe(@Mixin Name name) {
         JsonNode subscription = withLag(connection.connect().json(ApiCall.get(name.path())));
-        listing.print(List.of(subscription), "state", "lag", "function", "batch_size", "tries", "dead_letters");
+        listing.print(
+                List.of(subscription), "state", "lag", "function", "batch_size", "tries", "dead_letters", "decode");
         if (listing.isTable()) {
             List<JsonNode> partitions = new ArrayList<>();
             subscription.path("partitions").forEach(partitions::add);
@@ -140,7 +149,7 @@ public final class SubscriptionsCommand implements Runnable {
     void configure(@Mixin Name name, @Mixin Settings settings) {
         ApiClient api = connection.connect();
         ObjectNode current = ((ObjectNode) api.json(ApiCall.get(name.path())))
-                .retain("function", "start", "batch_size", "tries", "dead_letters");
+                .retain("function", "start", "batch_size", "tries", "dead_letters", "decode");
         api.bytes(ApiCall.json("PUT", name.path(), settings.putInto(current)).repeatable());
         listing.say("Changed the subscription " + name.name + ".");
     }

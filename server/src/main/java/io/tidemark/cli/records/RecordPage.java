@@ -1,5 +1,7 @@
 package io.tidemark.cli.records;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -37,7 +39,7 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
                     continue;
                 }
                 while (parser.nextToken() == JsonToken.START_OBJECT) {
-                    records.add(record(parser));
+                    records.add(record(parser, json));
                 }
             }
         } catch (IOException e) {
@@ -46,7 +48,7 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
         return new RecordPage(records, fields);
     }
 
-    private static ReadRecord record(JsonParser parser) throws IOException {
+    private static ReadRecord record(JsonParser parser, byte[] source) throws IOException {
         int partition = 0;
         long offset = 0;
         long timestampMs = 0;
@@ -54,6 +56,8 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
         String headers = "[]";
         Payload key = Payload.NONE;
         Payload value = Payload.NONE;
+        Optional<ReadRecord.Decoded> decodedKey = Optional.empty();
+        Optional<ReadRecord.Decoded> decodedValue = Optional.empty();
         List<String> flags = new ArrayList<>();
         for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
             if (parser.nextToken() == JsonToken.VALUE_TRUE) {
@@ -67,10 +71,42 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
                 case "headers" -> headers = headers(parser);
                 case "key" -> key = payload(parser);
                 case "value" -> value = payload(parser);
+                case "decoded_key" -> decodedKey = Optional.of(decoded(parser, source));
+                case "decoded_value" -> decodedValue = Optional.of(decoded(parser, source));
                 default -> parser.skipChildren();
             }
         }
-        return new ReadRecord(partition, offset, timestampMs, timestampType, headers, key, value, flags);
+        return new ReadRecord(
+                partition,
+                offset,
+                timestampMs,
+                timestampType,
+                headers,
+                key.with(decodedKey),
+                value.with(decodedValue),
+                flags);
+    }
+
+    private static ReadRecord.Decoded decoded(JsonParser parser, byte[] source) throws IOException {
+        long start = parser.currentTokenLocation().getByteOffset();
+        Optional<String> data = Optional.empty();
+        Optional<String> error = Optional.empty();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            parser.nextToken();
+            long from = parser.currentTokenLocation().getByteOffset();
+            parser.skipChildren().finishToken();
+            if (name.equals("data")) {
+                data = Optional.of(textUpToHere(parser, source, from));
+            } else if (name.equals("error")) {
+                error = Optional.of(parser.getText());
+            }
+        }
+        return new ReadRecord.Decoded(textUpToHere(parser, source, start), data, error);
+    }
+
+    /** Copies the text of the answer, because a tree would change its numbers. */
+    private static String textUpToHere(JsonParser parser, byte[] source, long from) {
+        return new String(source, (int) from, (int) (parser.currentLocation().getByteOffset() - from), UTF_8);
     }
 
     private static String headers(JsonParser parser) throws IOException {
@@ -92,6 +128,6 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
                 isBinary = "BINARY".equals(text);
             }
         }
-        return new Payload(data, isBinary);
+        return new Payload(data, isBinary, Optional.empty());
     }
 }

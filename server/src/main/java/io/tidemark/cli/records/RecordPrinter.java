@@ -74,7 +74,7 @@ final class RecordPrinter {
                             time(record),
                             Integer.toString(record.partition()),
                             Long.toString(record.offset()),
-                            record.key().text(),
+                            record.key().shown(),
                             shownValue(record));
                 case JSONL -> line(json(record));
                 case CSV ->
@@ -95,7 +95,7 @@ final class RecordPrinter {
             out.line("time,partition,offset,key,value");
         } else if (format == Format.TABLE) {
             first.forEach(record -> keyWidth = Math.max(
-                    keyWidth, Math.min(MAX_KEY_WIDTH, record.key().text().length())));
+                    keyWidth, Math.min(MAX_KEY_WIDTH, record.key().shown().length())));
             row("TIME", "PARTITION", "OFFSET", "KEY", "VALUE");
         }
     }
@@ -108,7 +108,12 @@ final class RecordPrinter {
         return record.flags().stream().map(flag -> "(" + flag + ") ").collect(Collectors.joining())
                 + (record.value().data().isEmpty() && record.flags().isEmpty()
                         ? "(null)"
-                        : record.value().text());
+                        : record.value().shown())
+                + record.value()
+                        .decoded()
+                        .flatMap(ReadRecord.Decoded::error)
+                        .map(error -> " (not decoded: " + error + ")")
+                        .orElse("");
     }
 
     private void row(String time, String partition, String offset, String key, String value) {
@@ -122,14 +127,14 @@ final class RecordPrinter {
 
     private void value(Payload value) {
         if (isTerminal) {
-            Arrays.stream(value.text().split("\r?\n", -1)).forEach(this::line);
+            Arrays.stream(value.shown().split("\r?\n", -1)).forEach(this::line);
         } else {
             out.line(value.bytes());
         }
     }
 
     private static String cell(Payload payload) {
-        String text = payload.text();
+        String text = payload.shown();
         return FORMULA.matcher(text).lookingAt() ? "'" + text : text;
     }
 
@@ -148,6 +153,10 @@ final class RecordPrinter {
                 .append(record.headers());
         append(json.append(",\"key\":"), record.key());
         append(json.append(",\"value\":"), record.value());
+        record.key().decoded().ifPresent(key -> json.append(",\"decoded_key\":").append(key.json()));
+        record.value()
+                .decoded()
+                .ifPresent(value -> json.append(",\"decoded_value\":").append(value.json()));
         record.flags().forEach(flag -> json.append(",\"").append(flag).append("\":true"));
         return json.append('}').toString();
     }

@@ -51,6 +51,7 @@ class AppendedLinesTest {
                     Samples.options(List.of(option)),
                     Clock.fixed(Samples.NOW, ZoneId.of("Europe/Berlin")),
                     Optional.empty(),
+                    Optional.empty(),
                     record -> {});
             AtomicBoolean hasGrown = new AtomicBoolean();
             assertThatThrownBy(() -> file.follow(this::add, skipped::add, open -> {

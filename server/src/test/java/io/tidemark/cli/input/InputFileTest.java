@@ -290,7 +290,7 @@ class InputFileTest {
     private static InputFile check(Path file, String... arguments) {
         InputOptions options = new InputOptions();
         new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments);
-        return InputFile.check(bytes(file), options, CLOCK, Optional.empty(), record -> {});
+        return InputFile.check(bytes(file), options, CLOCK, Optional.empty(), Optional.empty(), record -> {});
     }
 
     static FileBytes bytes(Path path) {

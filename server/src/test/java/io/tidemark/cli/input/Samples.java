@@ -51,6 +51,7 @@ record Samples(Path directory, ZoneId machineZone) {
                     options(arguments),
                     Clock.fixed(now, machineZone),
                     Optional.empty(),
+                    Optional.empty(),
                     record -> {});
             List<InputRecord> records = new ArrayList<>();
             file.read(records::add);

@@ -93,7 +93,7 @@ class RecordCommandsIT {
 
     @Test
     void recordsNeitherActOnATerminalNorBecomeFormulas() {
-        ReadRecord.Payload awkward = new ReadRecord.Payload(Optional.of(AWKWARD), false);
+        ReadRecord.Payload awkward = new ReadRecord.Payload(Optional.of(AWKWARD), false, Optional.empty());
         ReadRecord record = new ReadRecord(0, 0, 0, "CreateTime", "[]", awkward, awkward, List.of());
         for (RecordPrinter.Format format : RecordPrinter.Format.values()) {
             ByteArrayOutputStream terminal = new ByteArrayOutputStream();

@@ -582,6 +582,29 @@ class WebPageIT {
     }
 
     @Test
+    void recordsWithASchemaShowAndExportTheirJsonWithAllDigits(@TempDir Path downloads) throws IOException {
+        String json = "{\"id\":9007199254740993,\"price\":12.50}";
+        open("/");
+        send("POST", "/topics", "{topic_name: 'written'}");
+        send("POST", "/topics/written/records", """
+            {value: {type: 'JSONSCHEMA', schema: '{}', data: {id: JSON.rawJSON('9007199254740993'), price: JSON.rawJSON('12.50')}}}""");
+        String id = "(await (await fetch('/subjects/written-value/versions/1')).json()).id";
+        String broken = browser.run("(async () => btoa('\\0\\0\\0\\0' + String.fromCharCode(" + id + ") + '{'))()")
+                .textValue();
+        send("POST", "/topics/written/records", "{value: {type: 'BINARY', data: '" + broken + "'}}");
+
+        open("/#/topics/written");
+
+        awaitText(".records tbody", json);
+        assertThat(browser.text(".records .binary")).isEqualTo(broken);
+        assertThat(browser.text(".records .undecoded")).contains("Not decoded with JSONSCHEMA schema", "is not JSON");
+        export("jsonl", downloads);
+        assertThat(Files.readString(downloaded(downloads, "written.jsonl"))).contains("\"data\":" + json);
+        export("csv", downloads);
+        assertThat(Files.readString(downloaded(downloads, "written.csv"))).contains(json.replace("\"", "\"\""));
+    }
+
+    @Test
     void colorsFollowTheDarkModeOfTheSystem() {
         String paper = "parseInt(getComputedStyle(document.body).backgroundColor.slice('rgb('.length))";
         String ink = "parseInt(getComputedStyle(document.body).color.slice('rgb('.length))";

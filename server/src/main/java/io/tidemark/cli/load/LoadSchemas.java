@@ -1,0 +1,87 @@
+package io.tidemark.cli.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.RegistryClient;
+import io.tidemark.record.Bytes;
+import io.tidemark.schemas.avro.AvroSchema;
+import io.tidemark.schemas.format.ParsedSchema;
+import io.tidemark.schemas.format.ReferencedSchema;
+import io.tidemark.schemas.format.SchemaException;
+import io.tidemark.schemas.json.JsonSchemaDocument;
+import io.tidemark.schemas.protobuf.ProtobufSchema;
+import io.tidemark.schemas.record.RecordEncoder;
+import io.tidemark.subject.SchemaContent;
+import io.tidemark.subject.SchemaType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The schemas of the subject of {@code load --subject}, as the registry has them. Thread-safe. */
+final class LoadSchemas {
+    private final RegistryClient registry;
+    private final String subject;
+    private final int latestId;
+    private final Map<Integer, RecordEncoder> encoders = new ConcurrentHashMap<>();
+
+    LoadSchemas(RegistryClient registry, String subject) {
+        this.registry = registry;
+        this.subject = subject;
+        this.latestId = registry.version(subject, "latest").path("id").asInt();
+    }
+
+    String subject() {
+        return subject;
+    }
+
+    /** Returns the id of the version that was the latest when the command began. */
+    int latestId() {
+        return latestId;
+    }
+
+    RecordEncoder encoder(int id) {
+        return encoders.computeIfAbsent(id, this::download);
+    }
+
+    private RecordEncoder download(int id) {
+        JsonNode schema = registry.json(ApiCall.get("/schemas/ids/" + id));
+        try {
+            return new RecordEncoder(id, parse(schema, new HashSet<>(), new ArrayList<>()));
+        } catch (SchemaException e) {
+            throw new CommandFailure("The schema " + id + " cannot be used. " + e.getMessage());
+        }
+    }
+
+    /** Adds the references of a schema to the list, each after its own references, and then parses the schema. */
+    private ParsedSchema parse(JsonNode schema, Set<String> names, List<ReferencedSchema> references) {
+        for (JsonNode reference : schema.path("references")) {
+            String name = reference.path("name").asText();
+            if (names.add(name)) {
+                JsonNode version = registry.version(
+                        reference.path("subject").asText(),
+                        reference.path("version").asText());
+                ParsedSchema parsed = parse(version, names, references);
+                references.add(new ReferencedSchema(
+                        name,
+                        new SchemaContent(
+                                parsed.type(),
+                                parsed.text(),
+                                parsed.descriptor(),
+                                Optional.empty(),
+                                List.of(),
+                                Bytes.EMPTY)));
+            }
+        }
+        String text = schema.path("schema").asText();
+        return switch (SchemaType.valueOf(schema.path("schemaType").asText(SchemaType.AVRO.name()))) {
+            case AVRO -> AvroSchema.parse(text, references);
+            case JSON -> JsonSchemaDocument.parse(text, references);
+            case PROTOBUF -> ProtobufSchema.parse(text, references);
+        };
+    }
+}
