@@ -80,7 +80,7 @@ final class InMemoryBenchmarkLog {
                 .get(0));
     }
 
-    private static <T> T checked(ResultOrError<T> answer) {
+    static <T> T checked(ResultOrError<T> answer) {
         if (answer instanceof ResultOrError.Success<T> success) {
             return success.value();
         }
