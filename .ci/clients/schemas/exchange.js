@@ -98,9 +98,9 @@ async function read(topic, writers, Deserializer) {
 
 async function main() {
   await write();
-  await read("avro", ["python", "python-header", "node", "kafkajs"], confluent.AvroDeserializer);
-  await read("json", ["python", "node", "kafkajs"], confluent.JsonDeserializer);
-  await read("proto", ["python", "python-lookup", "node"], confluent.ProtobufDeserializer);
+  await read("avro", ["python", "python-header", "http", "node", "kafkajs"], confluent.AvroDeserializer);
+  await read("json", ["python", "http", "node", "kafkajs"], confluent.JsonDeserializer);
+  await read("proto", ["python", "python-lookup", "http", "node"], confluent.ProtobufDeserializer);
   await read("kafkajs-proto", ["kafkajs"]);
   console.log("@confluentinc/schemaregistry and kafkajs: Avro, JSON Schema and Protobuf of all writers");
 }

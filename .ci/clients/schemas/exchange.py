@@ -31,9 +31,9 @@ from order_pb2 import Order
 
 CLUSTER, KAFKA, CA, PASSWORD = (os.environ.get(name) for name in ("CLUSTER", "KAFKA", "CA", "PASSWORD"))
 WRITERS = {
-    "avro": ["python", "python-header", "node", "kafkajs"],
-    "json": ["python", "node", "kafkajs"],
-    "proto": ["python", "python-lookup", "node"],
+    "avro": ["python", "python-header", "http", "node", "kafkajs"],
+    "json": ["python", "http", "node", "kafkajs"],
+    "proto": ["python", "python-lookup", "http", "node"],
 }
 
 registry_settings = {"url": CLUSTER.split("/v3/")[0], "timeout": 300}
@@ -65,8 +65,8 @@ def post(topic, record):
     assert answer["error_code"] == 200, answer
 
 
-def get(topic, value_format):
-    parameters = {"offset": 0, "value_format": value_format}
+def get(topic, **parameters):
+    parameters["offset"] = 0
     return http.get(f"/topics/{topic}/partitions/0/records", params=parameters).raise_for_status().json()["data"]
 
 
@@ -88,7 +88,7 @@ def receive(topic, count):
     if not KAFKA:
         return [
             (base64.b64decode(each["value"]["data"]), [(h["name"], base64.b64decode(h["value"])) for h in each["headers"]])
-            for each in get(topic, "binary")
+            for each in get(topic, value_format="binary")
         ]
     consumer = Consumer(kafka_settings | {"group.id": "python"})
     consumer.assign([TopicPartition(topic, 0, 0)])
@@ -99,7 +99,8 @@ def receive(topic, count):
 
 def write():
     for topic in [*WRITERS, "kafkajs-proto"]:
-        http.post("/topics", json={"topic_name": topic, "partitions_count": 1}).raise_for_status()
+        configs = [{"name": "tidemark.schema.validate", "value": "true"}]
+        http.post("/topics", json={"topic_name": topic, "partitions_count": 1, "configs": configs}).raise_for_status()
     send("avro", AvroSerializer(registry, text("order.avsc")), order("python"))
     in_header = {"schema.id.serializer": header_schema_id_serializer}
     send("avro", AvroSerializer(registry, text("order.avsc"), conf=in_header), order("python-header"))
@@ -112,6 +113,9 @@ def write():
     only_look_up = {"auto.register.schemas": False}
     send("proto", ProtobufSerializer(Order, registry, only_look_up), Order(**order("python-lookup")))
     assert registry.get_versions("proto-value") == [1], "the generated code and the text are one schema"
+
+    for topic, kind in {"avro": "AVRO", "json": "JSONSCHEMA", "proto": "PROTOBUF"}.items():
+        post(topic, {"value": {"type": kind, "data": order("http")}})
 
 
 def read():
@@ -127,8 +131,11 @@ def read():
         ]
         found = [MessageToDict(value) for value in values] if topic == "proto" else values
         assert found == [order(writer) for writer in writers], found
+    for topic, writers in (WRITERS | {"kafkajs-proto": ["kafkajs"]}).items():
+        decoded = [each["decoded_value"].get("data") for each in get(topic)]
+        assert decoded == [order(writer) for writer in writers], decoded
     manage()
-    print("confluent-kafka: Avro, JSON Schema and Protobuf of all writers")
+    print("confluent-kafka and HTTP: Avro, JSON Schema and Protobuf of all writers")
 
 
 def manage():
