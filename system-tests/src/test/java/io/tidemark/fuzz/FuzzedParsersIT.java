@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
         matches = "true",
         disabledReason = "the fuzzer needs -Dtidemark.thorough=true")
 final class FuzzedParsersIT {
-    private static final int SECONDS = Integer.getInteger("tidemark.fuzzSeconds", 20);
+    private static final int SECONDS = Integer.getInteger("tidemark.fuzzSeconds", 60);
 
     /** An input that takes this long counts as a hang. */
     private static final int HANG_SECONDS = 120;
@@ -46,6 +46,7 @@ final class FuzzedParsersIT {
                         new FuzzedHttpApi(),
                         new FuzzedSubscriberAnswer(),
                         new FuzzedTableRow(),
+                        new FuzzedSchemaText(),
                         new FuzzedInputFile(),
                         new FuzzedTypedTimes())
                 .map(parser -> Named.of(parser.getClass().getSimpleName(), parser))
