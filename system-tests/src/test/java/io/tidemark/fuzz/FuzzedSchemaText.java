@@ -59,10 +59,11 @@ public final class FuzzedSchemaText implements FuzzedParser {
         } catch (SchemaException refused) {
             return false;
         }
-        ParsedSchema stored = schema instanceof ProtobufSchema
-                ? ProtobufSchema.ofDescriptor(schema.descriptor(), List.of())
-                : schema;
-        assertThat(parse(input[0], stored.text()).normalForm()).as("%s", stored.text()).isEqualTo(schema.normalForm());
+        ParsedSchema stored =
+                schema instanceof ProtobufSchema ? ProtobufSchema.ofDescriptor(schema.descriptor(), List.of()) : schema;
+        assertThat(parse(input[0], stored.text()).normalForm())
+                .as("%s", stored.text())
+                .isEqualTo(schema.normalForm());
         return true;
     }
 

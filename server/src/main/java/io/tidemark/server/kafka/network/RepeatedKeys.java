@@ -75,7 +75,19 @@ final class RepeatedKeys {
      */
     static void check(ApiKeys api, short version, ByteBuffer body, Runnable countField) {
         if (CHECKED.contains(api)) {
-            new RepeatedKeys(body, countField).read(api.messageType.requestSchemas()[version]);
+            new RepeatedKeys(body, countField).readUpToLastList(api.messageType.requestSchemas()[version]);
+        }
+    }
+
+    /** A struct that may be null can follow, and Kafka's schemas do not describe it truly. */
+    private void readUpToLastList(Schema request) {
+        BoundField[] fields = request.fields();
+        int count = fields.length;
+        while (count > 0 && !fields[count - 1].def.type.isArray()) {
+            count--;
+        }
+        for (int i = 0; i < count; i++) {
+            read(fields[i].def.type);
         }
     }
 
