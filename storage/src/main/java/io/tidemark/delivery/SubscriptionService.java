@@ -77,7 +77,19 @@ public final class SubscriptionService {
             PartitionFetcher fetch,
             ListOffsetsService listOffsets,
             Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce,
-            Supplier<UnaryOperator<DeliveredRecord>> decoders) {}
+            Supplier<UnaryOperator<DeliveredRecord>> decoders) {
+        /** Creates an access that decodes no record. */
+        public LogAccess(
+                TopicAdmin topics,
+                TopicAndPartitionFinder partitions,
+                PartitionHeadStore heads,
+                PartitionReader reader,
+                PartitionFetcher fetch,
+                ListOffsetsService listOffsets,
+                Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {
+            this(topics, partitions, heads, reader, fetch, listOffsets, produce, UnaryOperator::identity);
+        }
+    }
 
     public SubscriptionService(ItemStore items, LogAccess log, RuntimeEnvironment environment) {
         DeliveryRetryTimerStore retryTimers = new DeliveryRetryTimerStore(items);

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import java.util.BitSet;
+
 /** Checks a message in one pass over its bytes. Unknown fields pass, as Protobuf's own readers skip them. */
 record ProtobufChecker(ProtobufTypes types) {
     void check(Descriptor type, ByteInput in, int depth) {

@@ -2,6 +2,7 @@ package io.tidemark.schemas.record;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
+
 /** Reads the tags of Protobuf's binary encoding. Throws {@link MisfitException}. */
 final class ProtobufWire {
     private ProtobufWire() {}
