@@ -30,10 +30,14 @@ public final class TailWriter {
      */
     static final int SEAL_LENGTH = 16;
 
-    /** A background seal is tried this often while the table throttles it. The pauses take up to 11 seconds together. */
+    /** A background seal is tried this often while the table throttles it. */
     static final int MAX_THROTTLED_TRIES = 10;
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
+
+    // The repeats of throttled seals are spread over eight seconds.
+    private static final Duration SPREAD_STEP = Duration.ofMillis(100);
+    private static final int SPREAD_STEPS = 80;
 
     private static final Logger LOG = LoggerFactory.getLogger(TailWriter.class);
 
@@ -123,12 +127,28 @@ public final class TailWriter {
     private void sealWhileLong(PartitionId partition, PartitionHead head) {
         for (int tries = 1; ; tries++) {
             // The tail may have grown meanwhile, or another process may have sealed it.
-            PartitionHead newest = heads.cached(partition).map(CachedHead::head).orElse(head);
+            PartitionHead newest = newest(partition, head);
             if (newest.tail().size() < SEAL_LENGTH || !trySeal(partition, newest, tries < MAX_THROTTLED_TRIES)) {
                 return;
             }
             environment.sleeper().sleep(BACKOFF.pause(tries, environment.random()));
+            spread(partition, head);
         }
+    }
+
+    /**
+     * Waits for a random time, unless the tail grows fast. Partitions that share their flushes all seal at once, and leave
+     * no units for appends. A later seal takes a longer tail, so they stay apart afterwards.
+     */
+    private void spread(PartitionId partition, PartitionHead head) {
+        int steps = environment.random().nextInt(SPREAD_STEPS);
+        for (int i = 0; i < steps && newest(partition, head).tail().size() < 2 * SEAL_LENGTH; i++) {
+            environment.sleeper().sleep(SPREAD_STEP);
+        }
+    }
+
+    private PartitionHead newest(PartitionId partition, PartitionHead known) {
+        return heads.cached(partition).map(CachedHead::head).orElse(known);
     }
 
     /**

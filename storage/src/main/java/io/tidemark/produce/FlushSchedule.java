@@ -267,7 +267,8 @@ final class FlushSchedule {
         if (hasJustStretched) {
             stretch = Math.min(stretch * STRETCH_AFTER_THROTTLING, MAX_STRETCH);
         } else if (!wasThrottled) {
-            stretch = Math.max(stretch * STRETCH_AFTER_QUIET_FLUSH, 1);
+            // It shrinks with time, not with flushes. Otherwise a long interval would leave units unused for minutes.
+            stretch = Math.max(stretch * Math.pow(STRETCH_AFTER_QUIET_FLUSH, stretch), 1);
         }
     }
 

@@ -16,8 +16,10 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,12 +35,14 @@ final class BackgroundSealTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean isInTask;
     private int pauses;
+    private Duration paused = Duration.ZERO;
 
     private final RuntimeEnvironment.Sleeper sleeper = new RuntimeEnvironment.Sleeper() {
         @Override
         public void sleep(Duration duration) {
             assertThat(isInTask).as("an append must not sleep").isTrue();
             pauses++;
+            paused = paused.plus(duration);
         }
 
         @Override
@@ -95,24 +99,38 @@ final class BackgroundSealTest {
             names = {"PUT", "UPDATE"})
     void throttledSealIsRepeatedWithoutAnotherAppend(StoreCall.CallType throttled) {
         append(TailWriter.SEAL_LENGTH);
-        faults.withCause(Kind.THROTTLED).fail(call -> call.kind() == throttled && pauses < 3);
+        faults.withCause(Kind.THROTTLED).fail(call -> call.kind() == throttled && paused.toSeconds() < 10);
 
         runTasks();
 
-        assertThat(pauses).isEqualTo(3);
+        assertThat(paused).isGreaterThanOrEqualTo(Duration.ofSeconds(10));
         assertThat(env.head(0).tail()).isEmpty();
         assertThat(TopicEnvironment.readFrom(env.process(), 0, 0)).hasSize(TailWriter.SEAL_LENGTH);
     }
 
     @Test
-    void sealThatIsAlwaysThrottledGivesUp() {
-        append(TailWriter.SEAL_LENGTH);
+    void repeatsOfThrottledSealsAreSpreadOverSeconds() {
+        Set<Long> seconds = new HashSet<>();
+        for (int i = 0; i < 20; i++) {
+            append(TailWriter.SEAL_LENGTH);
+            paused = Duration.ZERO;
+            faults.withCause(Kind.THROTTLED).fail(call -> paused.isZero());
+            runTasks();
+            seconds.add(paused.toSeconds());
+        }
+
+        assertThat(seconds).hasSizeGreaterThan(5).allMatch(second -> second <= 8);
+    }
+
+    @Test
+    void sealOfALongTailOnlyBacksOffAndThenGivesUp() {
+        append(2 * TailWriter.SEAL_LENGTH);
         faults.withCause(Kind.THROTTLED).fail(StoreCall::isWrite);
 
         runTasks();
 
         assertThat(pauses).isEqualTo(TailWriter.MAX_THROTTLED_TRIES - 1);
-        assertThat(env.head(0).tail()).hasSize(TailWriter.SEAL_LENGTH);
+        assertThat(env.head(0).tail()).hasSize(2 * TailWriter.SEAL_LENGTH);
     }
 
     /** A busy partition is sealed while it gets further batches, so its tail does not become empty again. */

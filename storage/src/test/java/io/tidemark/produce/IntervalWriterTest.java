@@ -206,9 +206,9 @@ final class IntervalWriterTest {
             assertThat(server.writer.stretch()).isEqualTo(8);
             isThrottling.set(false);
             value(server.await(answer));
+            server.time.sleep(INTERVAL.multipliedBy(70));
+            assertThat(server.writer.stretch()).isEqualTo(1);
         });
-
-        assertThat(server.writer.stretch()).isEqualTo(1);
     }
 
     @Test
