@@ -456,6 +456,10 @@ paths:
           in: query
           description: only records whose key or value has the UTF-8 bytes of this text
           schema: {type: string}
+        - name: ignore_case
+          in: query
+          description: With `true`, capital and small letters of `contains` count as equal. It can then have 1,000 bytes.
+          schema: {type: boolean, default: false}
         - name: order
           in: query
           schema:
@@ -1408,6 +1412,82 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/consumer-groups:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+    get:
+      operationId: listTopicConsumerGroups
+      tags: [consumer groups]
+      summary: List the groups that have committed an offset in a topic
+      responses:
+        "200":
+          description: the groups with their `lag`, sorted by name
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ConsumerGroupList"
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/rights:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+    get:
+      operationId: getRights
+      tags: [server]
+      summary: Get what the caller may do
+      parameters:
+        - name: topic_name
+          in: query
+          description: also list the rights on this topic, which need not exist
+          schema: {type: string}
+      responses:
+        "200":
+          description: the caller's rights; all of them on a server without logins
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Rights"
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/servers:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+    get:
+      operationId: listServers
+      tags: [server]
+      summary: List the live servers
+      responses:
+        "200":
+          description: the servers, sorted by id
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ServerList"
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/subscriptions:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+    get:
+      operationId: listSubscriptionNames
+      tags: [server]
+      summary: List the subscriptions of all topics
+      responses:
+        "200":
+          description: their names, sorted by topic
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SubscriptionNameList"
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/cost:
     parameters:
@@ -2506,6 +2586,49 @@ components:
               cause: {type: string, description: "prompt, bulk, narrow, probe or immediate. Later releases can add names."}
               requests: {type: integer, format: int64}
               last_request: {type: string, format: date-time}
+    Rights:
+      type: object
+      required: [kind, metadata, may_create_topics, cluster_operations]
+      properties:
+        kind: {const: Rights}
+        metadata: {type: object}
+        may_create_topics: {type: boolean, description: true if the caller may create a topic with at least one name}
+        cluster_operations: {type: array, items: {type: string}}
+        topic_operations: {type: array, items: {type: string}, description: only with `topic_name`}
+    ServerList:
+      type: object
+      required: [kind, metadata, data]
+      properties:
+        kind: {const: ServerList}
+        metadata: {type: object}
+        certificate_expiry:
+          type: string
+          format: date-time
+          description: when the certificate of the server that answers ends; absent without TLS
+        data:
+          type: array
+          items:
+            type: object
+            required: [broker_id, address, rack, is_self]
+            properties:
+              broker_id: {type: integer}
+              address: {type: string, description: host and port for Kafka clients}
+              rack: {type: [string, "null"]}
+              is_self: {type: boolean, description: true for the server that answers}
+    SubscriptionNameList:
+      type: object
+      required: [kind, metadata, data]
+      properties:
+        kind: {const: SubscriptionNameList}
+        metadata: {type: object}
+        data:
+          type: array
+          items:
+            type: object
+            required: [topic_name, subscription_name]
+            properties:
+              topic_name: {type: string}
+              subscription_name: {type: string}
     UserList:
       type: object
       required: [kind, metadata, data]
@@ -2589,6 +2712,8 @@ components:
         partition_assignor: {type: string}
         state: {type: string, examples: [STABLE]}
         consumer_count: {type: integer}
+        authorized_operations: {type: array, items: {type: string}, description: what the caller may do with the group}
+        lag: {type: integer, format: int64, description: "only in the list of a topic: the lag in that topic"}
         consumers: {type: object}
         lags: {type: object}
         lag_summary: {$ref: "#/components/schemas/Related"}
@@ -3618,6 +3743,7 @@ components:
         isolation_level:
           $ref: "#/components/schemas/IsolationLevel"
         contains: {type: [string, "null"]}
+        ignore_case: {type: [boolean, "null"]}
         order:
           $ref: "#/components/schemas/RangeOrder"
         follow: {type: [boolean, "null"]}

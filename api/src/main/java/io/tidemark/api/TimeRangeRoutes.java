@@ -33,6 +33,10 @@ import java.util.Set;
 /** HTTP operations that read and count the records of a topic between two times. */
 final class TimeRangeRoutes {
     private static final long DEFAULT_BUCKETS = 40;
+
+    /** The search of each partition keeps a copy of a text whose letter case is ignored. */
+    private static final int MAX_CASELESS_BYTES = 1_000;
+
     private static final Map<String, RangeQuery.Order> ORDERS =
             Map.of("time", RangeQuery.Order.TIME, "partition", RangeQuery.Order.PARTITION);
 
@@ -62,11 +66,12 @@ final class TimeRangeRoutes {
         RangeSelection selection = selection(request, parameters);
         RangeQuery query = new RangeQuery(
                 selection,
-                parameters.text("contains").map(Bytes::utf8),
+                searchText(parameters),
                 parameters.choice("order", ORDERS).orElse(RangeQuery.Order.TIME),
                 parameters.text("follow").isPresent()
                         ? parameters.flag("follow")
-                        : isStream && selection.times().toMs().isEmpty());
+                        : isStream && selection.times().toMs().isEmpty(),
+                parameters.flag("ignore_case"));
         RecordJson form = RecordJson.of(parameters);
         int limit = parameters
                 .number("limit", 1, Integer.MAX_VALUE)
@@ -84,6 +89,15 @@ final class TimeRangeRoutes {
                 query, token, json.limits(limit, request.invocation().deadline())));
         request.invocation().add(InvocationMetric.RECORDS, page.records().size());
         return ApiReply.json(200, json.page(page));
+    }
+
+    private static Optional<Bytes> searchText(QueryParameters parameters) {
+        Optional<Bytes> text = parameters.text("contains").map(Bytes::utf8);
+        if (parameters.flag("ignore_case") && text.orElse(Bytes.EMPTY).size() > MAX_CASELESS_BYTES) {
+            throw parameters.invalid(
+                    "contains", "can have " + MAX_CASELESS_BYTES + " bytes with ignore_case: search for a part of it");
+        }
+        return text;
     }
 
     private ApiReply histogram(ApiRequest request) {

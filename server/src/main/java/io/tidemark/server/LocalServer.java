@@ -20,6 +20,7 @@ import io.tidemark.server.http.HttpRequestDispatcher;
 import io.tidemark.server.kafka.KafkaServer;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.network.NetworkLimits;
+import io.tidemark.server.overview.OverviewRoutes;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerHeap;
 import io.tidemark.server.runtime.ServerPool;
@@ -180,6 +181,9 @@ public final class LocalServer implements AutoCloseable {
             storeMetrics.start(dispatcher.registry());
             CostRoute cost = startCost(stores, system, options, storeMetrics, kafka);
             dispatcher.add(cost.byId(CLUSTER_ID));
+            OverviewRoutes overview = new OverviewRoutes(
+                    CLUSTER_ID, kafka.membership(), security.map(Security::certificate), tidemark.subscriptions());
+            dispatcher.add(overview.byId());
             delivery.start(tidemark, wake, service.invocations());
             return new LocalServer(
                     stores,

@@ -41,6 +41,7 @@ final class ServerArchitectureTest {
                     "server.kafka.group",
                     "server.kafka",
                     "server.groups",
+                    "server.overview",
                     "server",
                     "cli.input",
                     "cli.client",

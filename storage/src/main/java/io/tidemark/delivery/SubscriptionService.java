@@ -32,6 +32,7 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -126,6 +128,21 @@ public final class SubscriptionService {
                 .map(found -> store.list(Optional.of(found.id())).stream()
                         .map(subscription -> status(found, subscription))
                         .toList());
+    }
+
+    /** Returns the subscriptions of all wanted topics without their progress, sorted by topic and name. */
+    public List<Subscription> listAll(Predicate<TopicName> isWanted) {
+        return store.list(Optional.empty()).stream()
+                .filter(subscription -> isWanted.test(subscription.topic()) && hasItsTopic(subscription))
+                .sorted(Comparator.comparing(Subscription::topic)
+                        .thenComparing(each -> each.name().value()))
+                .toList();
+    }
+
+    /** The subscriptions of a deleted topic stay in the store until maintenance removes them. */
+    private boolean hasItsTopic(Subscription subscription) {
+        return topics.describe(subscription.topic()) instanceof ResultOrError.Success<Topic> topic
+                && topic.value().id().equals(subscription.topicId());
     }
 
     public ResultOrError<SubscriptionStatus> describe(TopicName topic, String name) {

@@ -91,14 +91,16 @@ final class PageToken {
 
     private static int hash(RangeQuery query) {
         RangeSelection selection = query.selection();
-        String fields = "%s %s %s %s %s %s "
+        // Tokens do not expire, so the hash of a query in which letter case counts must stay as it was released.
+        String fields = "%s %s %s %s %s %s%s "
                 .formatted(
                         new TreeSet<>(selection.partitions()),
                         selection.times().fromMs().orElse(-1L),
                         selection.times().toMs().orElse(-1L),
                         selection.isolation(),
                         query.order(),
-                        query.follows());
+                        query.follows(),
+                        query.ignoresCase() ? ",caseless" : "");
         return Bytes.concat(List.of(Bytes.utf8(fields), query.contains().orElse(Bytes.EMPTY)))
                 .crc32c();
     }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Finds the matching records of one partition for one page, in offset order. Used by one thread at a time. */
@@ -26,6 +27,7 @@ final class PartitionScanner {
 
     private final int partition;
     private final RangeQuery query;
+    private final Predicate<StoredRecord> matcher;
     private final PageLimits limits;
     private final long shareBytes;
     private final ReadBudget budget;
@@ -72,6 +74,7 @@ final class PartitionScanner {
         this.unusedSnapshot = snapshot;
         this.snapshots = snapshots;
         this.query = query;
+        this.matcher = query.matcher();
         this.limits = limits;
         this.shareBytes = shareBytes;
         this.budget = budget;
@@ -247,7 +250,7 @@ final class PartitionScanner {
         @Override
         public boolean visit(StoredRecord record, boolean isTooLarge) {
             boolean matches =
-                    isTooLarge ? query.selection().times().contains(record.timestampMs()) : query.matches(record);
+                    isTooLarge ? query.selection().times().contains(record.timestampMs()) : matcher.test(record);
             if (!matches || record.offset() < scanned || !current.contains(record.offset())) {
                 return true;
             }

@@ -3,14 +3,22 @@ package io.tidemark.range;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * What a reader wants from a time range. It must be the same for all pages of one read.
  *
  * @param contains only records whose key or value has these bytes; empty for all records
  * @param follows whether the read goes on with new records. Otherwise it ends where the log ended at the first page.
+ * @param ignoresCase whether {@code contains} is UTF-8 whose capital and small letters count as equal
  */
-public record RangeQuery(RangeSelection selection, Optional<Bytes> contains, Order order, boolean follows) {
+public record RangeQuery(
+        RangeSelection selection, Optional<Bytes> contains, Order order, boolean follows, boolean ignoresCase) {
+    /** Creates a query in which letter case counts. */
+    public RangeQuery(RangeSelection selection, Optional<Bytes> contains, Order order, boolean follows) {
+        this(selection, contains, order, follows, /* ignoresCase= */ false);
+    }
+
     /** The order of the partitions. The records of one partition always come in offset order. */
     public enum Order {
         /** Always continues with the partition whose next record is the oldest. Sorted partitions give a sorted answer. */
@@ -20,12 +28,15 @@ public record RangeQuery(RangeSelection selection, Optional<Bytes> contains, Ord
         PARTITION
     }
 
-    boolean matches(StoredRecord record) {
-        return selection.times().contains(record.timestampMs())
-                && (contains.isEmpty() || hasText(record.key()) || hasText(record.value()));
+    /** Returns the test for a record. */
+    Predicate<StoredRecord> matcher() {
+        Predicate<StoredRecord> isInTime = record -> selection.times().contains(record.timestampMs());
+        return contains.map(text -> isInTime.and(hasText(text))).orElse(isInTime);
     }
 
-    private boolean hasText(Optional<Bytes> data) {
-        return data.isPresent() && data.get().contains(contains.orElseThrow());
+    private Predicate<StoredRecord> hasText(Bytes text) {
+        Predicate<Bytes> occursIn = ignoresCase ? new CaselessText(text)::occursIn : data -> data.contains(text);
+        return record -> record.key().filter(occursIn).isPresent()
+                || record.value().filter(occursIn).isPresent();
     }
 }

@@ -60,6 +60,7 @@ public final class RouteTable {
             "to",
             "limit",
             "contains",
+            "ignore_case",
             "order",
             "isolation_level",
             "page_token",
@@ -160,6 +161,11 @@ public final class RouteTable {
             serverOnly("POST", GROUP + "/offsets:reset", "resetConsumerGroupOffsets", READ_GROUP)
                     .body(JSON)
                     .with(LENIENT),
+            serverOnly("GET", TOPIC + "/consumer-groups", "listTopicConsumerGroups", DESCRIBE_TOPIC)
+                    .with(LARGE),
+            serverOnly("GET", CLUSTER + "/rights", "getRights", ANY_USER).query("topic_name"),
+            serverOnly("GET", CLUSTER + "/servers", "listServers", DESCRIBE_CLUSTER),
+            serverOnly("GET", CLUSTER + "/subscriptions", "listSubscriptionNames", FILTERED_BY_HANDLER),
             serverOnly("GET", CLUSTER + "/cost", "getCost", DESCRIBE_CLUSTER),
             serverOnly("GET", CLUSTER + "/users", "listUsers", DESCRIBE_CLUSTER),
             serverOnly("PUT", CLUSTER + "/users/{user_name}", "putUser", ALTER_CLUSTER)

@@ -40,12 +40,33 @@ abstract class TimeRangeRoutesTest {
         order=Partition                         | 10 50 30 20 40 60
         partition=1,2                           | 20 40 60
         contains=a                              | 10 20 30
+        contains=A                              | ''
+        contains=A&ignore_case=true             | 10 20 30
+        ignore_case=true&partition=1            | 20 40 60
         """)
     void queryReturnsExactlyItsRecordsInOnePage(String query, String timestamps) {
         JsonNode page = api.get(TOPIC + "/records?" + query).json();
 
         assertThat(timestamps(page)).isEqualTo(timestamps);
         assertThat(page.has("next_page_token")).isFalse();
+    }
+
+    @Test
+    void tokenOfASearchThatIgnoresCaseFitsOnlyThatSearch() {
+        JsonNode first = read("{\"contains\":\"A\",\"ignore_case\":true,\"limit\":1}");
+        String next = TOPIC + "/records?contains=A&page_token="
+                + first.path("next_page_token").asText();
+
+        assertThat(timestamps(api.get(next + "&ignore_case=true").json())).isEqualTo("20 30");
+        assertThat(api.get(next).json().path("message").asText()).contains("The page token");
+    }
+
+    @Test
+    void longTextWithIgnoreCaseIsRefused() {
+        JsonNode answer = api.get(TOPIC + "/records?ignore_case=true&contains=" + "a".repeat(1_001))
+                .json();
+
+        assertThat(answer.path("message").asText()).contains("can have 1000 bytes with ignore_case");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.PermissionChecker;
 import io.tidemark.api.http.RouteHandler;
@@ -14,11 +15,13 @@ import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.server.groups.GroupLagReader.Lag;
+import io.tidemark.server.kafka.admin.AuthorizedOperations;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
@@ -72,15 +75,26 @@ public final class ConsumerGroupHttpApi {
 
     Map<String, RouteHandler> byId() {
         return Map.of(
-                "listConsumerGroups", handler(request -> list(request.permissions())),
-                "getConsumerGroup", handler(request -> describe(group(request))),
-                "deleteConsumerGroup", replying(this::delete),
-                "listConsumers", handler(request -> consumers(group(request), request.permissions())),
-                "getConsumer", handler(this::consumer),
-                "listConsumerLags", handler(request -> lags(group(request), request.permissions())),
-                "getConsumerLag", handler(this::lag),
-                "getConsumerGroupLagSummary", handler(request -> summary(group(request), request.permissions())),
-                "resetConsumerGroupOffsets", handler(this::reset));
+                "listConsumerGroups",
+                handler(request -> list(request.permissions())),
+                "getConsumerGroup",
+                handler(request -> describe(group(request), request.permissions())),
+                "listTopicConsumerGroups",
+                handler(this::listOfTopic),
+                "deleteConsumerGroup",
+                replying(this::delete),
+                "listConsumers",
+                handler(request -> consumers(group(request), request.permissions())),
+                "getConsumer",
+                handler(this::consumer),
+                "listConsumerLags",
+                handler(request -> lags(group(request), request.permissions())),
+                "getConsumerLag",
+                handler(this::lag),
+                "getConsumerGroupLagSummary",
+                handler(request -> summary(group(request), request.permissions())),
+                "resetConsumerGroupOffsets",
+                handler(this::reset));
     }
 
     private static RouteHandler handler(Operation<ObjectNode> operation) {
@@ -117,8 +131,27 @@ public final class ConsumerGroupHttpApi {
                 .filter(id -> seesAll || permissions.allows(AclOperation.DESCRIBE, ResourceType.GROUP, id))
                 .toList();
         Map<String, ConsumerGroupDescription> described = groups.describe(checkLength(ids));
-        ids.forEach(id -> Optional.ofNullable(described.get(id)).ifPresent(group -> all.add(describe(group))));
+        ids.forEach(
+                id -> Optional.ofNullable(described.get(id)).ifPresent(group -> all.add(describe(group, permissions))));
         return cluster.list(COLLECTION, "KafkaConsumerGroupList", Optional.empty(), all);
+    }
+
+    /** Lists the groups that have committed an offset in a topic, each with its lag there. */
+    private ObjectNode listOfTopic(ApiRequest request) throws ExecutionException, InterruptedException {
+        HttpErrorConverter.valueOf(tidemark.topics().describe(request.topic()));
+        List<String> visible = groups.ids().stream()
+                .filter(id -> request.permissions().allows(AclOperation.DESCRIBE, ResourceType.GROUP, id))
+                .toList();
+        Map<String, Long> lags = new TreeMap<>();
+        lagReader
+                .lags(visible, request.topic().value()::equals)
+                .forEach(lag -> lags.merge(lag.groupId(), lag.records(), Long::sum));
+        List<ObjectNode> readers = groups.describe(checkLength(List.copyOf(lags.keySet()))).values().stream()
+                .sorted(Comparator.comparing(ConsumerGroupDescription::groupId))
+                .map(group -> describe(group, request.permissions()).put("lag", lags.get(group.groupId())))
+                .toList();
+        return RestResourcePathAndName.topic(clusterId, request.topic())
+                .list(COLLECTION, "KafkaConsumerGroupList", Optional.empty(), readers);
     }
 
     private static <T> List<T> checkLength(List<T> entries) {
@@ -147,13 +180,15 @@ public final class ConsumerGroupHttpApi {
         return cluster.child(COLLECTION, "consumer-group", groupId);
     }
 
-    private ObjectNode describe(ConsumerGroupDescription group) {
+    private ObjectNode describe(ConsumerGroupDescription group, PermissionChecker permissions) {
         RestResourcePathAndName resource = resource(group.groupId());
         ObjectNode json = describe(resource, "KafkaConsumerGroup", group)
                 .put("is_simple", group.isSimpleConsumerGroup())
                 .put("partition_assignor", group.partitionAssignor())
                 .put("state", group.groupState().name())
                 .put("consumer_count", group.members().size());
+        AuthorizedOperations.names(permissions.caller().permissions(), ResourceType.GROUP, group.groupId())
+                .forEach(json.putArray("authorized_operations")::add);
         resource.putRelated(json, "consumers");
         resource.putRelated(json, "lags");
         resource.putRelated(json, "lag_summary", "lag-summary");

@@ -54,7 +54,11 @@ final class GroupLagReader {
 
     /** Returns the lag of one group in some topics. Fails if a part of it is unknown, because the sum would be wrong. */
     List<Lag> lags(String groupId, Predicate<String> topics) throws ExecutionException, InterruptedException {
-        Measurement measured = measure(List.of(groupId), topics);
+        return lags(List.of(groupId), topics);
+    }
+
+    List<Lag> lags(List<String> groupIds, Predicate<String> topics) throws ExecutionException, InterruptedException {
+        Measurement measured = measure(groupIds, topics);
         if (!measured.failures().isEmpty()) {
             throw new ExecutionException(measured.failures().get(0));
         }
@@ -71,9 +75,11 @@ final class GroupLagReader {
         List<Position> positions = new ArrayList<>();
         for (int from = 0; from < groupIds.size(); from += GROUPS_PER_REQUEST) {
             addPositions(
-                    groupIds.subList(from, Math.min(from + GROUPS_PER_REQUEST, groupIds.size())), positions, failures);
+                    groupIds.subList(from, Math.min(from + GROUPS_PER_REQUEST, groupIds.size())),
+                    topics,
+                    positions,
+                    failures);
         }
-        positions.removeIf(position -> !topics.test(position.partition().topic().value()));
         Map<io.tidemark.topic.TopicPartition, Long> slowest = new HashMap<>();
         positions.forEach(position -> slowest.merge(position.partition(), position.committed(), Math::min));
         Map<io.tidemark.topic.TopicPartition, ResultOrError<ReadableRange>> ranges = tidemark.readableRanges(slowest);
@@ -93,7 +99,8 @@ final class GroupLagReader {
         return new Measurement(lags, failures);
     }
 
-    private void addPositions(List<String> groupIds, List<Position> positions, List<Throwable> failures)
+    private void addPositions(
+            List<String> groupIds, Predicate<String> topics, List<Position> positions, List<Throwable> failures)
             throws InterruptedException {
         Map<String, ListConsumerGroupOffsetsSpec> asked = new HashMap<>();
         groupIds.forEach(id -> asked.put(id, new ListConsumerGroupOffsetsSpec()));
@@ -102,6 +109,7 @@ final class GroupLagReader {
             try {
                 committed.partitionsToOffsetAndMetadata(id).get().forEach((partition, offset) -> {
                     if (offset != null
+                            && topics.test(partition.topic())
                             && TopicName.parse(partition.topic()) instanceof ResultOrError.Success<TopicName> name) {
                         positions.add(new Position(
                                 id,

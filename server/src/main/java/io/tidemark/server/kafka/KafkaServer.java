@@ -251,6 +251,10 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         return servers.all().stream().map(KafkaServer::address).toList();
     }
 
+    public ClusterMembership membership() {
+        return servers;
+    }
+
     private static String address(Broker server) {
         return server.host() + ":" + server.port();
     }

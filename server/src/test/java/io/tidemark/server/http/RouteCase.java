@@ -77,6 +77,7 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             get(T + "/records", topic(READ)),
             get(T + "/records?follow=false", topic(READ)).with("Accept", EVENTS),
             of("POST " + T + "/records:read", "{}", topic(READ)),
+            get(T + "/records?contains=a&ignore_case=true", topic(READ)),
             get(T + "/histogram", topic(READ)),
             get(T + "/partitions/0/offset?offset_type=latest", topic(DESCRIBE)),
             of(
@@ -195,6 +196,10 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             of("HEAD /metrics", "", cluster(DESCRIBE)),
             get("/"),
             of("HEAD /", ""),
+            get(T + "/consumer-groups", topic(DESCRIBE)),
+            get("rights?topic_name=$topic"),
+            get("servers", cluster(DESCRIBE)),
+            get("subscriptions"),
             get("cost", cluster(DESCRIBE)),
             get("users", cluster(DESCRIBE)),
             of("PUT users/new$user", "{'password':'secret'}", cluster(ALTER)),

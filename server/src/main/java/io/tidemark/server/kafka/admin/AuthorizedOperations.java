@@ -53,6 +53,14 @@ public final class AuthorizedOperations {
         };
     }
 
+    /** Returns the names of the operations that the caller may do with a resource, for an answer over HTTP. */
+    public static List<String> names(Permissions caller, ResourceType type, String name) {
+        return supportedBy(type).stream()
+                .filter(operation -> caller.allowsQuietly(operation, type, name))
+                .map(AclOperation::name)
+                .toList();
+    }
+
     public int ofGroup(String groupId) {
         return bits(OF_GROUP, ResourceType.GROUP, groupId);
     }
