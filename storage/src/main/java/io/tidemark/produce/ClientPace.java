@@ -37,6 +37,9 @@ final class ClientPace {
     /** This many bytes for one partition are flushed early, however many requests they have. */
     static final int BULK_BYTES = 512 << 10;
 
+    /** For so many ticks after a sign of a backlog, the probe does not take the client for a stream. */
+    private static final int BACKLOG_TICKS = 16;
+
     /** This many requests are flushed early, so that the server never stops reading from the connection. */
     static final int MAX_HELD_REQUESTS = 512;
 
@@ -77,6 +80,7 @@ final class ClientPace {
     private int partitionsInLastCycle;
     private long cycle;
     private long fullWindowTick = Long.MIN_VALUE;
+    private long backlogTick = Long.MIN_VALUE;
 
     /**
      * What is known about a request when it arrives.
@@ -143,7 +147,10 @@ final class ClientPace {
         spacing.add(arrival.time(), request.records(), totalBytes, probe.nanosBetweenRecords());
         boolean isLikeAStream = isLikeAStream(now);
         isStreaming = unanswered > 1 && (isStreaming || isLikeAStream);
-        probe.sent(now, request.records(), waits, isLikeAStream);
+        probe.sent(now, request.records(), waits, isLikeAStream && backlogTick < probe.tick() - BACKLOG_TICKS);
+        if (isLikeABacklog()) {
+            backlogTick = probe.tick();
+        }
         isNarrow &= request.bytes().size() <= 1;
         if (isNarrow) {
             request.bytes().keySet().forEach(this::countPartition);
@@ -174,6 +181,17 @@ final class ClientPace {
         }
         // A narrow client fills its window at once with partitions that have waited.
         return isWindowFull && isNarrow && partitionCount() > 1;
+    }
+
+    /**
+     * A backlog in a small buffer sends whenever any server answers, so its times are those of a stream. Without keys, each
+     * batch goes to another partition, so it is not bulk either. A batch that is full with one record is no sign.
+     */
+    private boolean isLikeABacklog() {
+        return held.size() == FULL_WINDOW_REQUESTS
+                && eachRequestHasABatchOf(FULL_BATCH_BYTES)
+                && held.stream()
+                        .allMatch(request -> request.records() > request.bytes().size());
     }
 
     private void countPartition(PartitionId partition) {
@@ -239,7 +257,7 @@ final class ClientPace {
 
     private boolean isWindowFullOfBytes(Batches newest) {
         return newest.bytes().keySet().stream().anyMatch(this::hasOnlyFullBatches)
-                || held.stream().allMatch(ClientPace::hasLargeBatch)
+                || eachRequestHasABatchOf(LARGE_BATCH_BYTES)
                 || heldBytes.values().stream().mapToLong(Long::longValue).sum() >= FULL_WINDOW_BYTES;
     }
 
@@ -247,8 +265,9 @@ final class ClientPace {
         return held.stream().allMatch(request -> request.bytes().getOrDefault(partition, 0) >= FULL_BATCH_BYTES);
     }
 
-    private static boolean hasLargeBatch(Batches request) {
-        return request.bytes().values().stream().anyMatch(bytes -> bytes >= LARGE_BATCH_BYTES);
+    private boolean eachRequestHasABatchOf(int leastBytes) {
+        return held.stream()
+                .allMatch(request -> request.bytes().values().stream().anyMatch(bytes -> bytes >= leastBytes));
     }
 
     /**

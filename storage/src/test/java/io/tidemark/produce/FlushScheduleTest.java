@@ -162,6 +162,16 @@ final class FlushScheduleTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {24, 100})
+    void backlogInASmallBufferSoonGetsHalfOfItsRateOnTwoServers(int partitions) throws InterruptedException {
+        Application application = ModelledApplications.backlogInASmallBuffer(partitions);
+        SeededTestRunner.forEach(20, 100, seed -> {
+            Setup setup = new Setup(seed % 2 == 0 ? 250 : 500, 2, seed);
+            assertSoonHasHalf(setup.start(application), setup, application);
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, 16384", "6, 16384", "100, 16384", "6, 1024"})
     void backlogOnAConnectionThatHasStreamedForAnHourSoonGetsHalfOfItsRate(int partitions, int batchBytes)
             throws InterruptedException {
@@ -268,6 +278,7 @@ final class FlushScheduleTest {
                 named("2", streams(JAVA, 10, 24, 1_000, poisson(100))),
                 // The quick run has one of the ten producers.
                 named("3", streams(JAVA, SeededTestRunner.size(1, 10), 100, 1_000, poisson(500))),
+                named("records that fill a batch", streams(JAVA, 2, 24, 10_000, poisson(30))),
                 named("4", streamsInTransactions(10, 24, 100)));
     }
 

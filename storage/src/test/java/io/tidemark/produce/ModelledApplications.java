@@ -67,6 +67,20 @@ final class ModelledApplications {
         }
     }
 
+    /** A backlog without keys in a buffer of 32 batches. A server that holds them also stops the requests to the others. */
+    static Application backlogInASmallBuffer(int partitions) {
+        return cluster -> {
+            ModelledProducer producer = new ModelledProducer(cluster, Library.JAVA_WITHOUT_LINGER, partitions);
+            for (int i = 0; i < 32; i++) {
+                repeat(
+                        producer,
+                        (same, again) -> cluster.after(
+                                10 * cluster.random.nextDouble(),
+                                () -> same.send(cluster.random.nextInt(partitions), 16, 1_000, again)));
+            }
+        };
+    }
+
     static Application transactionsOf(int records, int partitions) {
         return cluster -> repeat(
                 new ModelledProducer(cluster, Library.JAVA_WITHOUT_LINGER, partitions, Optional.of("t")),
