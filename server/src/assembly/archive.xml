@@ -29,6 +29,22 @@
         <include>README.md</include>
         <include>CHANGELOG.md</include>
         <include>SECURITY.md</include>
+        <!-- What the manual links to. No pattern may match Terraform's state or variables, which can have secrets. -->
+        <include>CONTRIBUTING.md</include>
+        <include>Dockerfile</include>
+        <include>functions/Dockerfile</include>
+        <include>infra/modules/tidemark/*.tf</include>
+        <include>infra/modules/tidemark/README.md</include>
+        <include>infra/modules/tidemark/routes.json</include>
+        <include>infra/modules/tidemark/tables_permissions.json</include>
+        <include>infra/modules/tidemark/examples/*/*.tf</include>
+        <include>infra/modules/tidemark/scripts/*.sh</include>
+        <include>infra/policy/check.py</include>
+        <include>localstack/README.md</include>
+        <include>localstack/compose.yaml</include>
+        <include>localstack/*.sh</include>
+        <include>localstack/stack/main.tf</include>
+        <include>storage/src/test/releases/README.md</include>
       </includes>
     </fileSet>
     <fileSet>
