@@ -12,7 +12,6 @@ import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.subject.RegistrySettings;
 import io.tidemark.subject.SchemaType;
 import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +20,12 @@ import java.util.Map;
 public final class JsonSchemaDocument implements ParsedSchema {
     private final JsonNode root;
     private final Map<String, JsonNode> references;
-    private final IdentityHashMap<JsonNode, JsonNode> targets;
+    private final RefResolver.Result resolved;
 
     private JsonSchemaDocument(JsonNode root, Map<String, JsonNode> references) {
         this.root = root;
         this.references = Collections.unmodifiableMap(references);
-        this.targets = RefResolver.resolve(root, references);
+        this.resolved = RefResolver.resolve(root, references);
     }
 
     /** @throws SchemaException if the schema is invalid or too large, or if a {@code $ref} leads elsewhere */
@@ -50,7 +49,12 @@ public final class JsonSchemaDocument implements ParsedSchema {
 
     /** Returns the schema that the {@code $ref} of a part of these documents means. */
     public JsonNode target(JsonNode schemaWithRef) {
-        return requireNonNull(targets.get(schemaWithRef), "not a schema with a $ref");
+        return requireNonNull(resolved.targets().get(schemaWithRef), "not a schema with a $ref");
+    }
+
+    /** Returns the draft of the document that has this part. */
+    public Draft draftOf(JsonNode part) {
+        return resolved.otherDrafts().getOrDefault(part, resolved.draft());
     }
 
     @Override

@@ -41,9 +41,8 @@ record Part(JsonSchemaDocument document, JsonNode node) {
 
     /** Returns whether only the target counts. Up to draft 7, the keywords beside a {@code $ref} are ignored. */
     boolean isOnlyRef() {
-        String draft = document.root().path("$schema").asText();
         return has(Keywords.REF)
-                && (constraints().size() == 1 || !(draft.contains("/2019-") || draft.contains("/2020-")));
+                && (constraints().size() == 1 || document.draftOf(node).ignoresKeywordsBesideRef());
     }
 
     List<String> constraints() {

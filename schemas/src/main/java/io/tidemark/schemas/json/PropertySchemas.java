@@ -12,8 +12,11 @@ final class PropertySchemas {
     static final String BY_PATTERN = "patternProperties";
     static final String OTHERS = "additionalProperties";
 
-    /** Longer patterns and names are not tried, nor are patterns with counts. They could take too long. */
+    /** Longer patterns and names are not tried. They could take too long. */
     private static final int MAX_CHARS = 200;
+
+    /** Nor are patterns with counts, or with the flag i: RE2/J never finds the other case of some letters. */
+    private static final Pattern COSTLY = Pattern.compile("\\{|\\(\\?[msU]*i");
 
     private final ComparisonBudget budget;
 
@@ -56,11 +59,14 @@ final class PropertySchemas {
 
     private Optional<Boolean> matches(String pattern, String name) {
         budget.spend(1 + Math.min(MAX_CHARS, pattern.length() + name.length()));
-        if (pattern.length() > MAX_CHARS || name.length() > MAX_CHARS || pattern.contains("{")) {
+        if (pattern.length() > MAX_CHARS
+                || name.length() > MAX_CHARS
+                || COSTLY.matcher(pattern).find()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(Pattern.compile(pattern).matcher(name).find());
+            return Optional.of(
+                    Pattern.compile(PatternSyntax.toRe2(pattern)).matcher(name).find());
         } catch (PatternSyntaxException e) {
             return Optional.empty();
         }

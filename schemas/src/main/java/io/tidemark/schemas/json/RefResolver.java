@@ -25,11 +25,19 @@ final class RefResolver {
     private static final URI UNNAMED = URI.create("tidemark:/");
 
     /** A document, or a part of one with its own {@code $id}. */
-    private record Resource(URI address, JsonNode root, Map<String, JsonNode> anchors) {
-        Resource(URI address, JsonNode root) {
-            this(address, root, new HashMap<>());
+    private record Resource(URI address, JsonNode root, Draft draft, Map<String, JsonNode> anchors) {
+        Resource(URI address, JsonNode root, Draft draft) {
+            this(address, root, draft, new HashMap<>());
         }
     }
+
+    /**
+     * @param targets the target for each part that has a {@code $ref}
+     * @param draft that of the schema itself
+     * @param otherDrafts the parts of references that have another draft
+     */
+    record Result(
+            IdentityHashMap<JsonNode, JsonNode> targets, Draft draft, IdentityHashMap<JsonNode, Draft> otherDrafts) {}
 
     private record Ref(JsonNode schema, String keyword, Resource resource, SchemaPath path) {}
 
@@ -41,17 +49,13 @@ final class RefResolver {
 
     private RefResolver() {}
 
-    /**
-     * Returns the target for each part that has a {@code $ref}.
-     *
-     * @throws SchemaException if a part is invalid, or a target is missing
-     */
-    static IdentityHashMap<JsonNode, JsonNode> resolve(JsonNode root, Map<String, JsonNode> references) {
+    /** @throws SchemaException if a part is invalid, or a target is missing */
+    static Result resolve(JsonNode root, Map<String, JsonNode> references) {
         RefResolver resolver = new RefResolver();
-        Resource main = resolver.addDocument(root, UNNAMED, SchemaPath.ROOT);
+        Resource main = resolver.addDocument(root, UNNAMED, SchemaPath.ROOT, Draft.V7);
         references.forEach((name, document) -> {
             URI address = resolved(main.address(), name).orElse(UNNAMED);
-            Resource resource = resolver.addDocument(document, address, SchemaPath.ROOT.child(name));
+            Resource resource = resolver.addDocument(document, address, SchemaPath.ROOT.child(name), main.draft());
             resolver.resources.put(withoutFragment(name), resource);
         });
         IdentityHashMap<JsonNode, JsonNode> targets = new IdentityHashMap<>();
@@ -62,11 +66,17 @@ final class RefResolver {
                 targets.put(ref.schema(), target);
             }
         }
-        return targets;
+        IdentityHashMap<JsonNode, Draft> otherDrafts = new IdentityHashMap<>();
+        resolver.visited.forEach((part, resource) -> {
+            if (resource.draft() != main.draft()) {
+                otherDrafts.put(part, resource.draft());
+            }
+        });
+        return new Result(targets, main.draft(), otherDrafts);
     }
 
-    private Resource addDocument(JsonNode document, URI address, SchemaPath path) {
-        Resource outer = new Resource(address, document);
+    private Resource addDocument(JsonNode document, URI address, SchemaPath path, Draft usual) {
+        Resource outer = new Resource(address, document, Draft.of(document, path, usual));
         visit(document, outer, path);
         Resource resource = visited.getOrDefault(document, outer);
         resources.putIfAbsent(address.toString(), resource);
@@ -95,7 +105,7 @@ final class RefResolver {
         Resource resource = Optional.of(withoutFragment(id))
                 .filter(address -> !address.isEmpty())
                 .flatMap(address -> resolved(outer.address(), address))
-                .map(address -> new Resource(address, schema))
+                .map(address -> new Resource(address, schema, outer.draft()))
                 .orElse(outer);
         resources.putIfAbsent(resource.address().toString(), resource);
         Stream.of(

@@ -1,19 +1,16 @@
 package io.tidemark.schemas.record;
 
-import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.tidemark.schemas.json.PatternSyntax;
 
 /** A pattern of a JSON Schema. It is compiled with RE2/J, whose time grows only in line with the text. */
 record JsonPattern(Pattern compiled, RegexSize size) {
     private static final int MAX_REPETITIONS = 1_000;
 
-    /** Matches each escape, so that an escaped backslash does not begin one. */
-    private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\(?:u([0-9a-fA-F]{4})|.)");
-
     /** @throws MisfitException if the pattern cannot be used */
     static JsonPattern compile(String text) {
-        String forRe2 = withRe2Escapes(text);
+        String forRe2 = PatternSyntax.toRe2(text);
         try {
             RegexSize size = RegexSize.of(forRe2);
             if (size.repetitions() > MAX_REPETITIONS) {
@@ -21,22 +18,13 @@ record JsonPattern(Pattern compiled, RegexSize size) {
             }
             return new JsonPattern(Pattern.compile(forRe2), size);
         } catch (PatternSyntaxException e) {
-            throw unusable(text, e.getDescription() + ". RE2 has no lookahead, lookbehind or backreference");
+            throw unusable(
+                    text,
+                    e.getDescription() + ". RE2 has no lookahead, lookbehind or backreference, and no count above "
+                            + MAX_REPETITIONS);
         } catch (IllegalArgumentException e) {
             throw unusable(text, String.valueOf(e.getMessage()));
         }
-    }
-
-    private static String withRe2Escapes(String text) {
-        StringBuilder changed = new StringBuilder();
-        int copied = 0;
-        for (Matcher escape = ESCAPE.matcher(text); escape.find(); ) {
-            if (escape.group(1) != null) {
-                changed.append(text, copied, escape.start()).append("\\x{" + escape.group(1) + "}");
-                copied = escape.end();
-            }
-        }
-        return changed.append(text, copied, text.length()).toString();
     }
 
     private static MisfitException unusable(String text, String cause) {

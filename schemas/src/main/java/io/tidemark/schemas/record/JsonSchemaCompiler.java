@@ -12,13 +12,17 @@ import com.networknt.schema.PathType;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaValidatorsConfig;
 import com.networknt.schema.ValidationContext;
+import com.networknt.schema.ValidationMessage;
 import com.networknt.schema.ValidatorTypeCode;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.schemas.format.SchemaLimits;
+import io.tidemark.schemas.json.Draft;
 import io.tidemark.schemas.json.JsonSchemaDocument;
 import java.util.ArrayDeque;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -49,7 +53,7 @@ final class JsonSchemaCompiler implements AutoCloseable {
     private static final int MAX_COPIED_DEPTH = 2 * SchemaLimits.MAX_DEPTH;
 
     private final JsonSchemaDocument document;
-    private final ValidationContext context;
+    private final Map<Draft, ValidationContext> contexts = new EnumMap<>(Draft.class);
     private final WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
     private final Map<String, JsonPattern> patterns = new HashMap<>();
     private final IdentityHashMap<JsonNode, Target> targets = new IdentityHashMap<>();
@@ -63,7 +67,16 @@ final class JsonSchemaCompiler implements AutoCloseable {
 
     JsonSchemaCompiler(JsonSchemaDocument document) {
         this.document = document;
-        JsonMetaSchema dialect = dialect(draft(document.root().path("$schema").asText()));
+    }
+
+    private ValidationContext newContext(Draft draft) {
+        JsonMetaSchema dialect = dialect(
+                switch (draft) {
+                    case V4 -> JsonMetaSchema.getV4();
+                    case V7 -> JsonMetaSchema.getV7();
+                    case V2019 -> JsonMetaSchema.getV201909();
+                    case V2020 -> JsonMetaSchema.getV202012();
+                });
         JsonSchemaFactory factory = JsonSchemaFactory.builder()
                 .metaSchema(dialect)
                 .defaultMetaSchemaIri(dialect.getIri())
@@ -77,17 +90,7 @@ final class JsonSchemaCompiler implements AutoCloseable {
                 .pathType(PathType.JSON_PATH)
                 .regularExpressionFactory(text -> pattern(text)::isFoundIn)
                 .build();
-        this.context = new ValidationContext(dialect, factory, config);
-    }
-
-    private static JsonMetaSchema draft(String address) {
-        if (address.contains("draft-04")) {
-            return JsonMetaSchema.getV4();
-        }
-        if (address.contains("2019-09")) {
-            return JsonMetaSchema.getV201909();
-        }
-        return address.contains("2020-12") ? JsonMetaSchema.getV202012() : JsonMetaSchema.getV7();
+        return new ValidationContext(dialect, factory, config);
     }
 
     private JsonMetaSchema dialect(JsonMetaSchema draft) {
@@ -171,9 +174,33 @@ final class JsonSchemaCompiler implements AutoCloseable {
 
     private Target compileLater(JsonNode node, JsonNodePath path, @Nullable JsonSchema parent) {
         Target target = new Target();
+        ValidationContext context = contexts.computeIfAbsent(document.draftOf(node), this::newContext);
         uncompiled.add(
                 () -> target.schema = Optional.of(context.newSchema(SchemaLocation.DOCUMENT, path, node, parent)));
         return target;
+    }
+
+    /** Adds the check of further properties such as "#text". The library skips each name that begins with '#'. */
+    private CountedKeyword.Check withHashNames(CountedKeyword.Check ofOtherNames, JsonNode schema, Target further) {
+        List<JsonPattern> declared = schema.path("patternProperties")
+                .propertyStream()
+                .map(entry -> pattern(entry.getKey()))
+                .toList();
+        return (run, node, root, place) -> {
+            for (Map.Entry<String, JsonNode> field : node.properties()) {
+                String name = field.getKey();
+                if (name.startsWith("#")
+                        && !schema.path("properties").has(name)
+                        && declared.stream().noneMatch(pattern -> pattern.isFoundIn(name))) {
+                    Set<ValidationMessage> errors =
+                            further.schema.orElseThrow().validate(run, field.getValue(), root, place.append(name));
+                    if (!errors.isEmpty()) {
+                        return errors;
+                    }
+                }
+            }
+            return ofOtherNames.run(run, node, root, place);
+        };
     }
 
     /** Returns the steps of all patterns that a keyword tries. */
@@ -220,6 +247,9 @@ final class JsonSchemaCompiler implements AutoCloseable {
             } catch (MisfitException e) {
                 // The library logs each other exception.
                 throw new JsonSchemaException(e);
+            } catch (IllegalArgumentException e) {
+                throw new JsonSchemaException(new MisfitException(
+                        "its " + getValue() + " has a value that its draft does not allow: " + e.getMessage()));
             }
         }
 
@@ -231,6 +261,12 @@ final class JsonSchemaCompiler implements AutoCloseable {
                 return (run, node, root, place) -> target.schema.orElseThrow().validate(run, node, root, place);
             }
             CountedKeyword.Check check = original.newValidator(location, path, value, parent, same)::validate;
+            if (getValue().equals("additionalProperties")) {
+                return withHashNames(
+                        check,
+                        parent.getSchemaNode(),
+                        targets.computeIfAbsent(value, any -> compileLater(value, path, null)));
+            }
             // The library would compare the values of an object too.
             return getValue().equals("uniqueItems")
                     ? (run, node, root, place) -> node.isArray() ? check.run(run, node, root, place) : Set.of()

@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -140,6 +141,15 @@ final class JsonCompatibilityTest {
         """)
     void readerMustAcceptAllThatTheWriterAllows(String reader, String writer, String expected) {
         assertConflict(parse(reader), parse(writer), Policy.STRICT, expected);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void patternThatRe2CannotFinishCountsAsDoubt() {
+        JsonSchemaDocument writer = parse("{'properties':{'a':true},'additionalProperties':false}");
+        JsonSchemaDocument reader = parse("{'patternProperties':{'(?i)[\u0400-\u2000]':false}}");
+
+        assertThat(reader.conflictsReading(writer, Policy.STRICT).isEmpty()).isFalse();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.tidemark.schemas.record;
 
+import static io.tidemark.schemas.SchemaAssertions.reference;
 import static io.tidemark.schemas.record.TestCodec.assertMisfit;
 import static io.tidemark.schemas.record.TestCodec.jsonSchema;
 import static io.tidemark.schemas.record.TestCodec.quoted;
@@ -38,6 +39,11 @@ final class JsonCodecTest {
             value = {
                 "{'properties':{'a':{'items':{'type':'integer'}}}} | {'a':[1]} | {'a':[1,'x']} | $.a[1]: string found, integer expected",
                 "{'uniqueItems':true} | {'a':1,'b':1} | [1,1] | $: must have only unique items",
+                "{'properties':{'#a':true},'patternProperties':{'b':true},'additionalProperties':false} | {'#a':1,'#b':1} | {'#text':1} | $.#text: ",
+                "{'additionalProperties':{'type':'string'}} | {'#text':'a'} | {'#text':1} | $.#text: integer found",
+                "{'minimum':0,'exclusiveMinimum':true} | 1 | 0 | $: must have",
+                "{'items':{'prefixItems':[{'type':'null'}],'items':false}} | [[null]] | [[1]] | $[0][0]: integer found",
+                "{'items':[{'dependentRequired':{'a':['b']}}]} | [{}] | [{'a':1}] | $[0]: has a missing property",
                 "{'required':['a']} | {'a':null} | {} | $: required property",
                 "{'additionalProperties':false} | {} | {'typo':1} | $: property",
                 "{'maximum':0.3,'multipleOf':0.1} | 0.3 | 0.30000000000000000001 | $: must have a maximum value of 0.3",
@@ -68,6 +74,8 @@ final class JsonCodecTest {
             value = {
                 "{'pattern':'^(?=a)'} | RE2 has no lookahead",
                 "{'patternProperties':{'(a{100}){11}':true}} | the product of its nested counts is above 1000",
+                "{'pattern':'^.{1,2048}$'} | no count above 1000",
+                "{" + NEWEST + "'items':[true]} | its items has a value that its draft does not allow",
                 "{'enum':[1e999999999]} | the exponent of a number is too large",
                 "{" + NEWEST + "'$dynamicAnchor':'a','items':{'$dynamicRef':'#a'}} | it has $dynamicRef",
                 "{" + NEWEST + "'$ref':'#','unevaluatedItems':false} | its $ref leads in a circle",
@@ -77,6 +85,43 @@ final class JsonCodecTest {
 
         assertThatThrownBy(() -> codec.encode("'a'")).hasMessageContainingAll("the schema cannot validate", reason);
         assertThat(codec.decode("[1]".getBytes(UTF_8))).isEqualTo("[1]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        draft-07/schema# | draft-04/schema# | {'minimum':0,'exclusiveMinimum':true} | 1 | 0
+        draft-04/schema# | draft-07/schema# | {'const':1} | 1 | 0
+        draft-07/schema# | draft/2020-12/schema | {'prefixItems':[true],'items':false} | [1] | [1,2]
+        draft/2020-12/schema | draft-07/schema# | {'items':[{'type':'null'}]} | [null,1] | [1]
+        """)
+    void referenceIsValidatedByItsOwnDraft(String outer, String inner, String part, String valid, String invalid) {
+        String start = "{'$schema':'https://json-schema.org/";
+        JsonSchemaDocument shared =
+                JsonSchemaDocument.parse(quoted(start + inner + "','definitions':{'a':" + part + "}}"), List.of());
+        TestCodec codec = TestCodec.of(JsonSchemaDocument.parse(
+                quoted(start + outer + "','$ref':'shared.json#/definitions/a'}"), reference("shared.json", shared)));
+
+        assertThat(codec.decode(codec.encode(valid))).isEqualTo(valid);
+        assertMisfit(() -> codec.encode(invalid), "$");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ^[a-z\\s]+$ | a\u00a0b | a1
+        ^a\\s\\S$ | a\u3000b | a\u3000\u00a0
+        ^[_-\\s]+$ | _ - | a
+        ^[\\s-z]+$ | z - | a
+        ^[^]$ | ] | ab
+        ^[[:alpha:]\\s]+$ | a b | a1
+        ^\\p{Letter}\\P{Script=Greek}\\p{gc=Lu}$ | åaB | åαB
+        ^\\u{1F600}$ | 😀 | u
+        ^[\\uD800\\uDC00-\\uDBFF\\uDFFF]$ | 😀 | a
+        ^\\\\s\\[\\s]$ | \\s[ ] | s
+        (?i)^a\\sb$ | A B | ab
+        """)
+    void patternIsReadAsInJavaScript(String pattern, String valid, String invalid) {
+        assertThat(JsonPattern.compile(pattern).isFoundIn(valid)).isTrue();
+        assertThat(JsonPattern.compile(pattern).isFoundIn(invalid)).isFalse();
     }
 
     @Test
