@@ -17,6 +17,11 @@ final class AvroCodec implements Codec {
         this.schema = parsed.schema();
     }
 
+    /** Returns whether a whole key or value is bytes. Confluent's clients write those without Avro's length. */
+    static boolean hasNoLength(Schema root) {
+        return root.getType() == Schema.Type.BYTES;
+    }
+
     @Override
     public void check(TaggedBytes data) {
         try {
@@ -33,6 +38,6 @@ final class AvroCodec implements Codec {
 
     @Override
     public void encode(JsonNode value, ByteOutput out) {
-        new AvroEncoder(out).encode(schema, value);
+        new AvroEncoder(out).encodeRoot(schema, value);
     }
 }

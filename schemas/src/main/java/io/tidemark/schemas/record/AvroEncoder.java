@@ -35,7 +35,15 @@ final class AvroEncoder {
         this.out = out;
     }
 
-    void encode(Schema schema, JsonNode value) {
+    void encodeRoot(Schema schema, JsonNode value) {
+        if (AvroCodec.hasNoLength(schema)) {
+            out.write(bytes(schema, value));
+        } else {
+            encode(schema, value);
+        }
+    }
+
+    private void encode(Schema schema, JsonNode value) {
         if (++values > MAX_VALUES) {
             throw MisfitException.costly("the data has more than " + MAX_VALUES + " values with its defaults");
         }

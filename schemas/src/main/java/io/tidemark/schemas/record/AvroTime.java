@@ -11,6 +11,8 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +33,15 @@ record AvroTime(Kind kind, ChronoUnit unit) {
             "local-timestamp-nanos", new AvroTime(Kind.LOCAL, ChronoUnit.NANOS));
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+    /** Also reads zones such as +0200 and +02, which Jackson and PostgreSQL write. */
+    private static final DateTimeFormatter WITH_ZONE = new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+            .parseLenient()
+            .appendOffset("+HH", "Z")
+            .toFormatter(Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT);
 
     enum Kind {
         DATE("a date such as 2026-05-20"),
@@ -70,7 +81,7 @@ record AvroTime(Kind kind, ChronoUnit unit) {
     JsonNode parse(JsonNode text) {
         Instant instant;
         try {
-            instant = instant(text.textValue());
+            instant = instant(text.textValue().replace(' ', 'T'));
         } catch (DateTimeException e) {
             throw MisfitException.expected(kind.example, text);
         }
@@ -89,7 +100,7 @@ record AvroTime(Kind kind, ChronoUnit unit) {
         return switch (kind) {
             case DATE -> LocalDate.parse(text).atStartOfDay().toInstant(ZoneOffset.UTC);
             case TIME -> LocalTime.parse(text).atDate(LocalDate.EPOCH).toInstant(ZoneOffset.UTC);
-            case INSTANT -> OffsetDateTime.parse(text).toInstant();
+            case INSTANT -> OffsetDateTime.parse(text, WITH_ZONE).toInstant();
             case LOCAL -> LocalDateTime.parse(text).toInstant(ZoneOffset.UTC);
         };
     }

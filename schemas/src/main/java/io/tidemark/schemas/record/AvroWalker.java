@@ -26,6 +26,10 @@ final class AvroWalker {
 
     /** @throws MisfitException unless the bytes are exactly one value of the schema */
     static void walk(Schema schema, byte[] data, AvroVisitor visitor) throws IOException {
+        if (AvroCodec.hasNoLength(schema)) {
+            visitor.bytes(schema, data, 0, data.length);
+            return;
+        }
         AvroWalker walker = new AvroWalker(data, visitor);
         walker.value(schema, 0);
         if (walker.in.remaining() > 0) {
