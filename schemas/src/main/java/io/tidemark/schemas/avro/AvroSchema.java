@@ -1,6 +1,7 @@
 package io.tidemark.schemas.avro;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.format.Conflicts;
@@ -43,13 +44,41 @@ public final class AvroSchema implements ParsedSchema {
         size.check(json);
         hideBadDefaults(json);
         try {
-            return parser.parse(json.toString());
+            return parser.parse(withBareNames(json).toString());
         } catch (RuntimeException e) {
             // Avro reports bad input with many kinds of exceptions, among them NullPointerException.
             throw SchemaException.badSchema(Objects.toString(e.getMessage(), "Avro cannot parse it."));
         } catch (StackOverflowError e) {
             // Among records that use each other, the parser can find a longer way than AvroSize has taken.
             throw SchemaLimits.tooDeep();
+        }
+    }
+
+    /** Replaces each {"type": "Money"} by "Money". Avro accepted both before 1.12, so registries have both. */
+    private static JsonNode withBareNames(JsonNode type) {
+        if (type instanceof ArrayNode union) {
+            return union.arrayNode()
+                    .addAll(union.valueStream().map(AvroSchema::withBareNames).toList());
+        }
+        if (!type.path("type").isTextual()) {
+            return type;
+        }
+        String kind = type.get("type").asText();
+        switch (kind) {
+            case "record", "error" -> type.path("fields").forEach(field -> useBareNames(field, "type"));
+            case "array" -> useBareNames(type, "items");
+            case "map" -> useBareNames(type, "values");
+            case "enum", "fixed" -> {}
+            default -> {
+                return AvroSize.PRIMITIVES.contains(kind) ? type : type.get("type");
+            }
+        }
+        return type;
+    }
+
+    private static void useBareNames(JsonNode owner, String key) {
+        if (owner instanceof ObjectNode object && object.has(key)) {
+            object.set(key, withBareNames(object.get(key)));
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.Set;
  * Avro's parser already needs much time and stack for such a schema. Used by one thread.
  */
 final class AvroSize {
-    private static final Set<String> PRIMITIVES =
+    static final Set<String> PRIMITIVES =
             Set.of("null", "boolean", "int", "long", "float", "double", "bytes", "string");
     private static final Set<String> NAMED = Set.of("record", "error", "enum", "fixed");
     private static final Size LEAF = new Size(1, 1);

@@ -34,13 +34,13 @@ public final class JsonText {
     private JsonText() {}
 
     /**
-     * Reads one JSON value. Allows comments, as Avro does. Numbers are not rounded.
+     * Reads one JSON value. Allows comments, as Avro does, and a byte order mark. Numbers are not rounded.
      *
      * @throws SchemaException if the text is not JSON, or is nested too deeply
      */
     public static JsonNode read(String text) {
         try {
-            JsonNode value = MAPPER.readTree(text);
+            JsonNode value = MAPPER.readTree(text.startsWith("\ufeff") ? text.substring(1) : text);
             if (value.isMissingNode()) {
                 throw SchemaException.badSchema("it is empty.");
             }

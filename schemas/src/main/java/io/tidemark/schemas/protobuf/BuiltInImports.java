@@ -54,6 +54,21 @@ final class BuiltInImports {
                     extend google.protobuf.FieldOptions { Meta field_meta = 1088; }
                     extend google.protobuf.EnumOptions { Meta enum_meta = 1088; }
                     extend google.protobuf.EnumValueOptions { Meta enum_value_meta = 1088; }"""),
+            entry("google/protobuf/cpp_features.proto", """
+                    package pb; import "google/protobuf/descriptor.proto";
+                    extend google.protobuf.FeatureSet { CppFeatures cpp = 1000; }
+                    message CppFeatures { enum StringType { STRING_TYPE_UNKNOWN = 0; VIEW = 1; CORD = 2; STRING = 3; }
+                      optional bool legacy_closed_enum = 1; optional StringType string_type = 2;
+                      optional bool enum_name_uses_string_view = 3; }"""),
+            entry("google/protobuf/go_features.proto", """
+                    package pb; import "google/protobuf/descriptor.proto";
+                    extend google.protobuf.FeatureSet { GoFeatures go = 1002; }
+                    message GoFeatures {
+                      enum APILevel { API_LEVEL_UNSPECIFIED = 0; API_OPEN = 1; API_HYBRID = 2; API_OPAQUE = 3; }
+                      enum StripEnumPrefix { STRIP_ENUM_PREFIX_UNSPECIFIED = 0; STRIP_ENUM_PREFIX_KEEP = 1;
+                        STRIP_ENUM_PREFIX_GENERATE_BOTH = 2; STRIP_ENUM_PREFIX_STRIP = 3; }
+                      optional bool legacy_unmarshal_json_enum = 1; optional APILevel api_level = 2;
+                      optional StripEnumPrefix strip_enum_prefix = 3; }"""),
             confluentDecimal("confluent/type/decimal.proto"),
             confluentDecimal("confluent/types/decimal.proto"),
             googleType("calendar_period", """

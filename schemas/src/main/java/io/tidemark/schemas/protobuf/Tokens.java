@@ -30,7 +30,7 @@ final class Tokens {
     private Token following;
 
     Tokens(String source) {
-        this.source = source;
+        this.source = source.contains("\n") ? source : source.replace('\r', '\n');
         this.current = scan(source.startsWith("\ufeff") ? 1 : 0);
         this.following = scan(current.start() + current.text().length());
     }

@@ -28,6 +28,8 @@ final class AvroSchemaTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         'string' | {'type':'string'}
+        'string' | \ufeff'string'
+        {'type':'record','name':'R','fields':[{'name':'a','type':['null','R']}]} | {'type':'record','name':'R','fields':[{'name':'a','type':['null',{'type':'R'}]}]}
         {'type':'fixed','name':'a.F','size':2} | /* two bytes */ {'size':2,'name':'F','namespace':'a','type':'fixed'}
         {'type':'record','name':'R','fields':[{'name':'a','type':'double','default':1.0}]} | {'type':'record','name':'R','fields':[{'default':1,'name':'a','type':'double','order':'ascending'}]}
         """)
@@ -67,6 +69,7 @@ final class AvroSchemaTest {
                 "{'name':'a','type':'int','default':'none'}",
                 "{'name':'a','type':['string','null'],'default':null}",
                 "{'name':'a','type':'double','default':''}",
+                "{'name':'a','type':{'type':'map','values':{'type':'array','items':{'type':'R','doc':'a child'}}}}",
                 "{'name':'a','type':'double','default':'NaN'}",
                 "{'name':'a','type':{'type':'record','name':'n.S','fields':[{'name':'r','type':['S',{'type':'fixed','name':'T','namespace':'','size':1}]}]}}",
                 "{'name':'a-b','type':{'type':'enum','name':'E','namespace':'my-shop.v1','symbols':['a b']}}"

@@ -54,6 +54,22 @@ final class ProtobufSchemaTest {
     }
 
     @Test
+    void featuresOfGoAndCppNeedNoReference() {
+        ProtobufSchema schema = parse("""
+                edition = "2023";
+                import "google/protobuf/go_features.proto"; import "google/protobuf/cpp_features.proto";
+                option features.(pb.go).api_level = API_OPAQUE;
+                message M { string a = 1 [features.(pb.cpp).string_type = VIEW]; }""");
+
+        assertThat(parse(schema.serialized()).text()).contains("API_OPAQUE", "VIEW");
+    }
+
+    @Test
+    void commentEndsWithItsLineInAFileWithCarriageReturns() {
+        assertThat(proto3("// orders\rmessage M {}\r").file().getMessageTypes()).hasSize(1);
+    }
+
+    @Test
     void eachBuiltInFileCanBeImported() {
         String imports = BuiltInImports.names().stream()
                 .filter(name -> !name.startsWith("confluent/types/"))

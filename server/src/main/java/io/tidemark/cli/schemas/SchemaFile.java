@@ -2,6 +2,7 @@ package io.tidemark.cli.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.CommandFailure;
@@ -88,18 +89,19 @@ final class SchemaFile {
         if (found == null) {
             throw new CommandFailure("The type of " + file + " is unknown. Add --type avro, protobuf or json.");
         }
-        // Avro schemas are often in .json files too. No JSON Schema has a type with these names.
-        boolean isAvro =
-                found == SchemaType.JSON && Set.of("record", "enum", "fixed").contains(typeIn(text));
-        return isAvro ? SchemaType.AVRO : found;
+        return found == SchemaType.JSON && isOnlyAvro(text) ? SchemaType.AVRO : found;
     }
 
-    /** If the text is not JSON, the registry will say where it is wrong. */
-    private static String typeIn(String text) {
+    /** Avro schemas are often in .json files too. No JSON Schema is a list or a string, or has one of these types. */
+    private static boolean isOnlyAvro(String text) {
         try {
-            return JsonText.read(text).path("type").asText();
+            JsonNode schema = JsonText.read(text);
+            return schema.isArray()
+                    || schema.isTextual()
+                    || Set.of("record", "enum", "fixed", "map")
+                            .contains(schema.path("type").asText());
         } catch (SchemaException e) {
-            return "";
+            return false; // The registry will say where it is wrong.
         }
     }
 

@@ -24,6 +24,13 @@ class SchemasCommandIT {
     Path directory;
 
     @Test
+    void unionInAJsonFileIsAvro() throws IOException {
+        run("register " + file("events.json", "['null'," + MONEY + "]") + " --subject union");
+
+        assertThat(run("describe union --format table")).contains("AVRO");
+    }
+
+    @Test
     void schemaIsRegisteredCheckedShownAndDeleted() throws IOException {
         run("register " + file("money.json", MONEY) + " --subject shop/money");
         String order =
