@@ -2,6 +2,7 @@ package io.tidemark.record;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.LongConsumer;
 
 /**
  * Reads a decompressed stream, and fails if the stream has more bytes than the limit. Without the limit, a small
@@ -10,9 +11,12 @@ import java.io.InputStream;
 final class LimitedInputStream extends InputStream {
     private final InputStream in;
     private final long limit;
+    private final LongConsumer onProgress;
     private long count;
 
-    LimitedInputStream(InputStream inflated, int limitBytes) {
+    /** @param onProgress gets the position after each read */
+    LimitedInputStream(InputStream inflated, int limitBytes, LongConsumer onProgress) {
+        this.onProgress = onProgress;
         this.in = inflated;
         this.limit = limitBytes;
     }
@@ -50,6 +54,7 @@ final class LimitedInputStream extends InputStream {
         if (count > limit) {
             throw new LimitException();
         }
+        onProgress.accept(count);
     }
 
     /** Thrown if the decompressed data has more bytes than the limit allows. */

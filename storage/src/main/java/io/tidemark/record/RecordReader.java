@@ -14,6 +14,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.PartialDefaultRecord;
 import org.apache.kafka.common.utils.BufferSupplier;
@@ -48,6 +49,12 @@ final class RecordReader implements AutoCloseable {
     /** The place of the byte that names the size of the blocks in an LZ4 frame. */
     private static final int LZ4_BLOCK_SIZE_POSITION = 5;
 
+    /**
+     * Zstd keeps what it has unpacked outside the heap, in a window of up to 128 MiB that the producer chooses. So all
+     * unpacked bytes count, in steps of the usual window.
+     */
+    private static final int ZSTD_STEP_BYTES = 2 << 20;
+
     private final SerializedBatch batch;
     private final long baseOffset;
     private final LimitedInputStream input;
@@ -80,7 +87,10 @@ final class RecordReader implements AutoCloseable {
         WorkMemory.Share memory = WorkMemory.PROCESS.newShare();
         if (batch.recordCount() == 0) {
             return new RecordReader(
-                    batch, baseOffset, new LimitedInputStream(InputStream.nullInputStream(), 0), memory);
+                    batch,
+                    baseOffset,
+                    new LimitedInputStream(InputStream.nullInputStream(), 0, position -> {}),
+                    memory);
         }
         try {
             CompressionCodec codec = batch.codec().orElseThrow(() -> new IllegalArgumentException("unknown codec"));
@@ -88,7 +98,10 @@ final class RecordReader implements AutoCloseable {
             memory.growTo(2L * blockBytes(batch, codec, maxInflatedBytes));
             int limit = codec == CompressionCodec.UNCOMPRESSED ? Integer.MAX_VALUE : maxInflatedBytes;
             InputStream inflated = batch.kafka().recordInputStream(buffers);
-            return new RecordReader(batch, baseOffset, new LimitedInputStream(inflated, limit), memory);
+            LongConsumer onProgress = codec == CompressionCodec.ZSTD
+                    ? position -> memory.growTo(position - position % ZSTD_STEP_BYTES)
+                    : position -> {};
+            return new RecordReader(batch, baseOffset, new LimitedInputStream(inflated, limit, onProgress), memory);
         } catch (IOException | RuntimeException e) {
             memory.close();
             throw unreadable(e);

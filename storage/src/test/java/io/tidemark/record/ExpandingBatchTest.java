@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +44,22 @@ final class ExpandingBatchTest {
         });
 
         assertThat(counted).singleElement().matches(bytes -> bytes >= 400L * RecordReader.MAX_HEADERS);
+    }
+
+    @Test
+    void windowOfZstdIsCountedWhileARecordIsSkipped() {
+        Bytes batch = Bytes.copyOf(
+                MemoryRecords.withRecords(Compression.zstd().build(), new SimpleRecord(0, new byte[LARGE_BYTES]))
+                        .buffer());
+        List<Long> counted = new ArrayList<>();
+
+        StoredBatch.at(0, batch)
+                .visit(
+                        1,
+                        (record, isTooLarge) ->
+                                counted.add(WorkMemory.PROCESS.budget().usedBytes()));
+
+        assertThat(counted).singleElement().matches(bytes -> bytes >= LARGE_BYTES);
     }
 
     @Test
