@@ -208,8 +208,8 @@ public final class Tidemark {
     /**
      * Queues produce requests that a client sent without waiting for responses, so that they keep their order.
      *
-     * <p>Starts no write. Always call the returned supplier. Otherwise these requests stay in memory until another
-     * request writes to their partitions, and takes them along.
+     * <p>Starts no write, unless the batches grow too much in their topic's codec. Always call the returned supplier.
+     * Otherwise these requests stay in memory until another request writes to their partitions, and takes them along.
      *
      * @param requests the requests, in arrival order
      * @param source identifies the client, such as its connection. If a batch has a producer id, that id is its source.

@@ -43,7 +43,7 @@ final class ExpandingInputTest {
     private final Tidemark log = world.process();
 
     @Test
-    void batchesThatGrowBeyondTheirMemoryAreRefusedUntilTheEarlierOnesAreStored() {
+    void batchesThatGrowBeyondTheirMemoryWaitUntilTheEarlierOnesAreStored() {
         int partitions = (int) (HeapShare.GROWN_BATCHES.bytes() / LARGE_BYTES) + 3;
         world.create("t", partitions, Map.of("compression.type", "uncompressed"));
         Bytes batch = ExpandingBatches.withValue(LARGE_BYTES);
@@ -53,10 +53,7 @@ final class ExpandingInputTest {
 
         List<ResultOrError<BatchAppendResult>> results = log.produce(new ProduceRequest(Optional.empty(), batches));
 
-        assertThat(results.get(0)).isInstanceOf(ResultOrError.Success.class);
-        assertThat(results.get(partitions - 1)).asString().contains("KAFKA_STORAGE_ERROR", "Send it again");
-        assertThat(produce(log, new TopicPartition(TOPIC, partitions - 1), batch))
-                .isInstanceOf(ResultOrError.Success.class);
+        assertThat(results).hasSize(partitions).hasOnlyElementsOfType(ResultOrError.Success.class);
     }
 
     @Test

@@ -21,13 +21,12 @@ import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Handles Kafka's Produce. A request goes through these stages:
@@ -52,7 +51,8 @@ public final class BatchProduceService {
             "The topic has " + TopicConfig.SCHEMA_VALIDATE + ", but this process has no schema registry. Write through"
                     + " the HTTP API or the Kafka port."));
 
-    private final MemoryBudget growth = new MemoryBudget("grown_batches", HeapShare.GROWN_BATCHES.bytes());
+    private final GrowthMemory growth = new GrowthMemory(HeapShare.GROWN_BATCHES.bytes() * 7 / 8);
+    private final MemoryBudget recordErrors = new MemoryBudget("record_errors", HeapShare.GROWN_BATCHES.bytes() / 8);
     private final TopicAndPartitionFinder partitions;
     private final BatchValidator validator;
     private final FlushQueue queue;
@@ -81,33 +81,54 @@ public final class BatchProduceService {
 
     /** Appends each batch to its partition. Returns the results in the order of the request. */
     public List<ResultOrError<BatchAppendResult>> produce(ProduceRequest request) {
-        return start(List.of(request), Optional.empty()).get();
+        return start(List.of(request), Optional.empty(), Supplier::get);
     }
 
     /**
      * Validates several requests that a client has sent without waiting for responses. Queues their batches, so that
-     * they keep their order. Starts no flush yet.
+     * they keep their order. Starts no flush yet, unless they lack memory.
      *
      * @param source identifies the client, for example by its connection
      * @return a supplier that appends the batches. Always call it.
      */
     public Supplier<List<ResultOrError<BatchAppendResult>>> beginAll(List<ProduceRequest> requests, Object source) {
-        return start(requests, Optional.of(source));
+        // The caller may begin more requests before it appends these. So they must hold no memory that others wait for.
+        return start(requests, Optional.of(source), append -> append);
     }
 
-    private Supplier<List<ResultOrError<BatchAppendResult>>> start(
-            List<ProduceRequest> requests, Optional<Object> source) {
+    /**
+     * Appends all {@linkplain RequestValidation parts} but the last one, which it only queues.
+     *
+     * @param finish gets a supplier that appends the last part, and returns all results. The memory is held until it ends.
+     */
+    private <T> T start(
+            List<ProduceRequest> requests,
+            Optional<Object> source,
+            Function<Supplier<List<ResultOrError<BatchAppendResult>>>, T> finish) {
         CompletableFuture<Void> answered = new CompletableFuture<>();
-        List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
-        requests.forEach(request -> validated.addAll(validate(request, answered)));
-        Supplier<List<ResultOrError<BatchAppendResult>>> append = begin(validated, source);
-        return () -> {
-            try {
-                return append.get();
-            } finally {
-                answered.complete(null);
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        List<ResultOrError<BatchAppendResult>> results = new ArrayList<>();
+        List<ResultOrError<PendingBatch>> part = new ArrayList<>();
+        try {
+            for (ProduceRequest request : requests) {
+                RequestValidation validation = newValidation(request, answered);
+                part.addAll(validation.nextPart(stored));
+                while (!validation.isComplete()) {
+                    results.addAll(begin(List.copyOf(part), source).get());
+                    part.clear();
+                    stored.complete(null);
+                    stored = new CompletableFuture<>();
+                    environment.sleeper().await(validation.awaitMemory(stored));
+                    part.addAll(validation.nextPart(stored));
+                }
             }
-        };
+            Supplier<List<ResultOrError<BatchAppendResult>>> last = begin(part, source);
+            return finish.apply(
+                    () -> Stream.concat(results.stream(), last.get().stream()).toList());
+        } finally {
+            stored.complete(null);
+            answered.complete(null);
+        }
     }
 
     /** Sets what creates the check for each batch of a topic that validates its values. */
@@ -139,25 +160,16 @@ public final class BatchProduceService {
     }
 
     /**
-     * Checks the batches without storing anything.
+     * Returns what checks the batches, without storing anything.
      *
      * @param answered completes when the results are no longer in memory
      */
-    List<ResultOrError<PendingBatch>> validate(ProduceRequest request, CompletableFuture<?> answered) {
-        Set<TopicPartition> seen = new HashSet<>();
-        List<ResultOrError<PendingBatch>> validated = new ArrayList<>();
-        for (PartitionBatch batch : request.batches()) {
-            if (seen.add(batch.partition())) {
-                validated.add(countGrowth(
-                        batch,
-                        PartitionErrorConverter.guard(batch.partition(), () -> validate(request, batch)),
-                        answered));
-            } else {
-                validated.add(ResultOrError.failure(
-                        KafkaError.INVALID_REQUEST, "A request can have only one batch for each partition."));
-            }
-        }
-        return validated;
+    RequestValidation newValidation(ProduceRequest request, CompletableFuture<?> answered) {
+        return new RequestValidation(
+                request.batches(),
+                batch -> countRecordErrors(
+                        PartitionErrorConverter.guard(batch.partition(), () -> validate(request, batch)), answered),
+                growth);
     }
 
     private ResultOrError<PendingBatch> validate(ProduceRequest request, PartitionBatch batch) {
@@ -171,32 +183,18 @@ public final class BatchProduceService {
                 .map(content -> accept(batch.partition(), found, content, client)));
     }
 
-    /** Counts what a checked batch needs beside the bytes that were sent. A request can have thousands of batches. */
-    private ResultOrError<PendingBatch> countGrowth(
-            PartitionBatch sent, ResultOrError<PendingBatch> checked, CompletableFuture<?> answered) {
+    /** Drops the list of invalid records if it finds no memory. A request can have thousands of such lists. */
+    private ResultOrError<PendingBatch> countRecordErrors(
+            ResultOrError<PendingBatch> checked, CompletableFuture<?> answered) {
         if (checked instanceof ResultOrError.Failure<PendingBatch> refused) {
             KafkaErrorDetails details = refused.details();
-            return tryToGrow((long) details.recordErrors().size() * RECORD_ERROR_BYTES, answered)
-                    ? checked
-                    : ResultOrError.failure(details.error(), details.message());
+            long bytes = (long) details.recordErrors().size() * RECORD_ERROR_BYTES;
+            if (bytes > 0 && !recordErrors.tryReserve(bytes)) {
+                return ResultOrError.failure(details.error(), details.message());
+            }
+            CompletableFuture<?> unused = answered.whenComplete((result, failure) -> recordErrors.release(bytes));
         }
-        return checked.then(
-                batch -> tryToGrow(batch.content().bytes().size() - sent.batch().size(), answered)
-                        ? checked
-                        : ResultOrError.failure(
-                                KafkaError.KAFKA_STORAGE_ERROR,
-                                "There is no memory now to convert the batch to the topic's compression.type. Send it again."));
-    }
-
-    private boolean tryToGrow(long bytes, CompletableFuture<?> until) {
-        if (bytes <= 0) {
-            return true;
-        }
-        boolean fits = growth.tryReserve(bytes);
-        if (fits) {
-            CompletableFuture<?> unused = until.whenComplete((result, failure) -> growth.release(bytes));
-        }
-        return fits;
+        return checked;
     }
 
     /** Returns the work of appending a batch that has passed all checks. */

@@ -76,7 +76,7 @@ public final class IntervalWriter {
     private record Received(
             Sender sender,
             FlushSchedule.Request scheduled,
-            Supplier<ProduceRequest> request,
+            RequestParts parts,
             CompletableFuture<List<ResultOrError<BatchAppendResult>>> answer) {}
 
     private static final class Connection {
@@ -127,11 +127,12 @@ public final class IntervalWriter {
     public CompletableFuture<List<ResultOrError<BatchAppendResult>>> produce(
             Sender sender, int sizeBytes, Supplier<ProduceRequest> request) {
         CompletableFuture<List<ResultOrError<BatchAppendResult>>> answer = new CompletableFuture<>();
+        RequestParts parts = new RequestParts(() -> append.newValidation(request.get(), answer));
         Connection connection;
         synchronized (this) {
             connection = busy.computeIfAbsent(
                     sender.connectionId(), id -> idle.getOrPut(id, () -> new Connection(timing.interval())));
-            Received received = new Received(sender, schedule.arrived(connection.pace, sender), request, answer);
+            Received received = new Received(sender, schedule.arrived(connection.pace, sender), parts, answer);
             connection.unread.add(received);
             connection.unreadBytes += sizeBytes;
             unanswered.add(received);
@@ -140,6 +141,11 @@ public final class IntervalWriter {
             }
             connection.hasReader = true;
         }
+        startReader(connection);
+        return answer;
+    }
+
+    private void startReader(Connection connection) {
         try {
             scheduler.execute(() -> read(connection));
         } catch (RejectedExecutionException | OutOfMemoryError e) {
@@ -147,7 +153,6 @@ public final class IntervalWriter {
                 lost.forEach(received -> fail(connection, received, e));
             }
         }
-        return answer;
     }
 
     /**
@@ -183,7 +188,12 @@ public final class IntervalWriter {
         List<Received> next = takeUnread(connection);
         while (!next.isEmpty()) {
             TransactionBinder binder = append.newTransactionBinder();
-            next.forEach(received -> enqueue(connection, received, binder));
+            for (int i = 0; i < next.size(); i++) {
+                if (!enqueue(connection, next.get(i), binder)) {
+                    awaitMemory(connection, next.subList(i, next.size()));
+                    return;
+                }
+            }
             next = takeUnread(connection);
             if (!next.isEmpty()) {
                 queue.startFlushIfDue();
@@ -201,26 +211,42 @@ public final class IntervalWriter {
         return taken;
     }
 
-    private void enqueue(Connection connection, Received received, TransactionBinder binder) {
+    /** Reads these requests again when the first one has memory. Until then, no other thread becomes the reader. */
+    private void awaitMemory(Connection connection, List<Received> rest) {
+        synchronized (this) {
+            connection.unread.addAll(0, rest);
+        }
+        CompletableFuture<?> unused = rest.get(0).parts().awaitMemory().thenRun(() -> startReader(connection));
+        queue.makeAllDueExcept(Set.of());
+        queue.flushIfDue();
+    }
+
+    /** Queues the next part of a request. Returns false if a further part must wait for memory. */
+    private boolean enqueue(Connection connection, Received received, TransactionBinder binder) {
+        RequestParts parts = received.parts();
         QueuedRequest request;
         boolean isUrgent;
         try {
-            request = new QueuedRequest(
-                    append.validate(received.request().get(), received.answer()), Optional.of(scheduler));
+            request = parts.next(scheduler);
             isUrgent = schedule.mayWait(received.scheduled())
-                    && (hasImmediateTopic(request) || !binder.bind(request.batches()));
+                    && (parts.hasSeveral() || hasImmediateTopic(request) || !binder.bind(request.batches()));
         } catch (RuntimeException | Error e) {
             fail(connection, received, e);
-            return;
+            return true;
         }
         synchronized (this) {
             queue.add(request, Optional.of(received.sender().connectionId()));
+            if (!parts.isComplete()) {
+                return false;
+            }
             schedule.queued(received.scheduled(), sizes(request), isUrgent);
             if (isUrgent && hasImmediateTopic(request)) {
                 schedule.count(received.scheduled(), EarlyFlushCause.IMMEDIATE);
+            } else if (isUrgent && parts.hasSeveral()) {
+                schedule.count(received.scheduled(), EarlyFlushCause.BULK);
             }
         }
-        CompletableFuture<?> unused = request.results().whenComplete((results, failure) -> {
+        CompletableFuture<?> unused = parts.results().whenComplete((results, failure) -> {
             if (failure == null) {
                 forget(connection, received);
                 received.answer().complete(results);
@@ -228,6 +254,7 @@ public final class IntervalWriter {
                 fail(connection, received, failure);
             }
         });
+        return true;
     }
 
     private static boolean hasImmediateTopic(QueuedRequest request) {
@@ -246,6 +273,7 @@ public final class IntervalWriter {
     }
 
     private void fail(Connection connection, Received received, Throwable failure) {
+        received.parts().abandon();
         forget(connection, received);
         received.answer().completeExceptionally(failure);
     }

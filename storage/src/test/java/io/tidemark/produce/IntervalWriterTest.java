@@ -11,11 +11,13 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.ExpandingBatches;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
@@ -24,6 +26,7 @@ import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
@@ -103,6 +106,32 @@ final class IntervalWriterTest {
         assertThat(server.headUpdates()).isEqualTo(1 + 2);
         assertThat(server.values(1))
                 .isEqualTo(IntStream.range(0, 200).mapToObj(i -> "v" + i + ".0").toList());
+    }
+
+    @Test
+    void batchesThatGrowBeyondTheirMemoryWaitAndKeepTheirOrder() throws InterruptedException {
+        value(server.tidemark
+                .topics()
+                .alterConfigs(
+                        TopicEnvironment.partition(0).topic(),
+                        List.of(TopicConfigChange.set("compression.type", "uncompressed"))));
+        Bytes growing = ExpandingBatches.withValue(1_000_000);
+        long requests = HeapShare.GROWN_BATCHES.bytes() / 2_000_000 + 3;
+        List<CompletableFuture<List<ResultOrError<BatchAppendResult>>>> answers = new ArrayList<>();
+
+        server.run(() -> {
+            for (int i = 0; i < requests; i++) {
+                answers.add(server.send("a", toPartitions(growing, 1, 2)));
+                answers.add(server.send("a", toPartitions(plain("small", 1), 1, 2)));
+            }
+            value(server.await(server.send("b", 0, growing)));
+        });
+
+        for (int i = 0; i < answers.size(); i++) {
+            assertThat(answers.get(i).getNow(List.of()))
+                    .extracting(result -> value(result).baseOffset())
+                    .containsExactly((long) i, (long) i);
+        }
     }
 
     @Test

@@ -262,9 +262,9 @@ final class ExpandingInputsIT {
         assertThat(together(2, produce("t", IntStream.of(0), batch), produce("t", IntStream.of(1), batch)))
                 .allSatisfy(response -> assertThat(response.errorCounts()).containsOnlyKeys(Errors.MESSAGE_TOO_LARGE));
         assertThat(connect()
-                        .call(produce("t", IntStream.range(0, 1_000), ExpandingBatches.withValue(1_000_000)))
+                        .call(produce("t", IntStream.range(0, 300), ExpandingBatches.withValue(1_000_000)))
                         .errorCounts())
-                .containsOnlyKeys(Errors.NONE, Errors.KAFKA_STORAGE_ERROR);
+                .containsOnlyKeys(Errors.NONE);
     }
 
     /** Sends the requests in turn on this many connections, before it reads any response. */
