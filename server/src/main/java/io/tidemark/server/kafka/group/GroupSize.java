@@ -81,8 +81,23 @@ final class GroupSize {
         isCounted = false;
     }
 
-    /** Finds how many partitions the coordinator would assign with these topics. */
-    void countSubscriptions(PartitionCounts topics) {
+    /** Returns the patterns of this group and of a new part, unless it is known which of these topics they match. */
+    Set<String> unmatchedPatterns(GroupPart wanted, PartitionCounts topics) {
+        Set<String> patterns = new HashSet<>(Set.of(wanted.pattern()));
+        parts.values().forEach(part -> patterns.add(part.pattern()));
+        patterns.remove("");
+        if (topicsVersion == topics.version()) {
+            patterns.removeAll(topicsOfPatterns.keySet());
+        }
+        return patterns;
+    }
+
+    /**
+     * Finds how many partitions the coordinator would assign with these topics.
+     *
+     * @param newMatches the topics of each of the {@link #unmatchedPatterns}
+     */
+    void countSubscriptions(PartitionCounts topics, Map<String, List<String>> newMatches) {
         if (isCounted(topics)) {
             return;
         }
@@ -97,9 +112,9 @@ final class GroupSize {
             }
         }
         patterns.remove("");
-        topicsOfPatterns.keySet().retainAll(topicsVersion == topics.version() ? patterns : Set.of());
-        for (String pattern : patterns) {
-            List<String> matches = topicsOfPatterns.computeIfAbsent(pattern, topics::matching);
+        topicsOfPatterns.putAll(newMatches);
+        topicsOfPatterns.keySet().retainAll(patterns);
+        for (List<String> matches : topicsOfPatterns.values()) {
             names.addAll(matches);
             sum += (long) matches.size() * GroupPart.TOPIC_BYTES;
         }

@@ -35,6 +35,10 @@ final class MemberMemory {
 
     private final MemoryBudget budget;
     private final Map<String, GroupSize> groups = new HashMap<>();
+
+    /** Lets one pattern at a time be compiled and matched, which limits their memory. */
+    private final Object matching = new Object();
+
     private boolean hasWarned;
 
     /** The key for a member of a classic group. The coordinator keeps it from its join on, long before it stores it. */
@@ -69,7 +73,31 @@ final class MemberMemory {
      * @param replaced the key of the part that the request replaces, if the group has it
      * @throws GroupMaxSizeReachedException if the memory is not free
      */
-    synchronized Admission admit(String groupId, Object replaced, GroupPart wanted, PartitionCounts topics) {
+    Admission admit(String groupId, Object replaced, GroupPart wanted, PartitionCounts topics) {
+        Map<String, List<String>> matches = new HashMap<>();
+        while (true) {
+            Set<String> patterns;
+            synchronized (this) {
+                patterns = find(groupId).orElseGet(GroupSize::new).unmatchedPatterns(wanted, topics);
+                patterns.removeAll(matches.keySet());
+                if (patterns.isEmpty()) {
+                    return admit(groupId, replaced, wanted, topics, matches);
+                }
+            }
+            // A pattern can need seconds for all topics. The coordinator's thread and other groups must not wait for
+            // it.
+            synchronized (matching) {
+                patterns.forEach(pattern -> matches.put(pattern, topics.matching(pattern)));
+            }
+        }
+    }
+
+    private Admission admit(
+            String groupId,
+            Object replaced,
+            GroupPart wanted,
+            PartitionCounts topics,
+            Map<String, List<String>> matches) {
         Admission admission = new Admission(groupId);
         GroupSize group = groups.computeIfAbsent(groupId, id -> new GroupSize());
         boolean hasMembers =
@@ -77,7 +105,7 @@ final class MemberMemory {
         long before = group.sizeBytes();
         long subscribedBefore = group.subscribedBytes();
         group.put(admission, wanted.withBytes(Math.max(0, wanted.bytes() - group.bytesOf(replaced))));
-        group.countSubscriptions(topics);
+        group.countSubscriptions(topics, matches);
         long growth = group.sizeBytes() - before;
         budget.add(growth);
         if (growth > 0 && budget.usedBytes() > budget.limitBytes() - (hasMembers ? 0 : budget.limitBytes() / 8)) {
