@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
@@ -34,8 +36,13 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
@@ -63,6 +70,7 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -436,6 +444,60 @@ final class BadInputIT {
         try (RawClient client = client()) {
             assertThat(client.call(RawClient.request(join)).errorCounts())
                     .containsOnlyKeys(Errors.STREAMS_INVALID_TOPOLOGY);
+        }
+    }
+
+    @Test
+    void streamsTopologyWithANegativeEpochIsInvalid() throws IOException {
+        StreamsGroupHeartbeatRequestData join = new StreamsGroupHeartbeatRequestData()
+                .setGroupId("negative")
+                .setMemberId("m")
+                .setRebalanceTimeoutMs(60_000)
+                .setActiveTasks(List.of())
+                .setStandbyTasks(List.of())
+                .setWarmupTasks(List.of())
+                .setTopology(new Topology().setEpoch(-1));
+        try (RawClient client = client()) {
+            assertThat(errorsWhenLoaded(client, "negative", join)).containsOnly(Errors.STREAMS_INVALID_TOPOLOGY);
+        }
+    }
+
+    @Test
+    void memberThatRepeatsItsProtocolJoins() throws IOException {
+        JoinGroupRequestData join = new JoinGroupRequestData()
+                .setGroupId("repeating")
+                .setGroupInstanceId("static")
+                .setSessionTimeoutMs(60_000)
+                .setRebalanceTimeoutMs(100)
+                .setProtocolType("any");
+        join.protocols().add(new JoinGroupRequestProtocol().setName("range"));
+        join.protocols().add(new JoinGroupRequestProtocol().setName("range"));
+        try (RawClient client = client()) {
+            assertThat(errorsWhenLoaded(client, "repeating", join)).isEmpty();
+        }
+    }
+
+    /** With this group and topic, 1,000 offsets and 589 bytes of metadata fill a batch to its last byte. */
+    @ParameterizedTest
+    @CsvSource({"589,", "590,INVALID_COMMIT_OFFSET_SIZE"})
+    void commitIsRefusedOnlyIfItsOffsetsExceedOneBatch(int metadataBytes, @Nullable Errors expected) throws Exception {
+        String group = "g".repeat(978);
+        String topic = "wide-" + metadataBytes;
+        List<OffsetCommitRequestPartition> partitions =
+                Stream.generate(OffsetCommitRequestPartition::new).limit(1_000).toList();
+        partitions.get(0).setCommittedMetadata("m".repeat(metadataBytes));
+        try (Admin admin = server.admin();
+                RawClient client = client()) {
+            Uuid id = admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1)))
+                    .topicId(topic)
+                    .get();
+            OffsetCommitRequestData commit = new OffsetCommitRequestData()
+                    .setGroupId(group)
+                    .setTopics(List.of(
+                            new OffsetCommitRequestTopic().setTopicId(id).setPartitions(partitions)));
+
+            assertThat(errorsWhenLoaded(client, group, commit))
+                    .containsExactlyElementsOf(Stream.ofNullable(expected).toList());
         }
     }
 

@@ -46,8 +46,7 @@ final class ChangedInputIT {
                 ChangedKafkaRequests kafka = new ChangedKafkaRequests(server, new Mutator(1), findings)) {
             kafka.sendLongLists();
 
-            // As in Kafka, offsets that do not fit into one batch get UNKNOWN_SERVER_ERROR.
-            assertThat(findings.all()).allMatch(finding -> finding.contains("larger than the maximum batch size"));
+            assertThat(findings.all()).isEmpty();
             assertReachesTheHandlers(findings.takeOutcomes());
         }
     }

@@ -38,6 +38,8 @@ final class CoordinatorLogWriter implements PartitionWriter {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLogWriter.class);
     private static final LogConfig CONFIG = new LogConfig(Map.of());
 
+    static final int MAX_BATCH_BYTES = CONFIG.maxMessageSize();
+
     /** A batch of tombstones ends when its keys have about this many characters. It then fits the topic's size limit. */
     private static final int TOMBSTONE_BATCH_CHARS = 200_000;
 

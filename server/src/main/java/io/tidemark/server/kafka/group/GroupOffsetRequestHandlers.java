@@ -69,6 +69,7 @@ final class GroupOffsetRequestHandlers {
                 OffsetCommitResponse.newBuilder(OffsetCommitResponse.useTopicIds(request.version()));
         String group = request.data().groupId();
         OffsetMemory memory = groups.state(coordinator, group).offsetMemory();
+        OffsetCommitSize size = new OffsetCommitSize(group);
         List<OffsetCommitRequestTopic> existing = new ArrayList<>();
         for (OffsetCommitRequestTopic asked : request.data().topics()) {
             List<Integer> partitions = asked.partitions().stream()
@@ -97,6 +98,7 @@ final class GroupOffsetRequestHandlers {
                 } else if (!memory.hasRoomFor(group, valid.name(), index, partition.committedMetadata())) {
                     response.addPartition(valid.topicId(), valid.name(), index, Errors.INVALID_COMMIT_OFFSET_SIZE);
                 } else {
+                    size.add(valid.name(), partition.committedMetadata());
                     valid.partitions().add(partition.duplicate());
                 }
             }

@@ -8,10 +8,13 @@ import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import io.tidemark.server.kafka.network.RetriedErrors;
 import io.tidemark.server.runtime.ServerEnvironment;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -109,7 +112,10 @@ public final class GroupRequestForwarder {
                                 source.context().clientId(),
                                 () -> coordinator
                                         .service()
-                                        .joinGroup(source.context(), request.data(), BufferSupplier.NO_CACHING))
+                                        .joinGroup(
+                                                source.context(),
+                                                withDistinctProtocols(request.data()),
+                                                BufferSupplier.NO_CACHING))
                         .thenApply(data -> new JoinGroupResponse(data, request.version())));
         add(ApiKeys.SYNC_GROUP, SyncGroupRequest.class, (coordinator, request, source) -> {
             if (!request.areMandatoryProtocolTypeAndNamePresent()) {
@@ -158,6 +164,13 @@ public final class GroupRequestForwarder {
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 StreamsGroupHeartbeatRequest.class,
                 new StreamsGroupHeartbeatApi(topics, admission, workers)::answer);
+    }
+
+    /** Kafka's coordinator counts a repeated protocol as that of another member. The group could then never choose one. */
+    private static JoinGroupRequestData withDistinctProtocols(JoinGroupRequestData request) {
+        Set<String> names = new HashSet<>();
+        request.protocols().removeIf(protocol -> !names.add(protocol.name()));
+        return request;
     }
 
     private void addAdministration() {

@@ -23,6 +23,7 @@ import org.apache.kafka.common.errors.StreamsInvalidTopologyException;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
@@ -47,7 +48,7 @@ final class StreamsGroupHeartbeatApi {
     CompletableFuture<AbstractResponse> answer(
             RunningCoordinator coordinator, StreamsGroupHeartbeatRequest request, ClientRequestContext source) {
         if (request.data().topology() != null) {
-            requireDistinctIds(request.data().topology().subtopologies());
+            requireValid(request.data().topology());
             List<String> used = request.data().topology().subtopologies().stream()
                     .flatMap(StreamsGroupHeartbeatApi::topicNames)
                     .distinct()
@@ -79,8 +80,12 @@ final class StreamsGroupHeartbeatApi {
                         workers);
     }
 
-    /** Kafka's coordinator takes a repeated id for a failure of its own. */
-    private static void requireDistinctIds(List<Subtopology> subtopologies) {
+    /** Kafka's coordinator takes these mistakes for failures of its own. */
+    private static void requireValid(Topology topology) {
+        if (topology.epoch() < 0) {
+            throw new StreamsInvalidTopologyException("The epoch of a topology must not be negative.");
+        }
+        List<Subtopology> subtopologies = topology.subtopologies();
         if (subtopologies.stream().map(Subtopology::subtopologyId).distinct().count() < subtopologies.size()) {
             throw new StreamsInvalidTopologyException("Each subtopology needs an id of its own.");
         }

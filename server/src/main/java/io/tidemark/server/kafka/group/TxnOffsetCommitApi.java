@@ -103,6 +103,7 @@ final class TxnOffsetCommitApi {
             Map<String, Uuid> topicIds) {
         String group = request.data().groupId();
         OffsetMemory memory = groups.state(coordinator, group).offsetMemory();
+        OffsetCommitSize size = new OffsetCommitSize(group);
         boolean hasRoom = memory.hasRoomForPending();
         List<TxnOffsetCommitRequestTopic> accepted = new ArrayList<>();
         for (TxnOffsetCommitRequestTopic asked : request.data().topics()) {
@@ -126,6 +127,7 @@ final class TxnOffsetCommitApi {
                 } else if (!hasRoom || !memory.hasRoomFor(group, asked.name(), index, partition.committedMetadata())) {
                     response.addPartition(asked.name(), index, Errors.INVALID_COMMIT_OFFSET_SIZE);
                 } else {
+                    size.add(valid.name(), partition.committedMetadata());
                     valid.partitions().add(partition.duplicate());
                 }
             }
