@@ -18,7 +18,7 @@ from moto.awslambda.models import LambdaBackend
 from moto.core.serialize import JSONSerializer
 from moto.dynamodb import comparisons
 from moto.dynamodb.exceptions import InvalidUpdateExpressionInvalidDocumentPath, ItemSizeTooLarge
-from moto.dynamodb.models import dynamo_type
+from moto.dynamodb.models import DynamoDBBackend, dynamo_type
 from moto.dynamodb.models.table import Table
 from moto.ecs import models as ecs
 from moto.glue.exceptions import GlueClientError
@@ -78,6 +78,19 @@ def compare_values_of_different_types_as_unequal():
             return False
 
     comparisons.OpLessThanOrEqual.expr = expr
+
+
+def report_no_capacity_for_tables_on_demand() -> None:
+    update = DynamoDBBackend.update_table
+
+    def update_table(backend: DynamoDBBackend, *arguments: object, **named: object) -> Table:
+        # moto keeps the units of an earlier fixed capacity. Terraform then refuses each later plan.
+        table = update(backend, *arguments, **named)
+        if named.get("billing_mode") == "PAY_PER_REQUEST":
+            table.throughput.update(ReadCapacityUnits=0, WriteCapacityUnits=0)
+        return table
+
+    DynamoDBBackend.update_table = update_table
 
 
 def ignore_statements_with_conditions():
@@ -219,6 +232,7 @@ def main():
     limit_items_to_400_kib()
     reject_paths_into_values_that_are_not_maps()
     compare_values_of_different_types_as_unequal()
+    report_no_capacity_for_tables_on_demand()
     ignore_statements_with_conditions()
     deny_overwriting_as_the_bucket_policy_does()
     delete_single_versions_while_versioning_is_suspended()
