@@ -12,7 +12,7 @@
 # Streams (default 1 to 5):
 #   1, 2, 3, 4, 5, 6-fifth (a fifth of workload 6), 6-fifth-crowded (with 20 producers), rdkafka-2, rdkafka-3,
 #   rdkafka-idempotent-2, rdkafka-idempotent-3, rdkafka-lanes-3, rdkafka-wide-100, rdkafka-wide (200 partitions),
-#   rdkafka-wide-400, rdkafka-wide-lanes
+#   rdkafka-wide-400, rdkafka-wide-lanes, 2-one-in-flight (as Kafka Connect sends)
 # Irregular traffic ("irregular" names all):
 #   timer, bursts, short (connections of ten seconds)
 # Clients that wait ("all-waiting" names all, "waiting" one of each kind). They fail below half their rate at interval 0:

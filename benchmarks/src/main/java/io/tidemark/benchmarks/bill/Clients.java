@@ -218,6 +218,9 @@ final class Clients {
             config.put("compression.type", backlog.codec());
             config.put("max.in.flight.requests.per.connection", backlog.requestsInFlight());
         }
+        if (workload.has(Arrivals.ONE_IN_FLIGHT)) {
+            config.put("max.in.flight.requests.per.connection", 1);
+        }
         if (!setup.wantsAnswers()) {
             config.put("acks", "0");
         }

@@ -77,6 +77,8 @@ record Workload(
         TRANSACTIONS,
         /** The same as {@link #STEADY}, but each producer is replaced after ten seconds. */
         SHORT_CONNECTIONS,
+        /** The same as {@link #STEADY}, with one request in flight, like the producers of Kafka Connect. */
+        ONE_IN_FLIGHT,
         /** All records of a second at once. */
         TIMER,
         /** Bursts of one second, with pauses of three seconds. Their lengths are random. */
@@ -110,6 +112,7 @@ record Workload(
 
     private static List<Workload> streams() {
         Paced second = new Paced(Arrivals.STEADY, 10, 1_000, 1_000);
+        Paced oneInFlight = new Paced(Arrivals.ONE_IN_FLIGHT, 10, 1_000, 1_000);
         Paced third = new Paced(Arrivals.STEADY, 10, 5_000, 1_000);
         Paced transactions = new Paced(Arrivals.TRANSACTIONS, 10, 1_000, 1_000);
         Paced sixth = new Paced(Arrivals.STEADY, 10, 20_000, 1_000);
@@ -120,6 +123,7 @@ record Workload(
         return List.of(
                 new Workload("1", Library.JAVA, new Paced(Arrivals.STEADY, 1, 11, 500), 6, ONE_GROUP, LONG, 1),
                 new Workload("2", Library.JAVA, second, 24, ONE_GROUP, USUAL, 2),
+                new Workload("2-one-in-flight", Library.JAVA, oneInFlight, 24, ONE_GROUP, USUAL, 4),
                 new Workload("3", Library.JAVA, third, 100, THREE_GROUPS, USUAL, 4),
                 new Workload("4", Library.JAVA, transactions, 24, ONE_GROUP, USUAL, 4),
                 new Workload("5", Library.JAVA, none, 200, new Readers(10, 1), LONG, 1),
