@@ -95,14 +95,11 @@ final class MoveFromKafkaGuideIT {
 
             move(tidemark, kafka, settings(2, kafka, tidemark));
 
-            assertThat(ask(
-                                    kafka,
-                                    admin -> admin.describeConfigs(List.of(topic))
-                                            .values()
-                                            .get(topic))
-                            .get("retention.ms")
-                            .value())
-                    .isEqualTo("-1");
+            var configs =
+                    ask(kafka, admin -> admin.describeConfigs(List.of(topic)).all());
+            assertThat(configs.values())
+                    .extracting(config -> config.get("retention.ms").value())
+                    .containsExactly("-1");
         }
     }
 
