@@ -76,3 +76,36 @@ resource "aws_cloudwatch_metric_alarm" "throttled_appends" {
   ok_actions          = var.alarm_topic_arns
   tags                = local.tags
 }
+
+# From 30 days before the end of its certificate, a server logs this line once an hour.
+resource "aws_cloudwatch_log_metric_filter" "server_certificate" {
+  count = local.with_server_alarm ? 1 : 0
+
+  name           = "${local.server_name}-certificate"
+  log_group_name = aws_cloudwatch_log_group.server[0].name
+  pattern        = "{ $.message = \"renew the certificate*\" }"
+
+  metric_transformation {
+    namespace = local.healthy_metric.namespace
+    name      = "${local.server_name}-certificate"
+    value     = "1"
+  }
+}
+
+resource "aws_cloudwatch_metric_alarm" "certificate_expires" {
+  count = local.with_server_alarm ? 1 : 0
+
+  alarm_name          = "${var.name}-certificate-expires"
+  alarm_description   = "The servers' certificate expires within 30 days: the log group ${local.server_log_group} has the time"
+  namespace           = local.healthy_metric.namespace
+  metric_name         = aws_cloudwatch_log_metric_filter.server_certificate[0].metric_transformation[0].name
+  statistic           = "Sum"
+  period              = 7200
+  evaluation_periods  = 1
+  threshold           = 1
+  comparison_operator = "GreaterThanOrEqualToThreshold"
+  treat_missing_data  = "notBreaching"
+  alarm_actions       = var.alarm_topic_arns
+  ok_actions          = var.alarm_topic_arns
+  tags                = local.tags
+}

@@ -102,6 +102,16 @@ run "defaults" {
 
   assert {
     condition = (
+      aws_cloudwatch_metric_alarm.certificate_expires[0].treat_missing_data == "notBreaching"
+      && aws_cloudwatch_metric_alarm.certificate_expires[0].period > 3600
+      && aws_cloudwatch_metric_alarm.certificate_expires[0].metric_name
+      == aws_cloudwatch_log_metric_filter.server_certificate[0].metric_transformation[0].name
+    )
+    error_message = "The alarm for the certificate must count the server's warnings, and stay on between two of them."
+  }
+
+  assert {
+    condition = (
       output.server_url == "https://kafka.tidemark.internal:8080"
       && alltrue([for text in output.server_client_settings : startswith(text, "bootstrap.servers=kafka.tidemark.internal:9092\n")])
     )

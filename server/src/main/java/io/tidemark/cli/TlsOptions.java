@@ -32,7 +32,7 @@ final class TlsOptions {
                     + " makes the user admin")
     Optional<Path> certificate = Optional.empty();
 
-    @Option(names = "--tls-key", paramLabel = "FILE", description = "the certificate's key in PEM format (PKCS#8)")
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "the certificate's key in PEM format")
     Optional<Path> key = Optional.empty();
 
     @Option(

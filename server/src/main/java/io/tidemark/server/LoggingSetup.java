@@ -1,4 +1,5 @@
 package io.tidemark.server;
+import io.tidemark.server.runtime.HealthLog;
 
 import io.tidemark.api.invocation.JsonLogLine;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
@@ -19,7 +20,7 @@ public final class LoggingSetup {
     /** Strong reference to the logger. If the logger were garbage-collected, its log level would be lost. */
     private static final Logger OURS = Logger.getLogger("io.tidemark");
 
-    private static final Logger HEALTH = Logger.getLogger(ClusterMembership.HEALTH_LOGGER);
+    private static final Logger HEALTH = Logger.getLogger(HealthLog.NAME);
 
     private LoggingSetup() {}
 

@@ -1,4 +1,7 @@
 package io.tidemark.api.http;
+import java.util.function.UnaryOperator;
+import java.util.Objects;
+import java.util.function.Predicate;
 
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
@@ -45,7 +48,13 @@ public final class HttpApi {
         return this;
     }
 
-    /**
+    /** Replaces the handler of each route that passes the test. The routes must have their handlers already. */
+public void decorate(Predicate<Route> test, UnaryOperator<RouteHandler> decorator) {
+RouteTable.ALL.stream().filter(test).map(Route::operationId).distinct()
+.forEach(id -> handlers.put(id, decorator.apply(Objects.requireNonNull(handlers.get(id), id))));
+}
+
+/**
      * Answers a request. Every failure becomes an error reply.
      *
      * @param body gives the body as the client has sent it. It may throw {@link HttpErrorException}.

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,6 +49,14 @@ public record Certificate(List<X509Certificate> chain, PrivateKey key) {
 
     public Instant expiry() {
         return chain.get(0).getNotAfter().toInstant();
+    }
+
+    /** Returns the earliest expiry in the chain. An issuer's certificate can expire before the server's own. */
+    Instant chainExpiry() {
+        return chain.stream()
+                .map(each -> each.getNotAfter().toInstant())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     /** Returns the host names and addresses that the certificate is for. */

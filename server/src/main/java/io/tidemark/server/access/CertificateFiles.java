@@ -1,5 +1,8 @@
 package io.tidemark.server.access;
 
+import io.tidemark.server.runtime.HealthLog;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -9,7 +12,10 @@ import org.slf4j.LoggerFactory;
 
 /** The server's certificate, which follows its files. While the files cannot be used, the last good one stays. */
 public final class CertificateFiles {
+    private static final Duration WARN_BEFORE = Duration.ofDays(30);
+    private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
+    private static final Logger HEALTH = LoggerFactory.getLogger(HealthLog.NAME);
 
     private final CertificateReader reader;
     private final InstantSource clock;
@@ -17,6 +23,7 @@ public final class CertificateFiles {
     private final List<String> neededHosts = new CopyOnWriteArrayList<>();
     private volatile Certificate current;
     private String lastProblem = "";
+    private Instant nextWarning = Instant.MIN;
 
     CertificateFiles(CertificateReader reader, InstantSource clock) throws SecurityOptionException {
         this.reader = reader;
@@ -26,6 +33,11 @@ public final class CertificateFiles {
 
     public Certificate current() {
         return current;
+    }
+
+    /** Returns whether clients refuse the current certificate because of its age. */
+    public boolean hasExpired() {
+        return clock.instant().isAfter(current.expiry());
     }
 
     /** Adds a listener for each later certificate. It is called on a background thread. */
@@ -38,8 +50,23 @@ public final class CertificateFiles {
         neededHosts.add(host);
     }
 
-    /** Reads the files again. Never throws. */
+    /** Reads the files again, and warns once an hour if the certificate expires soon. Never throws. */
     synchronized void refresh() {
+        reload();
+        Instant now = clock.instant();
+        Instant end = current.chainExpiry();
+        if (now.isBefore(nextWarning) || now.isBefore(end.minus(WARN_BEFORE))) {
+            return;
+        }
+        nextWarning = now.plus(WARNING_INTERVAL);
+        // An alarm of the Terraform module counts the messages with this beginning.
+        HEALTH.warn(
+                "renew the certificate: {} valid until {}, and after that clients cannot connect",
+                end.equals(current.expiry()) ? "it is" : "that of an issuer in its file is",
+                end);
+    }
+
+    private void reload() {
         try {
             Certificate next = reader.read(clock.instant());
             if (!next.chain().equals(current.chain())) {

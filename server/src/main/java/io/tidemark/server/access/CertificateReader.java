@@ -1,5 +1,6 @@
 package io.tidemark.server.access;
 
+import io.vertx.core.net.impl.pkcs1.PrivateKeyParser;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -12,11 +13,14 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
+import java.security.spec.KeySpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Reads the files of {@code --tls-cert} and {@code --tls-key}, and says what to do if they cannot be used. */
 record CertificateReader(Path certificateFile, Path keyFile) {
@@ -101,18 +105,12 @@ record CertificateReader(Path certificateFile, Path keyFile) {
 
     private PrivateKey key(String text, X509Certificate own) throws SecurityOptionException {
         if (text.contains("BEGIN ENCRYPTED PRIVATE KEY") || text.contains("Proc-Type: 4,ENCRYPTED")) {
-            throw wrongKey("is encrypted. " + howToConvert());
-        }
-        if (text.contains("BEGIN RSA PRIVATE KEY") || text.contains("BEGIN EC PRIVATE KEY")) {
-            throw wrongKey("is not in PKCS#8 format. " + howToConvert());
+            throw wrongKey(
+                    "is encrypted. Convert it with `openssl pkcs8 -topk8 -nocrypt -in " + keyFile + " -out NEW_FILE`");
         }
         String algorithm = own.getPublicKey().getAlgorithm();
         try {
-            List<byte[]> keys = Pem.blocks(text, "PRIVATE KEY");
-            if (keys.isEmpty()) {
-                throw wrongKey("has no complete key in PEM format, from -----BEGIN PRIVATE KEY----- to its end");
-            }
-            PrivateKey key = KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(keys.get(0)));
+            PrivateKey key = KeyFactory.getInstance(algorithm).generatePrivate(keySpec(text));
             // Kafka's classes accept a wrong pair, and then each handshake fails.
             Signature signature = Signature.getInstance(SIGNATURES.get(algorithm));
             signature.initSign(key);
@@ -121,15 +119,24 @@ record CertificateReader(Path certificateFile, Path keyFile) {
             if (signature.verify(signed)) {
                 return key;
             }
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+        } catch (GeneralSecurityException | RuntimeException e) {
             // The key is damaged, or has another type or size. The exception below tells the user.
         }
         throw wrongKey("is not the key of the first certificate in " + certificateFile
                 + ". Use the key that the certificate was made for, and put the server's own certificate first");
     }
 
-    private String howToConvert() {
-        return "Convert it with `openssl pkcs8 -topk8 -nocrypt -in " + keyFile + " -out NEW_FILE`";
+    /** Reads a key in PKCS#8, PKCS#1 or SEC1. Java itself knows only the first. */
+    private KeySpec keySpec(String text) throws SecurityOptionException {
+        return firstKey(text, "PRIVATE KEY", PKCS8EncodedKeySpec::new)
+                .or(() -> firstKey(text, "RSA PRIVATE KEY", PrivateKeyParser::getRSAKeySpec))
+                .or(() -> firstKey(text, "EC PRIVATE KEY", PrivateKeyParser::getECKeySpec))
+                .orElseThrow(() ->
+                        wrongKey("has no complete key in PEM format, from -----BEGIN PRIVATE KEY----- to its end"));
+    }
+
+    private static Optional<KeySpec> firstKey(String text, String label, Function<byte[], KeySpec> parser) {
+        return Pem.blocks(text, label).stream().findFirst().map(parser);
     }
 
     private SecurityOptionException wrongCertificate(String problem) {

@@ -72,6 +72,7 @@ public final class HttpListener {
         this.access = access;
         this.requests = requests;
         this.certificate = security.map(Security::certificate);
+        certificate.ifPresent(requests::checkHealthOf);
         ServerEnvironment environment = requests.environment();
         this.tls = certificate.map(files -> new HttpTls(files, environment.threads("http-handshake")));
         this.logins = security.map(users -> new HttpLogins(users, environment.threads("http-login")));

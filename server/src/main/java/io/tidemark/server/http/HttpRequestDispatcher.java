@@ -1,4 +1,6 @@
 package io.tidemark.server.http;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.server.access.CertificateFiles;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.api.ApiFactory;
@@ -80,7 +82,13 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         api.add(handlers);
     }
 
-    ApiReply answer(RequestHead head, Bytes body, Caller caller) {
+    /** Lets {@code /healthz} fail while the certificate has expired. Most health checks do not look at it themselves. */
+void checkHealthOf(CertificateFiles certificate) {
+api.decorate(route -> route.operationId().equals("getHealth"), healthy -> request -> certificate.hasExpired()
+ ? HttpError.unavailable("The server's certificate has expired. Renew it.").toReply() : healthy.answer(request));
+}
+
+ApiReply answer(RequestHead head, Bytes body, Caller caller) {
         CallContext call = new CallContext(head.id(), caller, TIME_LIMIT);
         return invocations.run("http", call, invocation -> api.answer(head, () -> body, invocation));
     }

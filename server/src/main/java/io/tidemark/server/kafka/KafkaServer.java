@@ -1,4 +1,5 @@
 package io.tidemark.server.kafka;
+import io.tidemark.server.runtime.HealthLog;
 
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
 /** Server for Kafka clients. Serves the log of a {@link Tidemark} object. */
 public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaServer.class);
-    private static final Logger HEALTH = LoggerFactory.getLogger(ClusterMembership.HEALTH_LOGGER);
+    private static final Logger HEALTH = LoggerFactory.getLogger(HealthLog.NAME);
 
     private static final int BROKER_ID = 1;
 
@@ -178,6 +179,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         ClusterMembership servers =
                 servers((InetSocketAddress) socket.getLocalAddress(), tidemark, clusterId, settings, tls, environment);
         tls.ifPresent(port -> port.trust().trust(servers::identities));
+security.ifPresent(secure -> servers.reportHealthOnlyIf(() -> !secure.certificate().hasExpired()));
         KafkaServer server = new KafkaServer(
                 socket, tidemark, servers, settings, limits, tls, security.map(Security::rules), environment);
         // Clients come as soon as the server is listed, so all slow work is done before.

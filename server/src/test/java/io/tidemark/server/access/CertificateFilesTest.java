@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.server.LoggedLines;
+import io.tidemark.server.runtime.HealthLog;
+import io.tidemark.simulation.ManualClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +19,11 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Isolated // captures the log
 final class CertificateFilesTest {
     @TempDir
     static Path directory;
@@ -47,6 +52,7 @@ final class CertificateFilesTest {
         write("both.pem", text("server.key") + text("server.pem"));
         write("windows.pem", "\uFEFF" + text("both.pem").replace("\n", "\r\n"));
         write("one-line.pem", text("both.pem").replace("\n", " "));
+        write("damaged.key", text("old.key").replace("EC PRIVATE", "RSA PRIVATE"));
         write("cut.pem", text("server.pem").substring(0, 200));
         Files.writeString(directory.resolve("utf16.pem"), "\uFEFF" + text("both.pem"), UTF_16LE);
     }
@@ -78,7 +84,9 @@ final class CertificateFilesTest {
         "small.pem, small.key, at least 2048 bits",
         "client.pem, rsa.key, serverAuth",
         "server.pem, server.pem, no complete key",
-        "server.pem, old.key, is not in PKCS#8 format. Convert it with `openssl pkcs8",
+        "other.pem, old.key, is not the key of the first certificate",
+        "rsa.pem, old.key, is not the key of the first certificate",
+        "rsa.pem, damaged.key, is not the key of the first certificate",
         "server.pem, locked.key, is encrypted. Convert it with `openssl pkcs8",
         "server.pem, other.key, is not the key of the first certificate",
         "server.pem, rsa.key, is not the key of the first certificate",
@@ -95,7 +103,7 @@ final class CertificateFilesTest {
     void certificateOutsideItsTimeIsRefused() {
         CertificateReader reader = reader("chain.pem", "server.key");
 
-        assertThatThrownBy(() -> reader.read(Instant.now().plus(Duration.ofDays(31))))
+        assertThatThrownBy(() -> reader.read(Instant.now().plus(Duration.ofDays(91))))
                 .hasMessageContaining("Renew it");
         assertThatThrownBy(() -> reader.read(Instant.EPOCH)).hasMessageContaining("clock");
     }
@@ -148,6 +156,49 @@ final class CertificateFilesTest {
         authority.issue("renewed", "DNS:broker");
         files.refresh();
         assertThat(files.current().names()).containsExactly("broker");
+    }
+
+    @Test
+    void warningsBeginThirtyDaysBeforeTheEndAndComeOnceAnHour() throws Exception {
+        ManualClock clock = ManualClock.atSystemTime();
+        CertificateFiles files = new CertificateFiles(reader("chain.pem", "server.key"), clock);
+        Instant end = files.current().expiry();
+        List<Integer> minutes = new ArrayList<>();
+
+        try (LoggedLines log = new LoggedLines(HealthLog.NAME)) {
+            for (int minute = -60; minute < 150; minute += 30) {
+                clock.setMillis(
+                        end.minus(Duration.ofDays(30).minusMinutes(minute)).toEpochMilli());
+                files.refresh();
+                for (String line : log.take()) {
+                    assertThat(line).startsWith("renew the certificate: it is valid until " + end);
+                    minutes.add(minute);
+                }
+            }
+        }
+
+        assertThat(minutes).containsExactly(0, 60, 120);
+        assertThat(files.hasExpired()).isFalse();
+        assertThat(Path.of("../infra/modules/tidemark/server_alarm.tf"))
+                .content()
+                .contains("renew the certificate*");
+    }
+
+    @Test
+    void issuerThatExpiresSoonGetsAWarningUntilItIsRenewed() throws Exception {
+        authority.openssl("req -x509 -key ca.key -days 5 -subj /CN=test-ca -out brief-ca.pem");
+        write("brief.pem", text("server.pem") + text("brief-ca.pem"));
+        ManualClock clock = ManualClock.atSystemTime();
+        CertificateFiles files = new CertificateFiles(reader("brief.pem", "server.key"), clock);
+
+        try (LoggedLines log = new LoggedLines(HealthLog.NAME)) {
+            files.refresh();
+            write("brief.pem", text("chain.pem"));
+            clock.advance(Duration.ofDays(1));
+            files.refresh();
+
+            assertThat(log.take()).singleElement().asString().contains("that of an issuer");
+        }
     }
 
     private static CertificateReader reader(String certificate, String key) {

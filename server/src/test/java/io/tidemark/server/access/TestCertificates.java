@@ -29,7 +29,7 @@ public final class TestCertificates {
 
     public TestCertificates(Path directory) {
         this.directory = directory;
-        openssl("req -x509 " + NEW_KEY + " -days 30 -subj /CN=test-ca -keyout ca.key -out ca.pem");
+        openssl("req -x509 " + NEW_KEY + " -days 365 -subj /CN=test-ca -keyout ca.key -out ca.pem");
     }
 
     /** Returns the file that clients must trust. */
@@ -39,7 +39,7 @@ public final class TestCertificates {
 
     /** Makes NAME.pem and NAME.key with a new key, or replaces them. The certificate's file has no issuer in it. */
     public Issued issue(String name, String alternativeNames) {
-        openssl("req -x509 " + NEW_KEY + " -days 30 -subj /CN=" + name + " -CA ca.pem -CAkey ca.key"
+        openssl("req -x509 " + NEW_KEY + " -days 90 -subj /CN=" + name + " -CA ca.pem -CAkey ca.key"
                 + " -addext basicConstraints=CA:FALSE -addext subjectAltName=" + alternativeNames
                 + " -keyout " + name + ".key -out " + name + ".pem");
         return new Issued(directory.resolve(name + ".pem"), directory.resolve(name + ".key"));

@@ -25,9 +25,6 @@ import org.slf4j.LoggerFactory;
  * increments a counter in the table. Thread-safe.
  */
 public final class ClusterMembership implements AutoCloseable {
-    /** The logger of the lines that alarms count. A server says once a minute that it is healthy, or throttled. */
-    public static final String HEALTH_LOGGER = "io.tidemark.server.health";
-
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Backoff THROTTLED_HEARTBEAT = new Backoff(Duration.ofMillis(100), Duration.ofMillis(400));
@@ -223,6 +220,11 @@ public final class ClusterMembership implements AutoCloseable {
     /** Sets the callback for when the check of this server's own port has failed for a minute. It can run again. */
     public void onBroken(Runnable action) {
         membership.ifPresent(shared -> shared.own().onBroken(action));
+    }
+
+    /** Lets this server say that it is healthy only while the condition holds. Its heartbeats go on. */
+    public void reportHealthOnlyIf(BooleanSupplier condition) {
+        membership.ifPresent(shared -> shared.own().reportHealthOnlyIf(condition));
     }
 
     /** Sets the callback for when a server has joined, left or died. It must not block. */

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.cluster;
 
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.cluster.ServerRegistry.Server;
+import io.tidemark.server.runtime.HealthLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,7 +25,7 @@ final class OwnRegistration {
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnRegistration.class);
-    private static final Logger HEALTH = LoggerFactory.getLogger(ClusterMembership.HEALTH_LOGGER);
+    private static final Logger HEALTH = LoggerFactory.getLogger(HealthLog.NAME);
 
     private final ServerRegistry registry;
     private final BooleanSupplier portCheck;
@@ -35,6 +36,7 @@ final class OwnRegistration {
     private volatile boolean hasLeft;
     private volatile Runnable onResumed = () -> {};
     private volatile Runnable onBroken = () -> {};
+    private volatile BooleanSupplier isHealthy = () -> true;
 
     // Only heartbeats use these.
     private OptionalLong failingSinceNanos = OptionalLong.empty();
@@ -84,7 +86,7 @@ final class OwnRegistration {
             onResumed.run();
         }
         confirmedNanos = begin;
-        if (begin - nextReportNanos >= 0) {
+        if (begin - nextReportNanos >= 0 && isHealthy.getAsBoolean()) {
             nextReportNanos = begin + REPORT_INTERVAL.toNanos();
             // The alarm of the Terraform module counts this message.
             HEALTH.info("the server is healthy");
@@ -122,6 +124,10 @@ final class OwnRegistration {
 
     boolean isOverdue() {
         return nanoTime.getAsLong() - confirmedNanos > SILENT.toNanos();
+    }
+
+    void reportHealthOnlyIf(BooleanSupplier condition) {
+        isHealthy = condition;
     }
 
     void onResumed(Runnable action) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.cluster.ServerRegistry.Server;
 import io.tidemark.layout.ServerRegistrationItem;
+import io.tidemark.server.runtime.HealthLog;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.StoreCall;
@@ -136,7 +137,7 @@ final class OwnRegistrationTest {
 
     @Test
     void healthyServerSaysSoOnceAMinute() {
-        Logger health = Logger.getLogger(ClusterMembership.HEALTH_LOGGER);
+        Logger health = Logger.getLogger(HealthLog.NAME);
         Thread test = Thread.currentThread();
         health.setLevel(Level.INFO);
         health.setFilter(line -> {
