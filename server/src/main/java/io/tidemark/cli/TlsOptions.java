@@ -41,7 +41,10 @@ final class TlsOptions {
             description = "also accept tokens whose claim iss is this; their user is jwt:SUBJECT")
     Optional<String> issuer = Optional.empty();
 
-    @Option(names = "--oidc-audience", paramLabel = "NAME", description = "what the claim aud of a token must contain")
+    @Option(
+            names = "--oidc-audience",
+            paramLabel = "NAME",
+            description = "what the claim aud of a token must contain; without that claim, what client_id must be")
     Optional<String> audience = Optional.empty();
 
     @Option(
@@ -50,6 +53,12 @@ final class TlsOptions {
             converter = Keys.class,
             description = "the issuer's public keys: an https URL or a file")
     Optional<URI> issuerKeys = Optional.empty();
+
+    @Option(
+            names = "--oidc-user-claim",
+            paramLabel = "CLAIM",
+            description = "the claim of a token that names its user, jwt:VALUE (default: sub)")
+    Optional<String> userClaim = Optional.empty();
 
     @Option(names = "--no-logins", description = "serve other machines without TLS and logins although there are users")
     boolean noLogins;
@@ -74,13 +83,15 @@ final class TlsOptions {
     }
 
     private Optional<SecurityOptions.Issuer> tokens() {
-        if (issuer.isEmpty() && audience.isEmpty() && issuerKeys.isEmpty()) {
+        if (issuer.isEmpty() && audience.isEmpty() && issuerKeys.isEmpty() && userClaim.isEmpty()) {
             return Optional.empty();
         }
         if (issuer.orElse("").isBlank() || audience.orElse("").isBlank() || issuerKeys.isEmpty()) {
             throw wrong("--oidc-issuer, --oidc-audience and --oidc-jwks must be given together, and none can be empty");
         }
-        return Optional.of(new SecurityOptions.Issuer(issuer.orElseThrow(), audience.orElseThrow(), issuerKeys.get()));
+        String claim = userClaim.orElse(SecurityOptions.Issuer.USUAL_USER_CLAIM);
+        return Optional.of(
+                new SecurityOptions.Issuer(issuer.orElseThrow(), audience.orElseThrow(), issuerKeys.get(), claim));
     }
 
     private ParameterException wrong(String message) {

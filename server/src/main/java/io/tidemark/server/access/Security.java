@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class Security implements AutoCloseable {
     private static final String FIRST_ADMIN = "admin";
     private static final Duration RULES_REFRESH = Duration.ofSeconds(1);
-    private static final Duration CERTIFICATE_REFRESH = Duration.ofSeconds(2);
+    private static final Duration KEYS_REFRESH = Duration.ofSeconds(1);
+private static final Duration CERTIFICATE_REFRESH = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
@@ -50,10 +51,8 @@ public final class Security implements AutoCloseable {
         this.log = new AccessLog(clock);
         this.rules = new AccessRules(store, clock, log);
         this.users = new Users(rules::credential, clock);
-        this.tokens = options.issuer().isPresent()
-                ? Optional.of(new TokenValidator(options.issuer().get(), clock))
-                : Optional.empty();
-        this.timer = environment.newScheduler("access-refresh", 2);
+        this.tokens = options.issuer().map(issuer -> new TokenValidator(issuer, clock));
+        this.timer = environment.newScheduler("access-refresh", 3);
     }
 
     private static void checkAdminPassword(String password) throws SecurityOptionException {
@@ -67,7 +66,7 @@ public final class Security implements AutoCloseable {
     /**
      * Loads everything. Call it before a port opens.
      *
-     * @throws SecurityOptionException if the certificate or the issuer's keys cannot be used
+     * @throws SecurityOptionException if the certificate cannot be used
      */
     public static Security start(SecurityOptions options, AccessStore store, ServerEnvironment environment)
             throws SecurityOptionException {
@@ -79,7 +78,8 @@ public final class Security implements AutoCloseable {
         }
         security.timer.repeat(RULES_REFRESH, security.rules::refresh);
         security.timer.repeat(CERTIFICATE_REFRESH, security.certificate::refresh);
-        return security;
+        security.tokens.ifPresent(tokens -> security.timer.repeat(KEYS_REFRESH, tokens::refreshKeys));
+return security;
     }
 
     public CertificateFiles certificate() {
@@ -112,8 +112,13 @@ public final class Security implements AutoCloseable {
                 port,
                 exists ? Optional.of(name) : Optional.empty(),
                 from,
-                exists ? "wrong password, or too many wrong ones in this second" : "no such user");
-    }
+                exists ? "wrong password" : "no such user");
+}
+
+/** Reports a login that the client must try again. */
+public void loginNotChecked(AccessLog.Port port, Optional<String> name, InetAddress from, LoginNotCheckedException reason) {
+log.loginFailed(port, name.filter(user -> users.credential(user).isPresent()), from, String.valueOf(reason.getMessage()));
+}
 
     /**
      * Returns the first of these hosts that the certificate is for. Each later certificate must be for it too.
@@ -145,6 +150,6 @@ public final class Security implements AutoCloseable {
     @Override
     public void close() {
         timer.stop();
-        tokens.ifPresent(TokenValidator::close);
+        
     }
 }

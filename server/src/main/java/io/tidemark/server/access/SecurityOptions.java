@@ -15,10 +15,17 @@ public record SecurityOptions(Path certificate, Path key, Optional<Issuer> issue
      * An issuer of signed tokens.
      *
      * @param name what the claim {@code iss} must be
-     * @param audience what the claim {@code aud} must contain
+     * @param audience what the claim {@code aud} must contain; in a token without it, what {@code client_id} must be
      * @param keys the URL of the issuer's public keys as a JWKS; a {@code file:} URL is allowed
+     * @param userClaim the claim that names the user
      */
-    public record Issuer(String name, String audience, URI keys) {}
+    public record Issuer(String name, String audience, URI keys, String userClaim) {
+        public static final String USUAL_USER_CLAIM = "sub";
+
+        public Issuer(String name, String audience, URI keys) {
+            this(name, audience, keys, USUAL_USER_CLAIM);
+        }
+    }
 
     /** Leaves out the password. */
     @Override

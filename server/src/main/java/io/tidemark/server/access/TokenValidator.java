@@ -1,96 +1,55 @@
 package io.tidemark.server.access;
 
-import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
-import javax.security.auth.login.AppConfigurationEntry;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.SaslConfigs;
-import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
-import org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator;
-import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
-import org.apache.kafka.common.security.oauthbearer.internals.secured.CloseableVerificationKeyResolver;
-import org.apache.kafka.common.security.oauthbearer.internals.secured.VerificationKeyResolverFactory;
+import org.apache.kafka.common.security.oauthbearer.internals.secured.BasicOAuthBearerToken;
+import org.jose4j.jwa.AlgorithmConstraints;
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.NumericDate;
 import org.jose4j.jwt.consumer.ErrorCodes;
 import org.jose4j.jwt.consumer.InvalidJwtException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jose4j.jwt.consumer.JwtConsumer;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
+import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
+import org.jose4j.lang.UnresolvableKeyException;
 
 /**
- * Checks the tokens of one issuer with Kafka's validator. A check reads only memory; the issuer's keys are loaded in
+ * Checks the tokens of one issuer with jose4j. A check reads only memory; the issuer's keys are loaded in
  * the background. Thread-safe.
  *
- * <p>The validator's own messages can quote the token, so none of them leaves this class.
+ * <p>The library's own messages can quote the token, so none of them leaves this class.
  */
-public final class TokenValidator implements AutoCloseable {
+public final class TokenValidator {
     /** Keeps the subjects of tokens apart from the names of stored users, which have no colon. */
     public static final String USER_PREFIX = "jwt:";
 
-    private static final String MECHANISM = OAuthBearerLoginModule.OAUTHBEARER_MECHANISM;
-    private static final List<AppConfigurationEntry> JAAS = List.of(new AppConfigurationEntry(
-            OAuthBearerLoginModule.class.getName(), AppConfigurationEntry.LoginModuleControlFlag.REQUIRED, Map.of()));
-    private static final List<Integer> MISSING_CLAIM = List.of(
-            ErrorCodes.ISSUER_MISSING,
-            ErrorCodes.AUDIENCE_MISSING,
-            ErrorCodes.ISSUED_AT_MISSING,
-            ErrorCodes.EXPIRATION_MISSING);
+    private static final int CLOCK_SKEW_SECONDS = 30;
+    private static final Pattern SIGNED_JWT = Pattern.compile("[^.]+\\.[^.]+\\.[^.]+");
+    private static final String MALFORMED = "the token is not a signed JWT with valid claims";
+    private static final List<Integer> MISSING_CLAIM =
+            List.of(ErrorCodes.ISSUER_MISSING, ErrorCodes.ISSUED_AT_MISSING, ErrorCodes.EXPIRATION_MISSING);
 
-    /** A claim that no token has. Scopes mean nothing here, but Kafka's validator refuses a token with an empty one. */
-    private static final String NO_SCOPE = "tidemark.ignored.scope";
-
-    private static final Logger LOG = LoggerFactory.getLogger(TokenValidator.class);
-
-    private final BrokerJwtValidator validator = new BrokerJwtValidator();
-    private final CloseableVerificationKeyResolver keys;
+    private final SecurityOptions.Issuer issuer;
+    private final IssuerKeys keys;
     private final InstantSource clock;
 
-    TokenValidator(SecurityOptions.Issuer issuer, InstantSource clock) throws SecurityOptionException {
+    TokenValidator(SecurityOptions.Issuer issuer, InstantSource clock) {
+        this.issuer = issuer;
+        this.keys = new IssuerKeys(issuer.keys(), clock);
         this.clock = clock;
-        String url = issuer.keys().toString();
-        allowUrl(url);
-        Map<String, Object> configs = new ConfigDef()
-                .withClientSaslSupport()
-                .withClientSslSupport()
-                .parse(Map.of(
-                        SaslConfigs.SASL_OAUTHBEARER_JWKS_ENDPOINT_URL,
-                        url,
-                        SaslConfigs.SASL_OAUTHBEARER_SCOPE_CLAIM_NAME,
-                        NO_SCOPE,
-                        SaslConfigs.SASL_OAUTHBEARER_EXPECTED_ISSUER,
-                        issuer.name(),
-                        SaslConfigs.SASL_OAUTHBEARER_EXPECTED_AUDIENCE,
-                        List.of(issuer.audience())));
-        try {
-            this.keys = VerificationKeyResolverFactory.get(configs, MECHANISM, JAAS);
-            keys.configure(configs, MECHANISM, JAAS);
-            validator.configure(configs, MECHANISM, JAAS);
-        } catch (RuntimeException e) {
-            throw new SecurityOptionException(
-                    "--oidc-jwks " + url + " gives no keys (" + firstCause(e)
-                            + "). Name the issuer's JWKS: the jwks_uri in its /.well-known/openid-configuration",
-                    e);
-        }
     }
 
-    /** Kafka's classes read only the URLs that a system property lists. */
-    private static synchronized void allowUrl(String url) {
-        String property = BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG;
-        String others = System.getProperty(property, "");
-        System.setProperty(property, others.isEmpty() ? url : others + "," + url);
-    }
-
-    private static String firstCause(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return cause == null
-                ? String.valueOf(failure.getMessage()).lines().findFirst().orElse("")
-                : firstCause(cause);
+    void refreshKeys() {
+        keys.refresh();
     }
 
     /** Returns the login of a token, which is valid until the token expires. */
-    public Login check(String token) throws LoginRefusedException {
+    public Login check(String token) throws LoginRefusedException, LoginNotCheckedException {
         return loggedIn(validate(token));
     }
 
@@ -100,20 +59,65 @@ public final class TokenValidator implements AutoCloseable {
     }
 
     /** Checks signature, issuer, audience and times. The caller reports a refusal to the {@link AccessLog}. */
-    public OAuthBearerToken validate(String token) throws LoginRefusedException {
-        OAuthBearerToken validated;
+    public OAuthBearerToken validate(String token) throws LoginRefusedException, LoginNotCheckedException {
+        if (!SIGNED_JWT.matcher(token).matches()) {
+            throw new LoginRefusedException(MALFORMED);
+        }
         try {
-            validated = validator.validate(token);
-        } catch (KafkaException | IllegalArgumentException e) {
-            throw new LoginRefusedException(
-                    e.getCause() instanceof InvalidJwtException invalid
-                            ? reason(invalid)
-                            : "the token is not a signed JWT with a subject");
+            JwtClaims claims = verifier().processToClaims(token);
+            checkAudience(claims);
+            long endMs = claims.getExpirationTime().getValueInMillis();
+            if (endMs <= clock.millis()) {
+                throw new LoginRefusedException("the token has expired");
+            }
+            return new BasicOAuthBearerToken(
+                    token, Set.of(), endMs, user(claims), claims.getIssuedAt().getValueInMillis());
+        } catch (InvalidJwtException e) {
+            if (e.getCause() instanceof UnresolvableKeyException || e.hasErrorCode(ErrorCodes.SIGNATURE_INVALID)) {
+                keys.reportMissingKey();
+            }
+            throw new LoginRefusedException(reason(e));
+        } catch (MalformedClaimException | ArithmeticException e) {
+            throw new LoginRefusedException(MALFORMED);
         }
-        if (validated.lifetimeMs() <= clock.millis()) {
-            throw new LoginRefusedException("the token has expired");
+    }
+
+    private JwtConsumer verifier() throws LoginNotCheckedException {
+        List<JsonWebKey> known = keys.current()
+                .orElseThrow(() -> new LoginNotCheckedException(
+                        "the token was not checked, because the server cannot load the issuer's keys"));
+        return new JwtConsumerBuilder()
+                .setVerificationKeyResolver(new JwksVerificationKeyResolver(known))
+                .setJwsAlgorithmConstraints(AlgorithmConstraints.DISALLOW_NONE)
+                .setExpectedIssuer(issuer.name())
+                .setSkipDefaultAudienceValidation()
+                .setRequireIssuedAt()
+                .setRequireExpirationTime()
+                .setEvaluationTime(NumericDate.fromMilliseconds(clock.millis()))
+                .setAllowedClockSkewInSeconds(CLOCK_SKEW_SECONDS)
+                .build();
+    }
+
+    /** As in API Gateway, {@code client_id} counts only if there is no {@code aud}. Cognito's access tokens have none. */
+    private void checkAudience(JwtClaims claims) throws LoginRefusedException, MalformedClaimException {
+        if (!claims.hasAudience() && !claims.hasClaim("client_id")) {
+            throw new LoginRefusedException("the token lacks both of the claims aud and client_id");
         }
-        return validated;
+        boolean isForUs = claims.hasAudience()
+                ? claims.getAudience().contains(issuer.audience())
+                : issuer.audience().equals(claims.getClaimValue("client_id"));
+        if (!isForUs) {
+            throw new LoginRefusedException("the token is for another audience");
+        }
+    }
+
+    private String user(JwtClaims claims) throws LoginRefusedException {
+        if (claims.getClaimValue(issuer.userClaim()) instanceof String name && !name.isBlank()) {
+            // Kafka trims a subject. Users may choose other claims themselves, and " ann" must not become "ann".
+            return issuer.userClaim().equals(SecurityOptions.Issuer.USUAL_USER_CLAIM) ? name.trim() : name;
+        }
+        throw new LoginRefusedException(
+                "the token is not for a user: its claim " + issuer.userClaim() + " has no text");
     }
 
     private static String reason(InvalidJwtException invalid) {
@@ -123,24 +127,12 @@ public final class TokenValidator implements AutoCloseable {
         if (invalid.hasErrorCode(ErrorCodes.ISSUER_INVALID)) {
             return "the token is from another issuer";
         }
-        if (invalid.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)) {
-            return "the token is for another audience";
-        }
         if (invalid.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
             return "the token is not valid yet; check the clocks";
         }
         if (MISSING_CLAIM.stream().anyMatch(invalid::hasErrorCode)) {
-            return "the token lacks one of the claims iss, aud, iat and exp";
+            return "the token lacks one of the claims iss, iat and exp";
         }
         return "the token is not signed with a known key of the issuer";
-    }
-
-    @Override
-    public void close() {
-        try {
-            keys.close();
-        } catch (IOException e) {
-            LOG.debug("cannot stop loading the issuer's keys", e);
-        }
     }
 }

@@ -2,10 +2,12 @@ package io.tidemark.server.access;
 
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.LruCache;
+import io.tidemark.record.Bytes;
 import java.net.InetAddress;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
 import java.time.InstantSource;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.security.scram.ScramCredential;
@@ -24,6 +26,7 @@ public final class Users {
 
     private static final String WRONG = "wrong user or password";
     private static final int VERIFIED_BYTES = 1_024;
+    private static final int MAX_REFUSED = 256;
 
     private final Function<String, Optional<ScramCredential>> stored;
     private volatile Function<String, Optional<ScramCredential>> servers = name -> Optional.empty();
@@ -36,6 +39,12 @@ public final class Users {
      */
     private final LruCache<Client, Verified> verified =
             new LruCache<>(HeapShare.SMALL_CACHE.bytes(), password -> VERIFIED_BYTES);
+
+    /**
+     * The hashes of attempts that were wrong. Clients with an old password repeat it. That is no new guess, and must not
+     * use up the checks that clients with the new password need.
+     */
+    private final LruCache<Bytes, Boolean> refused = new LruCache<>(MAX_REFUSED);
 
     private record Client(String name, InetAddress address) {}
 
@@ -72,33 +81,51 @@ public final class Users {
     }
 
     /**
-     * Checks a password. The first check takes some milliseconds. After a few wrong passwords from an address, further
-     * ones are refused unchecked until the second ends. The caller reports a refusal to the {@link AccessLog}.
+     * Checks a password. The first check takes some milliseconds. The caller reports a failure to the {@link AccessLog}.
+     * An unknown name is treated like a wrong password, so that the answers do not show who exists.
+     *
+     * @throws LoginNotCheckedException after a few wrong passwords from this address, until the second ends
      */
-    public Login check(String name, String password, InetAddress from) throws LoginRefusedException {
+    public Login check(String name, String password, InetAddress from)
+            throws LoginRefusedException, LoginNotCheckedException {
         Optional<Login> known = remembered(name, password, from);
         return known.isPresent() ? known.get() : checkSlowly(new Client(name, from), password);
     }
 
-    private synchronized Login checkSlowly(Client client, String password) throws LoginRefusedException {
+    private synchronized Login checkSlowly(Client client, String password)
+            throws LoginRefusedException, LoginNotCheckedException {
         Optional<Login> meanwhile = remembered(client.name(), password, client.address());
         if (meanwhile.isPresent()) {
             return meanwhile.get();
         }
-        ScramCredential credential = credential(client.name()).orElseThrow(() -> new LoginRefusedException(WRONG));
+        Optional<ScramCredential> credential = credential(client.name());
+        Bytes attempt = hashOfAttempt(client, password, credential);
+        if (refused.get(attempt).isPresent()) {
+            throw new LoginRefusedException(WRONG);
+        }
         if (failures.count(client) >= MAX_FAILURES_PER_USER
                 || failures.count(client.address()) >= MAX_FAILURES_PER_ADDRESS) {
-            // The same words as for an unknown name, so that the answer does not show who exists.
-            throw new LoginRefusedException(WRONG);
+            throw new LoginNotCheckedException(
+                    "the password was not checked, because this address has sent too many wrong ones in this second");
         }
-        if (!Scram.matches(credential, password)) {
+        if (credential.isEmpty() || !Scram.matches(credential.get(), password)) {
             failures.add(client);
             failures.add(client.address());
+            refused.put(attempt, true);
             throw new LoginRefusedException(WRONG);
         }
-        Login login = loggedIn(client.name(), credential);
+        Login login = loggedIn(client.name(), credential.get());
         verified.put(client, new Verified(keyedHash(password), login));
         return login;
+    }
+
+    /** Includes the credential, because a wrong password can become the right one. */
+    private Bytes hashOfAttempt(Client client, String password, Optional<ScramCredential> credential) {
+        String expected = credential
+                .map(known -> HexFormat.of().formatHex(known.storedKey()))
+                .orElse("");
+        return Bytes.wrap(
+                keyedHash(String.join(" ", expected, client.address().getHostAddress(), client.name(), password)));
     }
 
     private byte[] keyedHash(String password) {

@@ -1,4 +1,5 @@
 package io.tidemark.server.http;
+import io.tidemark.server.access.LoginNotCheckedException;
 
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
@@ -91,7 +92,10 @@ final class HttpLogins implements AutoCloseable {
             } catch (LoginRefusedException e) {
                 security.passwordRefused(AccessLog.Port.HTTP, pair[0], from);
                 throw new HttpErrorException(loginFailed(String.valueOf(e.getMessage()), ASK_FOR_PASSWORD));
-            }
+            } catch (LoginNotCheckedException e) {
+security.loginNotChecked(AccessLog.Port.HTTP, Optional.of(pair[0]), from, e);
+throw tryAgain(42900, e);
+}
         });
     }
 
@@ -117,7 +121,10 @@ final class HttpLogins implements AutoCloseable {
                 return login;
             } catch (LoginRefusedException e) {
                 throw new HttpErrorException(refuse(String.valueOf(e.getMessage()), from, ASK_FOR_TOKEN));
-            }
+            } catch (LoginNotCheckedException e) {
+security.loginNotChecked(AccessLog.Port.HTTP, Optional.empty(), from, e);
+throw tryAgain(50300, e);
+}
         });
     }
 
@@ -145,7 +152,11 @@ final class HttpLogins implements AutoCloseable {
         return loginFailed(reason, challenge);
     }
 
-    private static HttpError loginFailed(String reason, Map<String, String> challenge) {
+    private static HttpErrorException tryAgain(int errorCode, LoginNotCheckedException reason) {
+return new HttpErrorException(new HttpError(errorCode, "Send the request again: " + reason.getMessage() + ".", Optional.empty(), Map.of("retry-after", "1")));
+}
+
+private static HttpError loginFailed(String reason, Map<String, String> challenge) {
         return unauthorized("The login failed: " + reason + ".", challenge);
     }
 

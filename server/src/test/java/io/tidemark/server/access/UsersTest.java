@@ -8,6 +8,7 @@ import io.tidemark.simulation.ManualClock;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.security.scram.ScramCredential;
@@ -30,7 +31,7 @@ final class UsersTest {
     }
 
     @Test
-    void loginEndsWhenThePasswordChangesOrTheUserIsRemoved() throws LoginRefusedException {
+    void loginEndsWhenThePasswordChangesOrTheUserIsRemoved() throws Exception {
         Login first = users.check("app", "right", HERE);
         assertThat(first.isValid()).isTrue();
         assertThat(users.remembered("app", "right", HERE)).contains(first);
@@ -46,18 +47,18 @@ final class UsersTest {
     }
 
     @Test
-    void guessesAreLimitedEvenIfAnotherAddressKnowsThePassword() throws LoginRefusedException {
+    void guessesAreLimitedEvenIfAnotherAddressKnowsThePassword() throws Exception {
         users.check("app", "right", THERE);
         guess("app", Users.MAX_FAILURES_PER_USER);
 
-        assertRefused("app", "right", HERE);
+        assertNotChecked("app");
         assertThat(users.check("other", "right", HERE).user()).isEqualTo("other");
         clock.advance(Duration.ofSeconds(1));
         assertThat(users.check("app", "right", HERE).user()).isEqualTo("app");
     }
 
     @Test
-    void guessesForManyUsersStopOnlyFirstLoginsFromTheirAddress() throws LoginRefusedException {
+    void guessesForManyUsersStopOnlyFirstLoginsFromTheirAddress() throws Exception {
         users.check("app", "right", HERE);
         guess("app", Users.MAX_FAILURES_PER_USER);
         for (int i = Users.MAX_FAILURES_PER_USER; i < Users.MAX_FAILURES_PER_ADDRESS; i++) {
@@ -65,9 +66,41 @@ final class UsersTest {
             guess("user" + i, 1);
         }
 
-        assertRefused("other", "right", HERE);
+        assertNotChecked("other");
+        assertNotChecked("nobody");
         assertThat(users.check("app", "right", HERE).isValid()).isTrue();
         assertThat(users.check("other", "right", THERE).isValid()).isTrue();
+    }
+
+    @Test
+    void unknownNameHasTheSameLimitAsAUser() {
+        guess("nobody", Users.MAX_FAILURES_PER_USER);
+
+        assertNotChecked("nobody");
+    }
+
+    @Test
+    void repeatedOldPasswordDoesNotHoldUpTheNewOne() throws Exception {
+        for (int i = 0; i < 30; i++) {
+            assertRefused("app", "old", HERE);
+            assertRefused("removed", "old", HERE);
+        }
+
+        assertThat(users.check("app", "right", HERE).isValid()).isTrue();
+    }
+
+    @Test
+    void refusedPasswordWorksAsSoonAsItIsStored() throws Exception {
+        for (String name : List.of("app", "later")) {
+            assertRefused(name, "new", HERE);
+            stored.put(name, Scram.credentialOf("new"));
+
+            assertThat(users.check(name, "new", HERE).isValid()).isTrue();
+        }
+    }
+
+    private void assertNotChecked(String name) {
+        assertThatThrownBy(() -> users.check(name, "right", HERE)).isInstanceOf(LoginNotCheckedException.class);
     }
 
     private void guess(String name, int times) {

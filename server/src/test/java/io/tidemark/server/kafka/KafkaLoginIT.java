@@ -13,12 +13,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.access.Scram;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.access.TestIssuer;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
+import java.io.StringReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +31,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -51,8 +57,6 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.SaslAuthenticateRequest;
 import org.apache.kafka.common.requests.SaslHandshakeResponse;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler;
-import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -289,21 +293,40 @@ class KafkaLoginIT {
         }
     }
 
+    /** Uses the settings that the guide prints. */
     @Test
-    void javaClientLogsInWithATokenFile() throws Exception {
-        String url = Files.writeString(
-                        directory.resolve("token"), secure.issuer().token("java", HOUR))
-                .toUri()
-                .toString();
-        String allowed = BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG;
-        System.setProperty(allowed, System.getProperty(allowed) + "," + url);
-        Map<String, Object> settings = secure.clientSettings(ADMIN);
-        settings.put("sasl.mechanism", "OAUTHBEARER");
-        settings.put("sasl.jaas.config", OAuthBearerLoginModule.class.getName() + " required;");
-        settings.put("sasl.login.callback.handler.class", OAuthBearerLoginCallbackHandler.class.getName());
-        settings.put("sasl.oauthbearer.token.endpoint.url", url);
+    void javaClientGetsANewTokenFromTheIssuerAndOutlastsItsFirstOne() throws Exception {
+        AtomicInteger issued = new AtomicInteger();
+        HttpServer site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        site.createContext("/token", exchange -> {
+            Instant end = Instant.now().plus(issued.getAndIncrement() == 0 ? SHORT : HOUR);
+            String token = secure.issuer().token("java", claims -> {
+                claims.setIssuedAtToNow();
+                claims.setClaim("exp", end.getEpochSecond());
+            });
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(("{\"access_token\":\"" + token + "\"}").getBytes(UTF_8));
+            exchange.close();
+        });
+        site.start();
+        String url = "http://127.0.0.1:" + site.getAddress().getPort() + "/token";
+        System.setProperty(BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG, url);
+        String guide = Files.readString(Path.of("../docs/security.md"));
+        int start = guide.indexOf("\nsasl.mechanism=OAUTHBEARER");
+        Properties settings = new Properties();
+        settings.putAll(secure.clientSettings(ADMIN));
+        settings.load(new StringReader(
+                guide.substring(start, guide.indexOf("```", start)).replace("https://id.example.com/token", url)));
+
         try (Admin admin = Admin.create(settings)) {
+            Instant end = Instant.now().plus(SHORT);
+            ConditionWaiter.holds(
+                    "the first token has ended",
+                    () -> issued.get() > 1 && Instant.now().isAfter(end));
+
             assertThat(admin.describeCluster().nodes().get()).hasSize(1);
+        } finally {
+            site.stop(0);
         }
     }
 }

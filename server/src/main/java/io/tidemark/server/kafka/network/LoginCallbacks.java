@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.network;
 
 import io.tidemark.server.access.AccessLog;
 import io.tidemark.server.access.Login;
+import io.tidemark.server.access.LoginNotCheckedException;
 import io.tidemark.server.access.LoginRefusedException;
 import io.tidemark.server.access.Security;
 import io.tidemark.server.access.TokenValidator;
@@ -38,6 +39,7 @@ final class LoginCallbacks implements AuthenticateCallbackHandler {
 
     private boolean hasToken;
     private boolean isUnknownServer;
+    private boolean isUnchecked;
     private boolean isFailureReported;
 
     LoginCallbacks(Security security, InetAddress client) {
@@ -69,6 +71,8 @@ final class LoginCallbacks implements AuthenticateCallbackHandler {
             return true;
         } catch (LoginRefusedException e) {
             return false;
+        } catch (LoginNotCheckedException e) {
+            throw unchecked(e);
         }
     }
 
@@ -92,15 +96,24 @@ final class LoginCallbacks implements AuthenticateCallbackHandler {
         } catch (LoginRefusedException e) {
             reportFailure(String.valueOf(e.getMessage()));
             callback.error("invalid_token", null, null);
+        } catch (LoginNotCheckedException e) {
+            throw unchecked(e);
         }
     }
 
+    /** Returns the exception that ends the login. The client never sees it: {@link SaslLogin} closes the connection. */
+    private SaslAuthenticationException unchecked(LoginNotCheckedException reason) {
+        isUnchecked = true;
+        security.loginNotChecked(AccessLog.Port.KAFKA, name, client, reason);
+        return new SaslAuthenticationException(reason.getMessage());
+    }
+
     /**
-     * Returns whether this server cannot tell if the user exists. Either it has not read the users for too long, or the
-     * client is another server whose registration it has not read yet.
+     * Returns whether a login that has failed may still be right. The server has not checked it, has not read the users
+     * for too long, or has not read the registration of the server that logs in.
      */
-    boolean isUserUndecided() {
-        return isUnknownServer || !security.rules().isCurrent();
+    boolean isUndecided() {
+        return isUnchecked || isUnknownServer || !security.rules().isCurrent();
     }
 
     KafkaPrincipal principal() {

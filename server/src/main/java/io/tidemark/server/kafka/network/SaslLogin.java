@@ -75,9 +75,9 @@ final class SaslLogin extends SaslServerAuthenticator {
             fail("the client's sasl.mechanism must be one of " + String.join(", ", mechanisms));
             throw e;
         } catch (AuthenticationException | SaslException e) {
-            if (callbacks.isUserUndecided()) {
+            if (callbacks.isUndecided()) {
                 // A client gives up after a refusal, but tries again after a closed connection.
-                throw new IOException("it is not known yet whether the user exists", e);
+                throw new IOException("it is not known yet whether the login is right", e);
             }
             fail("the client's login messages are not valid, or larger than 16 KiB");
             throw e;
