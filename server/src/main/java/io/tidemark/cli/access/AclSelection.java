@@ -1,9 +1,8 @@
 package io.tidemark.cli.access;
 
-import io.netty.util.NetUtil;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.server.access.AclHosts;
 import io.tidemark.server.kafka.admin.AuthorizedOperations;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -64,13 +63,10 @@ record AclSelection(
         return new ResourcePattern(type, text, isPrefix ? PatternType.PREFIXED : PatternType.LITERAL);
     }
 
-    /** Kafka compares addresses as text, so they must be spelled as Java does. */
     private static String address(String text) {
-        InetAddress address = NetUtil.createInetAddressFromIpAddressString(text);
-        if (address == null) {
-            throw new CommandFailure("--from " + text + " is not one IP address. Names and ranges are not possible.");
-        }
-        return address.getHostAddress();
+        return AclHosts.spelled(text)
+                .orElseThrow(() -> new CommandFailure(
+                        "--from " + text + " is not one IP address. Names and ranges are not possible."));
     }
 
     /** Returns whether the ACL fits all that was given. */

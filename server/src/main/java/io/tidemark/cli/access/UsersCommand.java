@@ -6,6 +6,7 @@ import io.tidemark.cli.access.AccessTarget.Use;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
+import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.access.Admins;
 import java.util.List;
@@ -14,8 +15,10 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The command {@code tidemark users}. */
 @Command(
@@ -29,6 +32,9 @@ import picocli.CommandLine.Parameters;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class UsersCommand implements Runnable {
+    @Spec
+    CommandSpec spec;
+
     @Mixin
     StorageOptions storage;
 
@@ -69,14 +75,24 @@ public final class UsersCommand implements Runnable {
             boolean exists = access.users().contains(name);
             String password = NewPassword.of(name);
             AccessValidation.checkPassword(password);
+            // Read them first: a new password can end the login of this command.
+            List<String> denials = isAdmin ? Admins.rulesAgainst(name, access.acls()) : List.of();
             if (isAdmin) {
                 access.addAcls(Admins.aclsOf(name));
             }
             access.putUser(name, password);
             listing.say((exists ? "Changed the password of " : "Added the user ")
                     + name
-                    + (isAdmin ? ", who may do everything." : "."));
+                    + (isAdmin && denials.isEmpty() ? ", who may do everything." : "."));
+            denials.forEach(this::warnOf);
         });
+    }
+
+    private void warnOf(String rule) {
+        spec.commandLine()
+                .getErr()
+                .println("tidemark: the rule " + Terminal.safe(rule)
+                        + " also applies to this admin. `tidemark acls remove` removes it.");
     }
 
     @Command(description = "remove a user and the user's ACLs. Servers close the user's connections")

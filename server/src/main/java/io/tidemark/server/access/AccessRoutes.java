@@ -92,9 +92,9 @@ public final class AccessRoutes {
                 .toList();
     }
 
-    private ApiReply change(Consumer<AccessStore> change) {
+    private ApiReply change(Consumer<GuardedAccessStore> change) {
         try {
-            rules.change(change);
+            rules.changeGuarded(change);
             return ApiReply.noContent();
         } catch (ApiException e) {
             throw HttpErrorException.badRequest("Nothing was changed: " + e.getMessage() + ".");

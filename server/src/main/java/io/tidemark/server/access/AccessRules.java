@@ -34,7 +34,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A server's copy of the stored users and ACLs. Only {@link #change} and {@link #refresh} use the store. Thread-safe. */
+/** A server's copy of the stored users and ACLs. Only changes and {@link #refresh} use the store. Thread-safe. */
 public final class AccessRules {
     /** A writer can stop before it changes the version. Such a change takes effect after this time. */
     static final Duration RELOAD_AFTER = Duration.ofMinutes(1);
@@ -49,6 +49,7 @@ public final class AccessRules {
     private final AccessStore store;
     private final InstantSource clock;
     private final AccessLog log;
+    private final boolean acceptsTokens;
     private final StandardAuthorizer authorizer = new StandardAuthorizer();
     private final Plugin<Authorizer> plugin;
     private volatile AccessStore.Contents contents = NOTHING;
@@ -56,10 +57,11 @@ public final class AccessRules {
     private boolean isFailing;
 
     /** Loads the users and ACLs, or throws the store's exception. */
-    AccessRules(AccessStore store, InstantSource clock, AccessLog log) {
+    AccessRules(AccessStore store, InstantSource clock, AccessLog log, boolean acceptsTokens) {
         this.store = store;
         this.clock = clock;
         this.log = log;
+        this.acceptsTokens = acceptsTokens;
         authorizer.configure(Map.of(
                 StandardAuthorizer.SUPER_USERS_CONFIG,
                 principal(Users.SUPER_USER).toString()));
@@ -116,17 +118,23 @@ public final class AccessRules {
         load();
     }
 
+    /** Works like {@link #change}, but refuses a change after which nobody could change ACLs. */
+    public synchronized void changeGuarded(Consumer<GuardedAccessStore> change) {
+        load();
+        change(stored -> change.accept(new GuardedAccessStore(stored, contents, acceptsTokens)));
+    }
+
     /**
      * Removes the ACLs that match, including those that another server has just stored.
      *
      * @return the removed ACLs for each filter
      */
     public synchronized List<List<AclBinding>> removeAcls(List<AclBindingFilter> filters) {
-        load();
         List<List<AclBinding>> matches = new ArrayList<>();
-        filters.forEach(filter -> matches.add(acls(filter)));
-        change(stored -> stored.removeAcls(
-                matches.stream().flatMap(List::stream).distinct().toList()));
+        changeGuarded(stored -> {
+            filters.forEach(filter -> matches.add(acls(filter)));
+            stored.removeAcls(matches.stream().flatMap(List::stream).distinct().toList());
+        });
         return matches;
     }
 

@@ -13,7 +13,26 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** An admin is a user with ordinary ACLs that allow everything. */
 public final class Admins {
+    static final String EVERYBODY = "User:*";
+
     private Admins() {}
+
+    /** Describes the DENY rules that apply to a user. They win over the ACLs of an admin. */
+    public static List<String> rulesAgainst(String user, List<AclBinding> acls) {
+        List<String> principals = List.of(EVERYBODY, AccessRules.principal(user).toString());
+        return acls.stream()
+                .filter(acl -> acl.entry().permissionType() == AclPermissionType.DENY
+                        && principals.contains(acl.entry().principal()))
+                .map(acl -> "DENY %s on %s %s%s for %s from %s"
+                        .formatted(
+                                acl.entry().operation(),
+                                acl.pattern().resourceType(),
+                                acl.pattern().name(),
+                                acl.pattern().patternType() == PatternType.PREFIXED ? "*" : "",
+                                acl.entry().principal(),
+                                acl.entry().host()))
+                .toList();
+    }
 
     public static List<AclBinding> aclsOf(String user) {
         AccessControlEntry all = new AccessControlEntry(

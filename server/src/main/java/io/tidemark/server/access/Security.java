@@ -23,7 +23,7 @@ public final class Security implements AutoCloseable {
     private static final String FIRST_ADMIN = "admin";
     private static final Duration RULES_REFRESH = Duration.ofSeconds(1);
     private static final Duration KEYS_REFRESH = Duration.ofSeconds(1);
-private static final Duration CERTIFICATE_REFRESH = Duration.ofSeconds(2);
+    private static final Duration CERTIFICATE_REFRESH = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
@@ -49,7 +49,7 @@ private static final Duration CERTIFICATE_REFRESH = Duration.ofSeconds(2);
             StartupRetry.run(environment, () -> store.addUserIfAbsent(FIRST_ADMIN, credential));
         }
         this.log = new AccessLog(clock);
-        this.rules = new AccessRules(store, clock, log);
+        this.rules = new AccessRules(store, clock, log, options.issuer().isPresent());
         this.users = new Users(rules::credential, clock);
         this.tokens = options.issuer().map(issuer -> new TokenValidator(issuer, clock));
         this.timer = environment.newScheduler("access-refresh", 3);
@@ -79,7 +79,7 @@ private static final Duration CERTIFICATE_REFRESH = Duration.ofSeconds(2);
         security.timer.repeat(RULES_REFRESH, security.rules::refresh);
         security.timer.repeat(CERTIFICATE_REFRESH, security.certificate::refresh);
         security.tokens.ifPresent(tokens -> security.timer.repeat(KEYS_REFRESH, tokens::refreshKeys));
-return security;
+        return security;
     }
 
     public CertificateFiles certificate() {
@@ -109,16 +109,18 @@ return security;
     public void passwordRefused(AccessLog.Port port, String name, InetAddress from) {
         boolean exists = users.credential(name).isPresent();
         log.loginFailed(
-                port,
-                exists ? Optional.of(name) : Optional.empty(),
-                from,
-                exists ? "wrong password" : "no such user");
-}
+                port, exists ? Optional.of(name) : Optional.empty(), from, exists ? "wrong password" : "no such user");
+    }
 
-/** Reports a login that the client must try again. */
-public void loginNotChecked(AccessLog.Port port, Optional<String> name, InetAddress from, LoginNotCheckedException reason) {
-log.loginFailed(port, name.filter(user -> users.credential(user).isPresent()), from, String.valueOf(reason.getMessage()));
-}
+    /** Reports a login that the client must try again. */
+    public void loginNotChecked(
+            AccessLog.Port port, Optional<String> name, InetAddress from, LoginNotCheckedException reason) {
+        log.loginFailed(
+                port,
+                name.filter(user -> users.credential(user).isPresent()),
+                from,
+                String.valueOf(reason.getMessage()));
+    }
 
     /**
      * Returns the first of these hosts that the certificate is for. Each later certificate must be for it too.
@@ -150,6 +152,5 @@ log.loginFailed(port, name.filter(user -> users.credential(user).isPresent()), f
     @Override
     public void close() {
         timer.stop();
-        
     }
 }

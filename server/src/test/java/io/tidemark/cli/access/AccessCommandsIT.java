@@ -62,6 +62,20 @@ class AccessCommandsIT {
     }
 
     @Test
+    void newAdminIsToldWhichDenyRulesAreInTheWay() {
+        run("acls add * --deny alter --cluster", "");
+        run("acls add boss --deny read --topic pay-*", "");
+        run("acls add app --deny write --topic orders", "");
+
+        CommandResult added = run("users add boss --admin", "secret");
+
+        assertThat(added.out()).isEqualTo("Added the user boss.\n");
+        assertThat(added.err())
+                .contains("DENY ALTER on CLUSTER kafka-cluster for User:*", "DENY READ on TOPIC pay-* for User:boss")
+                .hasLineCount(2);
+    }
+
+    @Test
     void aclsAreAddedForEachFittingOperationAndRemovedByFilter() {
         assertThat(run("acls add app --allow read,write --topic orders-* --group billing", "")
                         .err())

@@ -34,7 +34,8 @@ final class AccessRulesTest {
     private final AccessStore elsewhere = new AccessStore(env.items());
     private final FaultInjector calls = new FaultInjector();
     private final AccessLog log = new AccessLog(env.clock());
-    private final AccessRules rules = new AccessRules(new AccessStore(env.items(calls)), env.clock(), log);
+    private final AccessRules rules =
+            new AccessRules(new AccessStore(env.items(calls)), env.clock(), log, /* acceptsTokens= */ false);
     private final Permissions app = rules.of("app", InetAddress.getLoopbackAddress());
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.admin;
 
 import io.tidemark.access.AccessValidation;
 import io.tidemark.server.access.AccessRules;
+import io.tidemark.server.access.AclHosts;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class AclsApi {
                             .setErrorCode(error.error().code())
                             .setErrorMessage(error.message()));
         }
-        rules.change(store -> store.addAcls(valid));
+        rules.changeGuarded(store -> store.addAcls(valid));
         return new CreateAclsResponse(response);
     }
 
@@ -69,6 +70,7 @@ public final class AclsApi {
             throw new InvalidRequestException("ANY and MATCH are only for filters: " + e.getMessage(), e);
         }
         AccessValidation.checkAcl(acl);
+        AclHosts.check(acl);
         return acl;
     }
 

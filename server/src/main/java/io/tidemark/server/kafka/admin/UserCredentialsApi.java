@@ -1,7 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
-import io.tidemark.access.AccessStore;
 import io.tidemark.server.access.AccessRules;
+import io.tidemark.server.access.GuardedAccessStore;
 import io.tidemark.server.access.Scram;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class UserCredentialsApi {
     }
 
     /** What a request does to one user. {@code action} throws an {@link ApiException} if it is refused. */
-    private record Change(String user, Consumer<AccessStore> action) {}
+    private record Change(String user, Consumer<GuardedAccessStore> action) {}
 
     /** Describes the named users, or all users if the request names none. */
     public AbstractResponse describe(DescribeUserScramCredentialsRequest request, ClientRequestContext source) {
@@ -84,12 +84,12 @@ public final class UserCredentialsApi {
                 .add(result(
                         user, new ApiError(Errors.DUPLICATE_RESOURCE, "A request can change each user only once."))));
         changes.removeIf(change -> repeated.contains(change.user()));
-        rules.change(store ->
+        rules.changeGuarded(store ->
                 changes.forEach(change -> response.results().add(result(change.user(), apply(change, store)))));
         return new AlterUserScramCredentialsResponse(response);
     }
 
-    private static ApiError apply(Change change, AccessStore store) {
+    private static ApiError apply(Change change, GuardedAccessStore store) {
         try {
             change.action().accept(store);
             return ApiError.NONE;
@@ -98,7 +98,7 @@ public final class UserCredentialsApi {
         }
     }
 
-    private static void remove(AccessStore store, ScramCredentialDeletion deletion) {
+    private static void remove(GuardedAccessStore store, ScramCredentialDeletion deletion) {
         if (ScramMechanism.fromType(deletion.mechanism()) == ScramMechanism.UNKNOWN) {
             throw unsupportedMechanism();
         }
@@ -107,7 +107,7 @@ public final class UserCredentialsApi {
         }
     }
 
-    private static void put(AccessStore store, ScramCredentialUpsertion upsertion) {
+    private static void put(GuardedAccessStore store, ScramCredentialUpsertion upsertion) {
         if (upsertion.mechanism() != Scram.MECHANISM.type()) {
             throw unsupportedMechanism();
         }
