@@ -97,7 +97,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
 
     private Answer failed(String function, @Nullable Throwable cause) {
         if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
-            return new Answer.Unavailable("cannot connect to " + function, false);
+            return new Answer.Unavailable("cannot connect to " + UrlSecrets.hide(function), false);
         }
         String reason = cause instanceof HttpTimeoutException
                 ? "no answer within " + timeout.toSeconds() + " seconds"

@@ -16,15 +16,18 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Reads and writes the JSON of subscriptions. */
 final class SubscriptionJson {
     private static final int MAX_FUNCTION_LENGTH = 500;
 
     private final String clusterId;
+    private final UnaryOperator<String> shown;
 
-    SubscriptionJson(String clusterId) {
+    SubscriptionJson(String clusterId, boolean showsSecrets) {
         this.clusterId = clusterId;
+        this.shown = showsSecrets ? UnaryOperator.identity() : UrlSecrets::hide;
     }
 
     /**
@@ -103,7 +106,7 @@ final class SubscriptionJson {
                 .put("cluster_id", clusterId)
                 .put("topic_name", subscription.topic().value())
                 .put("subscription_name", subscription.name().value())
-                .put("function", settings.function())
+                .put("function", shown.apply(settings.function()))
                 .put("start", start(settings.start()))
                 .put("batch_size", settings.batchSize())
                 .put("tries", settings.tries())
@@ -122,7 +125,7 @@ final class SubscriptionJson {
         return start == Settings.LATEST ? "latest" : Instant.ofEpochMilli(start).toString();
     }
 
-    private static void put(ObjectNode json, SubscriptionStatus.Progress progress) {
+    private void put(ObjectNode json, SubscriptionStatus.Progress progress) {
         json.put("partition_id", progress.partition())
                 .put("state", progress.cursor().state().name())
                 .put("next_offset", progress.cursor().next())
@@ -131,6 +134,6 @@ final class SubscriptionJson {
                 .put("tries", progress.cursor().attempts().tries())
                 .put("dead_letters", progress.cursor().totals().deadLetters())
                 .put("skipped", progress.cursor().totals().skipped())
-                .put("last_error", progress.cursor().attempts().lastError());
+                .put("last_error", shown.apply(progress.cursor().attempts().lastError()));
     }
 }

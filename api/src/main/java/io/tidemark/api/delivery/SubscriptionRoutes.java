@@ -1,4 +1,5 @@
 package io.tidemark.api.delivery;
+import org.apache.kafka.common.acl.AclOperation;
 
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
@@ -20,12 +21,12 @@ public final class SubscriptionRoutes {
 
     private final SubscriptionService subscriptions;
     private final SubscriberInvocationConfig access;
-    private final SubscriptionJson json;
+    private final String clusterId;
 
     public SubscriptionRoutes(SubscriptionService subscriptions, SubscriberInvocationConfig access, String clusterId) {
         this.subscriptions = subscriptions;
         this.access = access;
-        this.json = new SubscriptionJson(clusterId);
+        this.clusterId = clusterId;
     }
 
     public Map<String, RouteHandler> byId() {
@@ -42,7 +43,7 @@ public final class SubscriptionRoutes {
 
     private ApiReply list(ApiRequest request) {
         return ApiReply.json(
-                200, json.list(request.topic(), HttpErrorConverter.valueOf(subscriptions.list(request.topic()))));
+                200, json(request).list(request.topic(), HttpErrorConverter.valueOf(subscriptions.list(request.topic()))));
     }
 
     private ApiReply get(ApiRequest request) {
@@ -50,10 +51,15 @@ public final class SubscriptionRoutes {
     }
 
     private ApiReply reply(int status, ApiRequest request) {
-        return ApiReply.json(status, json.subscription(HttpErrorConverter.valueOf(describe(request))));
+        return ApiReply.json(status, json(request).subscription(HttpErrorConverter.valueOf(describe(request))));
     }
 
-    private ResultOrError<SubscriptionStatus> describe(ApiRequest request) {
+    /** Only those who may choose the URL see all of it. */
+private SubscriptionJson json(ApiRequest request) {
+return new SubscriptionJson(clusterId, request.permissions().allowsOnCluster(AclOperation.ALTER));
+}
+
+private ResultOrError<SubscriptionStatus> describe(ApiRequest request) {
         return subscriptions.describe(request.topic(), request.variable(NAME));
     }
 

@@ -22,6 +22,8 @@ public enum RequiredPermission {
     READ_TOPIC(AclOperation.READ, ResourceType.TOPIC),
     WRITE_TOPIC(AclOperation.WRITE, ResourceType.TOPIC),
     ALTER_TOPIC(AclOperation.ALTER, ResourceType.TOPIC),
+    ALTER_TOPIC_OR_CLUSTER(List.of(
+            new Right(AclOperation.ALTER, ResourceType.TOPIC), new Right(AclOperation.ALTER, ResourceType.CLUSTER))),
     DELETE_TOPIC(AclOperation.DELETE, ResourceType.TOPIC),
     DELETE_TOPIC_OR_CLUSTER(List.of(
             new Right(AclOperation.DELETE, ResourceType.TOPIC), new Right(AclOperation.DELETE, ResourceType.CLUSTER))),

@@ -11,6 +11,7 @@ import static io.tidemark.api.route.MediaType.OCTETS;
 import static io.tidemark.api.route.RequiredPermission.ALTER_CLUSTER;
 import static io.tidemark.api.route.RequiredPermission.ALTER_TOPIC;
 import static io.tidemark.api.route.RequiredPermission.ALTER_TOPIC_CONFIGS;
+import static io.tidemark.api.route.RequiredPermission.ALTER_TOPIC_OR_CLUSTER;
 import static io.tidemark.api.route.RequiredPermission.ANY_USER;
 import static io.tidemark.api.route.RequiredPermission.CHECKED_BY_HANDLER;
 import static io.tidemark.api.route.RequiredPermission.DELETE_GROUP;
@@ -137,11 +138,11 @@ public final class RouteTable {
             onBothHosts("PUT", SUBSCRIPTION, ADMIN, "putSubscription", ALTER_CLUSTER)
                     .body(JSON),
             onBothHosts("DELETE", SUBSCRIPTION, ADMIN, "deleteSubscription", ALTER_CLUSTER),
-            onBothHosts("POST", SUBSCRIPTION + ":seek", ADMIN, "seekSubscription", ALTER_CLUSTER)
+            onBothHosts("POST", SUBSCRIPTION + ":seek", ADMIN, "seekSubscription", ALTER_TOPIC_OR_CLUSTER)
                     .body(JSON),
-            onBothHosts("POST", SUBSCRIPTION + ":pause", ADMIN, "pauseSubscription", ALTER_CLUSTER),
-            onBothHosts("POST", SUBSCRIPTION + ":resume", ADMIN, "resumeSubscription", ALTER_CLUSTER),
-            onBothHosts("POST", SUBSCRIPTION + ":redrive", ADMIN, "redriveSubscription", ALTER_CLUSTER),
+            onBothHosts("POST", SUBSCRIPTION + ":pause", ADMIN, "pauseSubscription", ALTER_TOPIC_OR_CLUSTER),
+            onBothHosts("POST", SUBSCRIPTION + ":resume", ADMIN, "resumeSubscription", ALTER_TOPIC_OR_CLUSTER),
+            onBothHosts("POST", SUBSCRIPTION + ":redrive", ADMIN, "redriveSubscription", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("GET", CLUSTER + "/tables", ADMIN, "listTables", FILTERED_BY_HANDLER),
             onBothHosts("GET", TOPIC + "/table", ADMIN, "getTable", DESCRIBE_TOPIC_CONFIGS),
             onBothHosts("DELETE", TOPIC + "/table", ADMIN, "dropTable", DELETE_TOPIC),

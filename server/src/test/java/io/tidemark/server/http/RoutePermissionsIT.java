@@ -1,4 +1,6 @@
 package io.tidemark.server.http;
+import io.tidemark.server.FreePort;
+import java.io.IOException;
 
 import static io.tidemark.server.access.SecureServer.ADMIN;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -319,6 +321,22 @@ class RoutePermissionsIT {
     }
 
     @Test
+void onlyAnAdminSeesThePasswordAndQueryOfASubscription() throws IOException {
+Data data = Data.prepare();
+String place = "127.0.0.1:" + FreePort.find() + "/hook";
+String url = "http://app:secret@" + place + "?key=secret";
+String path = data.fill("topics/$topic/subscriptions/hook");
+admin.json("PUT", path, "{'function':'" + url + "','start':'earliest'}");
+ConditionWaiter.holds("a call has failed", () -> admin.get(path).body().contains("cannot connect"));
+SecureHttpClient user = data.userWith(List.of(new Need(AclOperation.ALL, ResourceType.TOPIC, "$topic")));
+
+assertThat(List.of(user.get(path), user.get(data.fill("topics/$topic/subscriptions")), user.send("POST", path + ":pause", "")))
+.allSatisfy(answer -> assertThat(answer.body()).contains("http://***@" + place + "?***").doesNotContain("secret"));
+assertThat(admin.get(path).body()).contains(url);
+assertThat(user.send("PUT", path, "{'function':'" + url + "'}").statusCode()).isEqualTo(403);
+}
+
+@Test
     void listsShowOnlyWhatTheUserMayDescribe() {
         Data visible = Data.prepare();
         SecureHttpClient user = visible.userWith(List.of(
