@@ -8,6 +8,7 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.NewPayload;
 import io.tidemark.api.json.SchemaChoice;
+import io.tidemark.api.schemas.LoggedRegistration;
 import io.tidemark.api.schemas.SubjectRights;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.MemoryBudget;
@@ -143,7 +144,8 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         HttpErrorConverter.valueOf(service.tidemark().topics().find(topic, List.of()));
         SchemaDefinition definition =
                 new SchemaDefinition(choice.type().orElseThrow(), choice.text().orElseThrow(), List.of());
-        return service.schemas().registrar().register(subject, definition);
+        return LoggedRegistration.run(
+                service.schemas(), request, subject, registrar -> registrar.register(subject, definition));
     }
 
     private void grow(long bytes) {

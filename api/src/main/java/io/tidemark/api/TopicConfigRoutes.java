@@ -7,6 +7,7 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
 import io.tidemark.topic.Topic;
@@ -62,11 +63,17 @@ final class TopicConfigRoutes {
         if (!alteration.validateOnly()) {
             return change(request, alteration.changes());
         }
+        request.changesNothing();
         HttpErrorConverter.valueOf(service.tidemark().topics().validateConfigs(request.topic(), alteration.changes()));
         return ApiReply.noContent();
     }
 
     private ApiReply change(ApiRequest request, List<TopicConfigChange> changes) {
+        request.describeChange(Change.WITHOUT_FIELDS.withPairs(
+                "configs",
+                changes,
+                TopicConfigChange::name,
+                change -> change instanceof TopicConfigChange.Assign set ? set.value() : "DELETE"));
         HttpErrorConverter.valueOf(service.tidemark().topics().alterConfigs(request.topic(), changes));
         return ApiReply.noContent();
     }

@@ -9,6 +9,7 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.DeleteRecordsJson;
 import io.tidemark.api.json.TopicReplyJson;
 import io.tidemark.api.json.TopicRequestJson;
@@ -101,8 +102,12 @@ final class TopicRoutes {
         }
         TopicAdmin topics = service.tidemark().topics();
         if (creation.validateOnly()) {
+            request.changesNothing();
             return ApiReply.json(200, resources.topic(HttpErrorConverter.valueOf(topics.validate(creation.topic()))));
         }
+        request.describeChange(Change.of("topic", creation.topic().name())
+                .withOptional("partitions", creation.topic().partitionCount())
+                .withPairs("configs", creation.topic().configs().entrySet(), Map.Entry::getKey, Map.Entry::getValue));
         return ApiReply.json(CREATED, resources.topic(HttpErrorConverter.valueOf(topics.create(creation.topic()))));
     }
 
@@ -116,6 +121,7 @@ final class TopicRoutes {
 
     private ApiReply updateTopic(ApiRequest request) {
         int count = TopicRequestJson.readPartitionsCount(request.text());
+        request.describeChange(Change.of("partitions", count));
         Topic topic = HttpErrorConverter.valueOf(service.tidemark().topics().grow(request.topic(), count, false));
         return ApiReply.json(200, resources.topic(topic));
     }
@@ -150,7 +156,22 @@ final class TopicRoutes {
         DeleteRecordsRequest deletion = DeleteRecordsJson.read(request.topic(), request.text());
         List<ResultOrError<Long>> answers = service.tidemark().deleteRecords(deletion);
         request.invocation().addErrors(answers);
+        request.invocation()
+                .setChanges(IntStream.range(0, answers.size())
+                        .boxed()
+                        .flatMap(i -> deleted(deletion.partitions().get(i).partition(), answers.get(i)).stream())
+                        .toList());
         return ApiReply.json(200, DeleteRecordsJson.toJson(deletion, answers));
+    }
+
+    private static Optional<Change> deleted(int partition, ResultOrError<Long> answer) {
+        Change change = Change.of("partition", partition);
+        if (answer instanceof ResultOrError.Failure<Long> failed) {
+            return HttpErrorConverter.problem(failed.details()).status() < 500
+                    ? Optional.empty()
+                    : Optional.of(change.withUnknownOutcome());
+        }
+        return Optional.of(change.with("before_offset", HttpErrorConverter.valueOf(answer)));
     }
 
     private List<PartitionOffsetsAndSize> status(List<TopicPartition> partitions) {

@@ -10,6 +10,7 @@ import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.GatewayEvent;
 import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpApi;
+import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.api.route.HttpLambdaFunction;
@@ -38,7 +39,9 @@ public abstract class HttpEventHandler implements RequestHandler<APIGatewayV2HTT
 
     @Override
     public APIGatewayV2HTTPResponse handleRequest(APIGatewayV2HTTPEvent event, Context context) {
-        return invocations.run(function.handlerName(), LambdaCalls.of(context), call -> response(answer(event, call)));
+        CallContext known =
+                LambdaCalls.of(context, Optional.ofNullable(event).map(APIGatewayV2HTTPEvent::getRequestContext));
+        return invocations.run(function.handlerName(), known, call -> response(answer(event, call)));
     }
 
     private ApiReply answer(APIGatewayV2HTTPEvent event, FunctionInvocation invocation) {

@@ -1,8 +1,8 @@
 package io.tidemark.server;
-import io.tidemark.server.runtime.HealthLog;
 
+import io.tidemark.api.invocation.ChangeLog;
 import io.tidemark.api.invocation.JsonLogLine;
-import io.tidemark.server.kafka.cluster.ClusterMembership;
+import io.tidemark.server.runtime.HealthLog;
 import java.io.UnsupportedEncodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -21,16 +21,18 @@ public final class LoggingSetup {
     private static final Logger OURS = Logger.getLogger("io.tidemark");
 
     private static final Logger HEALTH = Logger.getLogger(HealthLog.NAME);
+    private static final Logger CHANGES = Logger.getLogger(ChangeLog.NAME);
 
     private LoggingSetup() {}
 
     /** Sets the log level of Tidemark's own classes. Libraries stay limited to warnings and errors. */
     public static void setLevel(LogLevel level) {
         for (Handler handler : ROOT.getHandlers()) {
-            handler.setLevel(level.level());
+            handler.setLevel(Level.ALL);
         }
         ROOT.setLevel(level == LogLevel.ERROR ? LogLevel.ERROR.level() : LogLevel.WARN.level());
         OURS.setLevel(level.level());
+        CHANGES.setLevel(level == LogLevel.WARN ? Level.INFO : level.level());
     }
 
     /** Sets the format of log lines. Must be called before the first line is logged. */
@@ -51,7 +53,6 @@ public final class LoggingSetup {
         };
         for (Handler handler : ROOT.getHandlers()) {
             handler.setFormatter(json);
-            handler.setLevel(Level.ALL);
             try {
                 handler.setEncoding(StandardCharsets.UTF_8.name());
             } catch (UnsupportedEncodingException e) {

@@ -1,18 +1,20 @@
 package io.tidemark.api.delivery;
-import org.apache.kafka.common.acl.AclOperation;
 
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
 import io.tidemark.record.ResultOrError;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.acl.AclOperation;
 
 /** HTTP operations for the subscriptions of a topic. */
 public final class SubscriptionRoutes {
@@ -43,7 +45,8 @@ public final class SubscriptionRoutes {
 
     private ApiReply list(ApiRequest request) {
         return ApiReply.json(
-                200, json(request).list(request.topic(), HttpErrorConverter.valueOf(subscriptions.list(request.topic()))));
+                200,
+                json(request).list(request.topic(), HttpErrorConverter.valueOf(subscriptions.list(request.topic()))));
     }
 
     private ApiReply get(ApiRequest request) {
@@ -55,11 +58,11 @@ public final class SubscriptionRoutes {
     }
 
     /** Only those who may choose the URL see all of it. */
-private SubscriptionJson json(ApiRequest request) {
-return new SubscriptionJson(clusterId, request.permissions().allowsOnCluster(AclOperation.ALTER));
-}
+    private SubscriptionJson json(ApiRequest request) {
+        return new SubscriptionJson(clusterId, request.permissions().allowsOnCluster(AclOperation.ALTER));
+    }
 
-private ResultOrError<SubscriptionStatus> describe(ApiRequest request) {
+    private ResultOrError<SubscriptionStatus> describe(ApiRequest request) {
         return subscriptions.describe(request.topic(), request.variable(NAME));
     }
 
@@ -69,6 +72,7 @@ private ResultOrError<SubscriptionStatus> describe(ApiRequest request) {
         if (refusal.isPresent()) {
             throw HttpErrorException.badRequest(refusal.get());
         }
+        request.describeChange(Change.of("target", UrlSecrets.hostOf(wanted.function())));
         boolean exists = describe(request) instanceof ResultOrError.Success;
         HttpErrorConverter.valueOf(subscriptions.put(wanted, access.maxPartitions()));
         return reply(exists ? 200 : CREATED, request)
@@ -82,6 +86,9 @@ private ResultOrError<SubscriptionStatus> describe(ApiRequest request) {
 
     private ApiReply seek(ApiRequest request) {
         SubscriptionJson.Seek seek = SubscriptionJson.readSeek(request.text());
+        request.describeChange(seek.timestampMs()
+                .map(time -> Change.of("time", Instant.ofEpochMilli(time)))
+                .orElseGet(() -> Change.of("partition", seek.partition()).with("offset", seek.offset())));
         ResultOrError<Subscription> moved = seek.timestampMs().isPresent()
                 ? subscriptions.seekToTime(
                         request.topic(),

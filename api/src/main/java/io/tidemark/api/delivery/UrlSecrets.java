@@ -1,17 +1,23 @@
 package io.tidemark.api.delivery;
+
 import java.util.regex.Pattern;
 
 /** Hides the parts of a subscriber's URL that can be secret: the user with the password, the query and the fragment. */
 final class UrlSecrets {
-/** A stored error is cut with "…". If that is before the path, it can be in the middle of the password. */
-private static final Pattern LOGIN = Pattern.compile("(?<=://)[^/?#\\s]*(?=@|…$)");
+    /** A stored error is cut with "…". If that is before the path, it can be in the middle of the password. */
+    private static final Pattern LOGIN = Pattern.compile("(?<=://)[^/?#\\s]*(?=@|…$)");
 
-private static final Pattern QUERY = Pattern.compile("(/[^?#\\s]*[?#])\\S+");
+    private static final Pattern QUERY = Pattern.compile("(/[^?#\\s]*[?#])\\S+");
 
-private UrlSecrets() {}
+    private UrlSecrets() {}
 
-/** @param text a URL, or an error that may quote a URL or its path. An ARN stays as it is. */
-static String hide(String text) {
-return QUERY.matcher(LOGIN.matcher(text).replaceAll("***")).replaceAll("$1***");
-}
+    /** @param text a URL, or an error that may quote a URL or its path. An ARN stays as it is. */
+    static String hide(String text) {
+        return QUERY.matcher(LOGIN.matcher(text).replaceAll("***")).replaceAll("$1***");
+    }
+
+    /** Returns a URL for the log: also without its path, which is the secret of many webhooks. An ARN stays as it is. */
+    static String hostOf(String function) {
+        return hide(function).replaceFirst("(://[^/]*)/.*", "$1");
+    }
 }

@@ -1,11 +1,13 @@
 package io.tidemark.api.http;
 
+import io.tidemark.api.invocation.Change;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.record.Bytes;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -43,6 +45,16 @@ public record ApiRequest(
 
     public PermissionChecker permissions() {
         return new PermissionChecker(invocation.context().caller());
+    }
+
+    /** Tells the change log what the path does not say. Call this before the write, whose reply can get lost. */
+    public void describeChange(Change details) {
+        invocation.setChanges(List.of(details));
+    }
+
+    /** Tells the change log that this request needs no line, although its route usually changes something. */
+    public void changesNothing() {
+        invocation.setChanges(List.of());
     }
 
     public String variable(String name) {

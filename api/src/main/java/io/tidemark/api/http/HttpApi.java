@@ -1,7 +1,4 @@
 package io.tidemark.api.http;
-import java.util.function.UnaryOperator;
-import java.util.Objects;
-import java.util.function.Predicate;
 
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
@@ -16,9 +13,12 @@ import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.store.StoreUnavailableException;
 import java.lang.System.Logger.Level;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** The one way from an HTTP request to its reply, on both hosts. Thread-safe if the handlers are thread-safe. */
 public final class HttpApi {
@@ -49,12 +49,15 @@ public final class HttpApi {
     }
 
     /** Replaces the handler of each route that passes the test. The routes must have their handlers already. */
-public void decorate(Predicate<Route> test, UnaryOperator<RouteHandler> decorator) {
-RouteTable.ALL.stream().filter(test).map(Route::operationId).distinct()
-.forEach(id -> handlers.put(id, decorator.apply(Objects.requireNonNull(handlers.get(id), id))));
-}
+    public void decorate(Predicate<Route> test, UnaryOperator<RouteHandler> decorator) {
+        RouteTable.ALL.stream()
+                .filter(test)
+                .map(Route::operationId)
+                .distinct()
+                .forEach(id -> handlers.put(id, decorator.apply(Objects.requireNonNull(handlers.get(id), id))));
+    }
 
-/**
+    /**
      * Answers a request. Every failure becomes an error reply.
      *
      * @param body gives the body as the client has sent it. It may throw {@link HttpErrorException}.
@@ -87,7 +90,7 @@ RouteTable.ALL.stream().filter(test).map(Route::operationId).distinct()
                     KafkaError.REQUEST_TIMED_OUT,
                     "There was not enough time left for the request. Nothing was changed. Send it again.")));
         }
-        return checkedEachRound(handler.answer(request), found, invocation);
+        return checkedEachRound(RouteChangeLog.answer(found.route(), handler, request), found, invocation);
     }
 
     private static void requirePermission(RouteMatch.Found found, FunctionInvocation invocation) {

@@ -25,6 +25,7 @@ public final class FunctionInvocation {
     private final Map<InvocationMetric, Long> counts = new EnumMap<>(InvocationMetric.class);
     private final Map<String, Long> errors = new TreeMap<>();
     private boolean isIdle;
+    private List<Change> changes = List.of();
     private volatile Subject subject = new Subject("", Optional.empty(), Optional.empty());
 
     public FunctionInvocation(
@@ -81,6 +82,15 @@ public final class FunctionInvocation {
 
     public Subject subject() {
         return subject;
+    }
+
+    /** Sets what the running handler changes: one entry for each line in the {@link ChangeLog}. */
+    public void setChanges(List<Change> all) {
+        changes = all;
+    }
+
+    public List<Change> changes() {
+        return changes;
     }
 
     /** Marks this invocation as idle, which means that it had nothing to do. No metrics are sent for it. */

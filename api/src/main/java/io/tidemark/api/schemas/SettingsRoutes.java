@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.Change;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.registry.SubjectSettings;
 import io.tidemark.subject.RegistrySettings;
@@ -49,6 +50,10 @@ record SettingsRoutes(SubjectSettings settings) {
         Optional<Level> level = RegistryRequest.choice(body, "compatibility", Level.class, SchemaError.BAD_LEVEL)
                 .or(() -> RegistryRequest.choice(body, LEVEL, Level.class, SchemaError.BAD_LEVEL));
         Optional<Policy> policy = RegistryRequest.choice(body, POLICY, Policy.class, SchemaError.BAD_LEVEL);
+        request.request()
+                .describeChange(Change.WITHOUT_FIELDS
+                        .withOptional("compatibility", level)
+                        .withOptional("policy", policy));
         settings.configure(request.subject(), level, policy);
         ObjectNode answer = StrictJsonMapper.object();
         level.ifPresent(value -> answer.put("compatibility", value.name()));
@@ -77,6 +82,7 @@ record SettingsRoutes(SubjectSettings settings) {
         } else {
             request.rights().requireConfigure(request.subject());
         }
+        request.request().describeChange(Change.of("mode", mode));
         settings.setMode(request.subject(), mode);
         return mode(mode);
     }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.Change;
 import io.tidemark.schemas.registry.Registrar;
 import io.tidemark.schemas.registry.SchemaDefinition;
 import io.tidemark.schemas.registry.SchemaRegistry;
@@ -84,8 +85,12 @@ record SubjectRoutes(SchemaRegistry registry) {
             request.rights().requireRegister(subject);
         }
         SchemaDefinition definition = definition(request, body);
-        SubjectVersion version = origin.map(given -> registry.registrar().importVersion(subject, definition, given))
-                .orElseGet(() -> registry.registrar().register(subject, definition));
+        SubjectVersion version = LoggedRegistration.run(
+                registry,
+                request.request(),
+                subject,
+                registrar -> origin.map(given -> registrar.importVersion(subject, definition, given))
+                        .orElseGet(() -> registrar.register(subject, definition)));
         // Without the text: clients would cache it for the id, in place of the format that they ask for.
         return ApiReply.json(
                 200,
@@ -116,6 +121,7 @@ record SubjectRoutes(SchemaRegistry registry) {
 
     private ApiReply deleteSubject(RegistryRequest request) {
         request.rights().requireDelete(request.subject());
+        request.request().describeChange(Change.of("permanent", request.flag("permanent")));
         ArrayNode numbers = JsonNodeFactory.instance.arrayNode();
         registry.deleter()
                 .deleteSubject(request.subject(), request.flag("permanent"))
@@ -125,6 +131,7 @@ record SubjectRoutes(SchemaRegistry registry) {
 
     private ApiReply deleteVersion(RegistryRequest request) {
         request.rights().requireDelete(request.subject());
+        request.request().describeChange(Change.of("permanent", request.flag("permanent")));
         int number = registry.deleter().deleteVersion(request.subject(), request.version(), request.flag("permanent"));
         return ApiReply.json(200, IntNode.valueOf(number));
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.FunctionInvocation;
-import io.tidemark.api.invocation.Permissions;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.record.Bytes;
@@ -25,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests what {@link HttpApi} does around a handler. */
 class HttpApiFailureTest {
-    private static final Caller ALICE = new Caller("alice", Permissions.ALL);
+    private static final Caller ALICE = Caller.withoutLogin("alice", "10.0.0.1");
 
     @Test
     void unexpectedExceptionReturns500WithRequestIdButNoDetails() {

@@ -2,7 +2,6 @@ package io.tidemark.server.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.access.AccessStore;
 import io.tidemark.access.AccessValidation;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
@@ -10,6 +9,7 @@ import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RestResourcePathAndName;
 import java.util.List;
@@ -83,13 +83,16 @@ public final class AccessRoutes {
         return reply;
     }
 
+    /** Reads the ACLs of a request, and gives each its own line in the change log. */
     private static List<AclBinding> acls(ApiRequest request) {
         JsonFieldReader body = JsonFieldReader.of("The body", StrictJsonMapper.read(request.text()), List.of("data"));
         body.required("data", body.value("data"));
         List<JsonNode> all = body.list("data", MAX_ACLS_PER_REQUEST);
-        return IntStream.range(0, all.size())
+        List<AclBinding> acls = IntStream.range(0, all.size())
                 .mapToObj(i -> AclJson.read("data[" + i + "]", all.get(i)))
                 .toList();
+        request.invocation().setChanges(acls.stream().map(Change::of).toList());
+        return acls;
     }
 
     private ApiReply change(Consumer<GuardedAccessStore> change) {

@@ -11,6 +11,7 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.PermissionChecker;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.Change;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.concurrent.HeapShare;
@@ -171,7 +172,12 @@ public final class ConsumerGroupHttpApi {
         String body = request.body().utf8();
         GroupOffsetResetRequest reset = GroupOffsetResetRequest.read(body);
         request.permissions().require(AclOperation.READ, ResourceType.TOPIC, reset.topic());
-        ObjectNode json = offsets(id(request), reset.apply(admin, tidemark, id(request)));
+        Change change = Change.of("topic", reset.topic());
+        request.describeChange(change);
+        Map<TopicPartition, Long> moved = reset.apply(admin, tidemark, id(request));
+        request.describeChange(change.withPairs(
+                "offsets", moved.entrySet(), each -> each.getKey().partition(), Map.Entry::getValue));
+        ObjectNode json = offsets(id(request), moved);
         TimestampParser.doubtInField(body, "timestamp").ifPresent(doubt -> json.put("warning", doubt));
         return json;
     }

@@ -7,6 +7,7 @@ import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.RequestHead;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.invocation.Caller;
+import io.tidemark.api.invocation.LogText;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.RequiredPermission;
@@ -109,7 +110,11 @@ final class HttpExchange {
         this.startNanos = requests.environment().nanoTime();
         this.access = access;
         this.logins = logins;
-        this.caller = logins.isPresent() ? Caller.STRANGER : Caller.ANONYMOUS;
+        this.caller = logins.isPresent()
+                ? Caller.STRANGER
+                : Caller.withoutLogin(
+                        Caller.ANONYMOUS.name(),
+                        HttpConnections.clientOf(request.connection()).getHostAddress());
         this.head = head(request);
         this.body = new RequestBodyReceiver(request, this::onEventLoop, requests.capacity());
         this.sender = new ReplySender(request.response());
@@ -418,14 +423,15 @@ final class HttpExchange {
         long elapsedNanos = requests.environment().nanoTime() - startNanos;
         requests.metrics().add(head.route(), reply.status(), elapsedNanos);
         LOG.info(
-                "{} {} status={} bytes={} ms={} client={}",
+                "{} {} status={} bytes={} ms={} client={}{}",
                 request.method(),
                 // A client that cannot log in may have put its credentials into the query.
                 isStranger() ? head.path() : request.uri(),
                 reply.status(),
                 sizeBytes,
                 elapsedNanos / 1_000_000,
-                request.remoteAddress());
+                request.remoteAddress(),
+                login.map(user -> " user=" + LogText.of(user.user())).orElse(""));
         return response;
     }
 

@@ -1,5 +1,4 @@
 package io.tidemark.server.http;
-import io.tidemark.server.access.LoginNotCheckedException;
 
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
@@ -7,6 +6,7 @@ import io.tidemark.api.invocation.Caller;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.server.access.AccessLog;
 import io.tidemark.server.access.Login;
+import io.tidemark.server.access.LoginNotCheckedException;
 import io.tidemark.server.access.LoginRefusedException;
 import io.tidemark.server.access.Security;
 import io.tidemark.server.access.TokenValidator;
@@ -93,9 +93,9 @@ final class HttpLogins implements AutoCloseable {
                 security.passwordRefused(AccessLog.Port.HTTP, pair[0], from);
                 throw new HttpErrorException(loginFailed(String.valueOf(e.getMessage()), ASK_FOR_PASSWORD));
             } catch (LoginNotCheckedException e) {
-security.loginNotChecked(AccessLog.Port.HTTP, Optional.of(pair[0]), from, e);
-throw tryAgain(42900, e);
-}
+                security.loginNotChecked(AccessLog.Port.HTTP, Optional.of(pair[0]), from, e);
+                throw tryAgain(42900, e);
+            }
         });
     }
 
@@ -122,9 +122,9 @@ throw tryAgain(42900, e);
             } catch (LoginRefusedException e) {
                 throw new HttpErrorException(refuse(String.valueOf(e.getMessage()), from, ASK_FOR_TOKEN));
             } catch (LoginNotCheckedException e) {
-security.loginNotChecked(AccessLog.Port.HTTP, Optional.empty(), from, e);
-throw tryAgain(50300, e);
-}
+                security.loginNotChecked(AccessLog.Port.HTTP, Optional.empty(), from, e);
+                throw tryAgain(50300, e);
+            }
         });
     }
 
@@ -153,10 +153,14 @@ throw tryAgain(50300, e);
     }
 
     private static HttpErrorException tryAgain(int errorCode, LoginNotCheckedException reason) {
-return new HttpErrorException(new HttpError(errorCode, "Send the request again: " + reason.getMessage() + ".", Optional.empty(), Map.of("retry-after", "1")));
-}
+        return new HttpErrorException(new HttpError(
+                errorCode,
+                "Send the request again: " + reason.getMessage() + ".",
+                Optional.empty(),
+                Map.of("retry-after", "1")));
+    }
 
-private static HttpError loginFailed(String reason, Map<String, String> challenge) {
+    private static HttpError loginFailed(String reason, Map<String, String> challenge) {
         return unauthorized("The login failed: " + reason + ".", challenge);
     }
 
@@ -169,7 +173,11 @@ private static HttpError loginFailed(String reason, Map<String, String> challeng
     }
 
     Caller callerOf(Login login, InetAddress from) {
-        return new Caller(login.user(), security.rules().of(login.user(), from));
+        return new Caller(
+                login.user(),
+                from.getHostAddress(),
+                /* hasLogin= */ true,
+                security.rules().of(login.user(), from));
     }
 
     @Override

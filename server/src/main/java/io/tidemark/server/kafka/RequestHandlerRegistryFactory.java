@@ -131,6 +131,7 @@ record RequestHandlerRegistryFactory(
         rules.ifPresentOrElse(present -> addUsersAndAcls(served, present), () -> addAbsentUsersAndAcls(served));
         addTransactions(served, writer);
         new GroupRequestForwarder(groups, served, workers, environment).addAll(tidemark);
+new KafkaChangeLog(rules.isPresent(), environment.clock()).addTo(served);
         return served;
     }
 

@@ -119,7 +119,7 @@ class HttpLoginIT {
 
         assertThat(metric("tidemark_failed_logins_total{port=\"http\"}")).isEqualTo(before + wrong.size());
         assertThat(log)
-                .contains("failed login", "status=401")
+                .contains("failed login", "status=401", " user=admin")
                 .doesNotContain(
                         "secret",
                         "eyJ",

@@ -1,6 +1,4 @@
 package io.tidemark.server.http;
-import io.tidemark.server.FreePort;
-import java.io.IOException;
 
 import static io.tidemark.server.access.SecureServer.ADMIN;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,11 +9,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.api.http.RouteMatch;
+import io.tidemark.api.invocation.ChangeLog;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
+import io.tidemark.server.FreePort;
+import io.tidemark.server.LoggedLines;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.http.RouteCase.Need;
 import io.tidemark.store.ConditionWaiter;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -47,11 +50,17 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Goes through every route of a server with logins. */
+@Isolated // captures the log
 class RoutePermissionsIT {
+    /** The requests that neither are a GET nor belong in the change log. Each other one must write a line. */
+    private static final Pattern NOT_LOGGED = Pattern.compile(
+            "(GET|HEAD) .*|POST (.*/records(:batch|:read|\\?.*)?|offsets:list|producers|transactions/.*|/compatibility/.*|/subjects/.topic-value(/versions)?|.*/wake/.*)");
+
     private static final String USER = "alice";
     private static final String ACTIVE_GROUP = "hidden-active";
     private static final String CASES = "io.tidemark.server.http.RouteCase#ALL";
@@ -309,7 +318,11 @@ class RoutePermissionsIT {
     void routeWorksWithExactlyItsRights(RouteCase request) {
         Data data = List.of("GET", "HEAD").contains(request.method()) ? shared : Data.prepare();
 
-        HttpResponse<String> answer = data.send(data.userWith(request.needs()), request);
+        HttpResponse<String> answer;
+        try (LoggedLines log = new LoggedLines(ChangeLog.NAME)) {
+            answer = data.send(data.userWith(request.needs()), request);
+            assertLogged(request, data, log.take());
+        }
 
         assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 207);
         assertThat(answer.body())
@@ -320,23 +333,48 @@ class RoutePermissionsIT {
         }
     }
 
+    private static void assertLogged(RouteCase request, Data data, List<String> lines) {
+        boolean addsSchema = request.body().contains("JSONSCHEMA");
+        if ((NOT_LOGGED.matcher(request.request()).matches() && !addsSchema)
+                || request.body().matches(".*'(validate_only|dry_run)':true.*")) {
+            assertThat(lines).isEmpty();
+            return;
+        }
+        assertThat(lines)
+                .singleElement()
+                .asString()
+                .contains(" user=alice address=127.0.0.1")
+                .doesNotContain("secret", "outcome");
+        for (String name : List.of("$topic", "$group", "$user", "$other")) {
+            if ((request.path() + request.body()).contains(name)) {
+                assertThat(lines.get(0)).contains(data.fill(name));
+            }
+        }
+    }
+
     @Test
-void onlyAnAdminSeesThePasswordAndQueryOfASubscription() throws IOException {
-Data data = Data.prepare();
-String place = "127.0.0.1:" + FreePort.find() + "/hook";
-String url = "http://app:secret@" + place + "?key=secret";
-String path = data.fill("topics/$topic/subscriptions/hook");
-admin.json("PUT", path, "{'function':'" + url + "','start':'earliest'}");
-ConditionWaiter.holds("a call has failed", () -> admin.get(path).body().contains("cannot connect"));
-SecureHttpClient user = data.userWith(List.of(new Need(AclOperation.ALL, ResourceType.TOPIC, "$topic")));
+    void onlyAnAdminSeesThePasswordAndQueryOfASubscription() throws IOException {
+        Data data = Data.prepare();
+        String place = "127.0.0.1:" + FreePort.find() + "/hook";
+        String url = "http://app:secret@" + place + "?key=secret";
+        String path = data.fill("topics/$topic/subscriptions/hook");
+        admin.json("PUT", path, "{'function':'" + url + "','start':'earliest'}");
+        ConditionWaiter.holds("a call has failed", () -> admin.get(path).body().contains("cannot connect"));
+        SecureHttpClient user = data.userWith(List.of(new Need(AclOperation.ALL, ResourceType.TOPIC, "$topic")));
 
-assertThat(List.of(user.get(path), user.get(data.fill("topics/$topic/subscriptions")), user.send("POST", path + ":pause", "")))
-.allSatisfy(answer -> assertThat(answer.body()).contains("http://***@" + place + "?***").doesNotContain("secret"));
-assertThat(admin.get(path).body()).contains(url);
-assertThat(user.send("PUT", path, "{'function':'" + url + "'}").statusCode()).isEqualTo(403);
-}
+        assertThat(List.of(
+                        user.get(path),
+                        user.get(data.fill("topics/$topic/subscriptions")),
+                        user.send("POST", path + ":pause", "")))
+                .allSatisfy(answer -> assertThat(answer.body())
+                        .contains("http://***@" + place + "?***")
+                        .doesNotContain("secret"));
+        assertThat(admin.get(path).body()).contains(url);
+        assertThat(user.send("PUT", path, "{'function':'" + url + "'}").statusCode())
+                .isEqualTo(403);
+    }
 
-@Test
+    @Test
     void listsShowOnlyWhatTheUserMayDescribe() {
         Data visible = Data.prepare();
         SecureHttpClient user = visible.userWith(List.of(

@@ -121,7 +121,7 @@ public final class MetadataApi {
         String name = Optional.ofNullable(asked.name()).orElse("");
         ResultOrError<Topic> found = source.entries().topic(name, asked.topicId(), () -> lookUp(name, asked.topicId()));
         if (isUnknown(found) && request.allowAutoTopicCreation() && settings.createsTopics()) {
-            found = source.topicCreation().topic(name).then(allowed -> create(name));
+            found = source.topicCreation().topic(name).then(allowed -> create(name, source));
         }
         if (found instanceof ResultOrError.Success<Topic> success) {
             return metadata(success.value(), source);
@@ -144,8 +144,8 @@ public final class MetadataApi {
                 && refused.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
-    private ResultOrError<Topic> create(String name) {
-        ResultOrError<Topic> created = topics.create(new NewTopic(name, Optional.empty(), Map.of()));
+    private ResultOrError<Topic> create(String name, ClientRequestContext source) {
+        ResultOrError<Topic> created = source.createTopic(topics, new NewTopic(name, Optional.empty(), Map.of()));
         boolean isTaken = created instanceof ResultOrError.Failure<Topic> refused
                 && refused.details().error() == KafkaError.TOPIC_ALREADY_EXISTS;
         return isTaken ? topics.describe(new TopicName(name)) : created;

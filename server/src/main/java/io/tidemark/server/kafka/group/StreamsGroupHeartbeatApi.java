@@ -71,7 +71,7 @@ final class StreamsGroupHeartbeatApi {
                         result -> {
                             if (!result.creatableTopics().isEmpty()) {
                                 List<String> errors =
-                                        create(result.creatableTopics().values(), source.topicCreation());
+                                        create(result.creatableTopics().values(), source);
                                 addToStatus(result.data(), errors);
                                 coordinator.topicUpdater().refresh();
                             }
@@ -100,7 +100,8 @@ final class StreamsGroupHeartbeatApi {
                 .flatMap(names -> names);
     }
 
-    private List<String> create(Collection<CreatableTopic> wanted, EntryPermissions creation) {
+    private List<String> create(Collection<CreatableTopic> wanted, ClientRequestContext source) {
+        EntryPermissions creation = source.topicCreation();
         List<String> denied = wanted.stream()
                 .map(CreatableTopic::name)
                 .filter(name -> !creation.allows(TOPIC, name))
@@ -115,7 +116,7 @@ final class StreamsGroupHeartbeatApi {
             Map<String, String> configs = new HashMap<>();
             topic.configs().forEach(config -> configs.put(config.name(), config.value()));
             ResultOrError<Topic> created =
-                    topics.create(new NewTopic(topic.name(), Optional.of(topic.numPartitions()), configs));
+                    source.createTopic(topics, new NewTopic(topic.name(), Optional.of(topic.numPartitions()), configs));
             boolean isFailed = created instanceof ResultOrError.Failure<Topic> refused
                     && refused.details().error() != KafkaError.TOPIC_ALREADY_EXISTS;
             if (isFailed) {

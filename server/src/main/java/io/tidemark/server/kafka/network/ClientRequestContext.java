@@ -1,9 +1,16 @@
 package io.tidemark.server.kafka.network;
 
+import io.tidemark.admin.NewTopic;
+import io.tidemark.admin.TopicAdmin;
+import io.tidemark.api.invocation.Change;
+import io.tidemark.api.invocation.ChangeLog;
 import io.tidemark.api.invocation.Permissions;
 import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.server.kafka.permission.RequestPermissions;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.Topic;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.errors.NotCoordinatorException;
@@ -33,8 +40,31 @@ public record ClientRequestContext(
         return context.connectionId;
     }
 
+    /** Returns the name of the user, which is ANONYMOUS on a server without logins. */
+    public String user() {
+        return context.principal().getName();
+    }
+
+    public void logChange(String operation, Change change) {
+        ChangeLog.write(operation, user(), context.clientAddress().getHostAddress(), change);
+    }
+
     public Optional<String> clientId() {
         return Optional.ofNullable(context.clientId());
+    }
+
+    /** Creates a topic on the side, and logs that. The caller has checked {@link #topicCreation}. */
+    public ResultOrError<Topic> createTopic(TopicAdmin topics, NewTopic wanted) {
+        Change change = Change.of("topic", wanted.name()).with("during", context.header.apiKey().name);
+        try {
+            return topics.create(wanted).map(created -> {
+                logChange(ApiKeys.CREATE_TOPICS.name, change);
+                return created;
+            });
+        } catch (StoreUnavailableException e) {
+            logChange(ApiKeys.CREATE_TOPICS.name, change.withUnknownOutcome());
+            throw e;
+        }
     }
 
     /** Returns the checks for topics that this request creates on the side. They are those of CreateTopics. */

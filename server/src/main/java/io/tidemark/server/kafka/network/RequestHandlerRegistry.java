@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
@@ -40,6 +41,14 @@ public final class RequestHandlerRegistry {
                 return CompletableFuture.completedFuture(denied(request, denial));
             }
             return handler.handle(type.cast(request), source);
+        }
+
+        RegisteredHandler<AbstractRequest> decorated(UnaryOperator<RequestHandler<AbstractRequest>> decorator) {
+            return new RegisteredHandler<>(
+                    versions,
+                    rule,
+                    AbstractRequest.class,
+                    decorator.apply((request, source) -> handler.handle(type.cast(request), source)));
         }
     }
 
@@ -88,6 +97,11 @@ public final class RequestHandlerRegistry {
             source.checkMayChangeTransaction();
             return handler.answer(request, source);
         });
+    }
+
+    /** Replaces the handler of an API key, if it has one. The permissions are checked before the new handler runs. */
+    public void decorate(ApiKeys api, UnaryOperator<RequestHandler<AbstractRequest>> decorator) {
+        served.computeIfPresent(api, (key, registered) -> registered.decorated(decorator));
     }
 
     /** Sets the highest supported version of an API key. The key must already have a handler. */
