@@ -164,6 +164,7 @@ public final class LocalServer implements AutoCloseable {
                             security,
                             system));
             kafka.addMetricsTo(dispatcher.registry());
+            dispatcher.countTrafficIn(kafka.traffic());
             security.ifPresent(logins -> logins.addMetricsTo(dispatcher.registry()));
             MemoryMetrics.register(
                     dispatcher.registry(),

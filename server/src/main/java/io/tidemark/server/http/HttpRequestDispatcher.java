@@ -1,6 +1,4 @@
 package io.tidemark.server.http;
-import io.tidemark.api.http.HttpError;
-import io.tidemark.server.access.CertificateFiles;
 
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.api.ApiFactory;
@@ -8,6 +6,7 @@ import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpApi;
+import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.RequestHead;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.CallContext;
@@ -15,6 +14,8 @@ import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.record.Bytes;
+import io.tidemark.server.access.CertificateFiles;
+import io.tidemark.server.access.TrafficMetrics;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerHeap;
 import java.time.Duration;
@@ -82,13 +83,21 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         api.add(handlers);
     }
 
-    /** Lets {@code /healthz} fail while the certificate has expired. Most health checks do not look at it themselves. */
-void checkHealthOf(CertificateFiles certificate) {
-api.decorate(route -> route.operationId().equals("getHealth"), healthy -> request -> certificate.hasExpired()
- ? HttpError.unavailable("The server's certificate has expired. Renew it.").toReply() : healthy.answer(request));
-}
+    public void countTrafficIn(TrafficMetrics traffic) {
+        new HttpTraffic(traffic).addTo(api);
+    }
 
-ApiReply answer(RequestHead head, Bytes body, Caller caller) {
+    /** Lets {@code /healthz} fail while the certificate has expired. Most health checks do not look at it themselves. */
+    void checkHealthOf(CertificateFiles certificate) {
+        api.decorate(
+                route -> route.operationId().equals("getHealth"),
+                healthy -> request -> certificate.hasExpired()
+                        ? HttpError.unavailable("The server's certificate has expired. Renew it.")
+                                .toReply()
+                        : healthy.answer(request));
+    }
+
+    ApiReply answer(RequestHead head, Bytes body, Caller caller) {
         CallContext call = new CallContext(head.id(), caller, TIME_LIMIT);
         return invocations.run("http", call, invocation -> api.answer(head, () -> body, invocation));
     }

@@ -1,5 +1,4 @@
 package io.tidemark.server.kafka;
-import io.tidemark.server.runtime.HealthLog;
 
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -11,6 +10,7 @@ import io.tidemark.produce.EarlyFlushCause;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.access.AccessRules;
 import io.tidemark.server.access.Security;
+import io.tidemark.server.access.TrafficMetrics;
 import io.tidemark.server.cost.CostRoute;
 import io.tidemark.server.cost.EarlyClients;
 import io.tidemark.server.kafka.admin.ApiVersionsApi;
@@ -24,6 +24,7 @@ import io.tidemark.server.kafka.network.NetworkThread;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import io.tidemark.server.kafka.network.SecureChannels;
 import io.tidemark.server.kafka.network.TlsPort;
+import io.tidemark.server.runtime.HealthLog;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerHeap;
 import io.tidemark.server.runtime.ServerPool;
@@ -81,6 +82,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private final ThreadPoolExecutor appenders;
     private final IntervalWriter writer;
     private final EarlyClients earlyClients;
+    private final TrafficMetrics traffic;
     private final ServerScheduler timer;
     private final EmbeddedGroupCoordinator groups;
     private final List<Thread> threads;
@@ -109,13 +111,14 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         this.appenders = new WorkerPool(MAX_APPENDS, environment.threads("kafka-append"));
         this.writer = tidemark.newIntervalWriter(environment.schedulerOn(appenders));
         this.earlyClients = new EarlyClients(environment.clock());
+        this.traffic = new TrafficMetrics(environment.clock());
         this.timer = environment.newScheduler("kafka-timer", 1);
         timer.repeat(Duration.ofMinutes(1), this::reportStretch);
         this.groups = new EmbeddedGroupCoordinator(
                 tidemark, servers, settings, workers, timer, groupMemory, rules.map(AccessRules::plugin), environment);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(
                         tidemark, servers, settings, limits, groups, rules, workers, environment)
-                .served(timer, writer, earlyClients, fetchMemory);
+                .served(timer, writer, earlyClients, fetchMemory, traffic);
         this.connections = new NetworkThread(
                 served,
                 limits,
@@ -179,7 +182,8 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         ClusterMembership servers =
                 servers((InetSocketAddress) socket.getLocalAddress(), tidemark, clusterId, settings, tls, environment);
         tls.ifPresent(port -> port.trust().trust(servers::identities));
-security.ifPresent(secure -> servers.reportHealthOnlyIf(() -> !secure.certificate().hasExpired()));
+        security.ifPresent(
+                secure -> servers.reportHealthOnlyIf(() -> !secure.certificate().hasExpired()));
         KafkaServer server = new KafkaServer(
                 socket, tidemark, servers, settings, limits, tls, security.map(Security::rules), environment);
         // Clients come as soon as the server is listed, so all slow work is done before.
@@ -266,6 +270,11 @@ security.ifPresent(secure -> servers.reportHealthOnlyIf(() -> !secure.certificat
         return earlyClients;
     }
 
+    /** Returns the counts of bytes. The HTTP port adds its own to them. */
+    public TrafficMetrics traffic() {
+        return traffic;
+    }
+
     /** Returns the settings for a Kafka client inside this process. With TLS, it logs in as the super user. */
     public Map<String, Object> ownClientConfigs() {
         Map<String, Object> configs = new HashMap<>(Map.of("bootstrap.servers", bootstrapServers()));
@@ -299,6 +308,7 @@ security.ifPresent(secure -> servers.reportHealthOnlyIf(() -> !secure.certificat
     }
 
     public void addMetricsTo(PrometheusRegistry registry) {
+        traffic.addMetricsTo(registry);
         GaugeWithCallback.builder()
                 .name("tidemark_commit_interval_stretch_ratio")
                 .help("How many times longer than its setting the commit interval is, because the stores throttle"

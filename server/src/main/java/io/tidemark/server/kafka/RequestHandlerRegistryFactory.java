@@ -6,6 +6,7 @@ import io.tidemark.api.invocation.Permissions;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.access.AccessRules;
+import io.tidemark.server.access.TrafficMetrics;
 import io.tidemark.server.cost.EarlyClients;
 import io.tidemark.server.kafka.admin.AbsentFeaturesApi;
 import io.tidemark.server.kafka.admin.AclsApi;
@@ -113,15 +114,19 @@ record RequestHandlerRegistryFactory(
      * @param timer polls for records that other processes have appended, and wakes waiting fetches
      */
     RequestHandlerRegistry served(
-            ServerScheduler timer, IntervalWriter writer, EarlyClients earlyClients, MemoryBudget fetchMemory) {
+            ServerScheduler timer,
+            IntervalWriter writer,
+            EarlyClients earlyClients,
+            MemoryBudget fetchMemory,
+            TrafficMetrics traffic) {
         RequestHandlerRegistry served =
                 new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue, this::permissionsOf);
-        FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory, environment);
+        FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory, traffic, environment);
         served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
         served.add(
                 ApiKeys.PRODUCE,
                 ProduceRequest.class,
-                new ProduceApi(tidemark, writer, earlyClients, servers::self, environment)::handle);
+                new ProduceApi(tidemark, writer, earlyClients, traffic, servers::self, environment)::handle);
         served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);
         addRecords(served);
         addTopics(served);
@@ -131,7 +136,7 @@ record RequestHandlerRegistryFactory(
         rules.ifPresentOrElse(present -> addUsersAndAcls(served, present), () -> addAbsentUsersAndAcls(served));
         addTransactions(served, writer);
         new GroupRequestForwarder(groups, served, workers, environment).addAll(tidemark);
-new KafkaChangeLog(rules.isPresent(), environment.clock()).addTo(served);
+        new KafkaChangeLog(rules.isPresent(), environment.clock()).addTo(served);
         return served;
     }
 

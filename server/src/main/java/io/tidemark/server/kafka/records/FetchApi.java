@@ -3,6 +3,7 @@ package io.tidemark.server.kafka.records;
 import io.tidemark.Tidemark;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.log.NewRecordsWatcher;
+import io.tidemark.server.access.TrafficMetrics;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.records.PendingFetch.FetchServices;
@@ -49,6 +50,7 @@ public final class FetchApi {
             Executor workers,
             ServerScheduler timer,
             MemoryBudget unsent,
+            TrafficMetrics traffic,
             ServerEnvironment environment) {
         this.tidemark = tidemark;
         this.workers = workers;
@@ -56,7 +58,12 @@ public final class FetchApi {
         this.watcher = tidemark.newRecords();
         this.predictor = new NextFetchPredictor(tidemark.prefetcher(), workers);
         this.services = new FetchServices(
-                tidemark, new FetchMemoryLimiter(unsent), predictor, environment.schedulerOn(workers), environment);
+                tidemark,
+                new FetchMemoryLimiter(unsent),
+                predictor,
+                traffic,
+                environment.schedulerOn(workers),
+                environment);
         timer.repeat(NewRecordsWatcher.POLL_TICK, () -> guarded(this::checkRegularly));
     }
 
@@ -104,7 +111,7 @@ public final class FetchApi {
     }
 
     private PendingFetch start(FetchRequestConverter request, ClientRequestContext source) {
-        PendingFetch fetch = new PendingFetch(services, request, source.isOpen());
+        PendingFetch fetch = new PendingFetch(services, request, source);
         fetch.run();
         return fetch;
     }

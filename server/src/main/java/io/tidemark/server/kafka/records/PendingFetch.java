@@ -7,6 +7,8 @@ import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.log.PartitionOffsets;
+import io.tidemark.server.access.TrafficMetrics;
+import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.topic.TopicPartition;
@@ -17,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.requests.FetchResponse;
 
@@ -42,7 +43,8 @@ final class PendingFetch {
     private final Scheduler workers;
     private final ServerEnvironment environment;
     private final FetchRequestConverter request;
-    private final BooleanSupplier isConnected;
+    private final TrafficMetrics traffic;
+    private final ClientRequestContext source;
     private final List<FetchRequest> reads;
     private final CompletableFuture<KafkaReply> reply = new CompletableFuture<>();
     private final long endNanos;
@@ -52,10 +54,11 @@ final class PendingFetch {
             Tidemark tidemark,
             FetchMemoryLimiter memory,
             NextFetchPredictor predictor,
+            TrafficMetrics traffic,
             Scheduler workers,
             ServerEnvironment environment) {}
 
-    PendingFetch(FetchServices services, FetchRequestConverter request, BooleanSupplier isConnected) {
+    PendingFetch(FetchServices services, FetchRequestConverter request, ClientRequestContext source) {
         this.tidemark = services.tidemark();
         this.watcher = tidemark.newRecords();
         this.memory = services.memory();
@@ -63,7 +66,8 @@ final class PendingFetch {
         this.workers = services.workers();
         this.environment = services.environment();
         this.request = request;
-        this.isConnected = isConnected;
+        this.traffic = services.traffic();
+        this.source = source;
         this.reads = request.reads();
         Duration wait = request.maxWait().compareTo(MAX_WAIT) < 0 ? request.maxWait() : MAX_WAIT;
         this.endNanos = environment.nanoTime() + wait.toNanos();
@@ -74,7 +78,7 @@ final class PendingFetch {
     }
 
     void run() {
-        if (!isConnected.getAsBoolean()) {
+        if (!source.isOpen().getAsBoolean()) {
             reply.complete(KafkaReply.none());
             return;
         }
@@ -170,6 +174,7 @@ final class PendingFetch {
         try {
             FetchResponse response = request.response(answers, reserved::allocate);
             reserved.fitToBuffers();
+            count(answers);
             Runnable startPrefetches = predictor.plan(reads, answers, request.maxBytes());
             // Prefetch only after the response is sent. Otherwise the prefetch would slow the response down.
             reply.complete(new KafkaReply(Optional.of(response), () -> {
@@ -179,6 +184,15 @@ final class PendingFetch {
         } catch (RuntimeException | Error e) {
             reserved.release();
             reply.completeExceptionally(e);
+        }
+    }
+
+    private void count(List<FetchResult> answers) {
+        for (int i = 0; i < reads.size(); i++) {
+            if (answers.get(i) instanceof FetchedBatches fetched
+                    && !fetched.batches().isEmpty()) {
+                traffic.addRead(source.user(), reads.get(i).partition().topic(), fetched.sizeBytes());
+            }
         }
     }
 

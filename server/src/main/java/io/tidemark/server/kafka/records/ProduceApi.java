@@ -11,6 +11,7 @@ import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RecordError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.access.TrafficMetrics;
 import io.tidemark.server.cost.EarlyClients;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.Lanes;
@@ -54,6 +55,7 @@ public final class ProduceApi {
     private final TopicNameResolver topics;
     private final IntervalWriter writer;
     private final EarlyClients earlyClients;
+    private final TrafficMetrics traffic;
     private final Supplier<Broker> self;
     private final ServerEnvironment environment;
     private final LaneAdvice laneAdvice = new LaneAdvice();
@@ -62,11 +64,13 @@ public final class ProduceApi {
             Tidemark tidemark,
             IntervalWriter writer,
             EarlyClients earlyClients,
+            TrafficMetrics traffic,
             Supplier<Broker> self,
             ServerEnvironment environment) {
         this.topics = new TopicNameResolver(tidemark.topics());
         this.writer = writer;
         this.earlyClients = earlyClients;
+        this.traffic = traffic;
         this.self = self;
         this.environment = environment;
     }
@@ -87,8 +91,7 @@ public final class ProduceApi {
                     checked.addAll(check(request, source.entries()));
                     return toLog(request, checked, source);
                 })
-                .thenApply(
-                        produced -> reply(request, checked.iterator(), produced.iterator(), pauseMs(request, source)));
+                .thenApply(produced -> reply(request, checked.iterator(), produced.iterator(), source));
     }
 
     private int pauseMs(ProduceRequest request, ClientRequestContext source) {
@@ -156,18 +159,19 @@ public final class ProduceApi {
         return Bytes.wrap(buffer.array()).slice(buffer.arrayOffset() + buffer.position(), buffer.remaining());
     }
 
-    private static KafkaReply reply(
+    private KafkaReply reply(
             ProduceRequest request,
             Iterator<ResultOrError<PartitionBatch>> batches,
             Iterator<ResultOrError<BatchAppendResult>> produced,
-            int pauseMs) {
-        ProduceResponseData response = new ProduceResponseData().setThrottleTimeMs(pauseMs);
+            ClientRequestContext source) {
+        ProduceResponseData response = new ProduceResponseData().setThrottleTimeMs(pauseMs(request, source));
         boolean hasErrors = false;
         for (TopicProduceData topic : request.data().topicData()) {
             TopicProduceResponse appended =
                     new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
             for (PartitionProduceData data : topic.partitionData()) {
-                ResultOrError<BatchAppendResult> answer = batches.next().then(batch -> produced.next());
+                ResultOrError<BatchAppendResult> answer =
+                        batches.next().then(batch -> counted(batch, produced.next(), source));
                 hasErrors |= answer instanceof ResultOrError.Failure;
                 appended.partitionResponses().add(partition(request.version(), data.index(), answer));
             }
@@ -184,6 +188,15 @@ public final class ProduceApi {
                     : new InvalidRecordException("a batch with acks=0 was refused");
         }
         return KafkaReply.none();
+    }
+
+    private ResultOrError<BatchAppendResult> counted(
+            PartitionBatch batch, ResultOrError<BatchAppendResult> answer, ClientRequestContext source) {
+        return answer.map(appended -> {
+            traffic.addWritten(
+                    source.user(), batch.partition().topic(), batch.batch().size());
+            return appended;
+        });
     }
 
     private static PartitionProduceResponse partition(

@@ -1,0 +1,43 @@
+package io.tidemark.server.http;
+
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpApi;
+import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.api.route.HttpLambdaFunction;
+import io.tidemark.api.route.MediaType;
+import io.tidemark.server.access.TrafficMetrics;
+import java.util.Optional;
+import java.util.Set;
+
+/** Counts the bodies of the requests that write records, and of the replies that have records. */
+record HttpTraffic(TrafficMetrics metrics) {
+    private static final Set<String> READS = Set.of("fetchRecords", "listRecords", "readRecords");
+
+    void addTo(HttpApi api) {
+        api.decorate(
+                route -> route.function().equals(Optional.of(HttpLambdaFunction.PRODUCE)),
+                handler -> request -> written(request, handler.answer(request)));
+        api.decorate(
+                route -> READS.contains(route.operationId()),
+                handler -> request -> handler.answer(request).mapAll(reply -> read(request, reply)));
+    }
+
+    private ApiReply written(ApiRequest request, ApiReply reply) {
+        if (request.invocation().count(InvocationMetric.RECORDS) > 0) {
+            metrics.addWritten(user(request), request.topic(), request.body().size());
+        }
+        return reply;
+    }
+
+    private ApiReply read(ApiRequest request, ApiReply reply) {
+        if (reply.is(MediaType.EVENTS) || request.invocation().count(InvocationMetric.RECORDS) > 0) {
+            metrics.addRead(user(request), request.topic(), reply.body().size());
+        }
+        return reply;
+    }
+
+    private static String user(ApiRequest request) {
+        return request.invocation().context().caller().name();
+    }
+}
