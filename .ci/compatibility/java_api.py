@@ -22,6 +22,7 @@ ENTRANCES = {
 # Methods of Tidemark that only the server uses.
 PLUMBING = (
     "prefetcher()",
+    "userKeys()",
     "servers()",
     "internalTopicWriter()",
     "newRecords()",

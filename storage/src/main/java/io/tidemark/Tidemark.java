@@ -23,6 +23,7 @@ import io.tidemark.log.PartitionOffsetsAndSizeReader.ActiveProducer;
 import io.tidemark.log.ReadableRange;
 import io.tidemark.log.ReadableRangeReader;
 import io.tidemark.log.RecentHeads;
+import io.tidemark.log.UserIdempotencyKeys;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
@@ -98,6 +99,7 @@ public final class Tidemark {
     private final AddPartitionsToTxnService addPartitions;
     private final BatchProduceService append;
     private final RecordProduceService appendRecords;
+    private final UserIdempotencyKeys userKeys;
     private final ListOffsetsService listOffsets;
     private final TimeRangeService ranges;
     private final PartitionFetcher fetch;
@@ -146,6 +148,8 @@ public final class Tidemark {
                 scheduler,
                 environment.clock());
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);
+        this.userKeys = new UserIdempotencyKeys(
+                partitions, partitionReader, tails.offloadedProducers(), environment.executor());
         this.listOffsets = new ListOffsetsService(partitions, partitionReader, environment.executor());
         this.ranges = new TimeRangeService(partitions, partitionReader, environment);
         this.fetch = new PartitionFetcher(partitions, partitionReader, environment);
@@ -407,6 +411,11 @@ public final class Tidemark {
     /** Returns the registry that lists the servers of this deployment that accept Kafka clients. */
     public ServerRegistry servers() {
         return servers;
+    }
+
+    /** Returns what a server with logins needs for idempotency keys. It is internal, and may change. */
+    public UserIdempotencyKeys userKeys() {
+        return userKeys;
     }
 
     /** Returns the items of the schema registry. It is internal, and may change. */

@@ -7,6 +7,7 @@ import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.json.IdempotenceAndTransactionFields;
@@ -14,6 +15,7 @@ import io.tidemark.api.json.ProduceReplyJson;
 import io.tidemark.api.json.ProduceRequestJson;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.RetentionWarnings;
@@ -26,6 +28,7 @@ import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,7 +102,9 @@ final class ProduceRoutes {
             ApiRequest request, ProduceRequestJson body, TopicName topic) {
         requireWrite(request, body.producer().transactionalId());
         FunctionInvocation invocation = request.invocation();
-        var answers = service.tidemark().produceRecords(body.toRequest(topic).within(invocation.deadline()));
+        var answers = append(
+                body.toRequest(topic).within(invocation.deadline()),
+                invocation.context().caller());
         errorForRetry(answers, body.producer().isIdempotent()).ifPresent(error -> {
             throw new HttpErrorException(error);
         });
@@ -109,6 +114,15 @@ final class ProduceRoutes {
                 answers.stream().filter(ResultOrError.Success.class::isInstance).count());
         invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeLongestTail());
         return answers;
+    }
+
+    private List<ResultOrError<RecordAppendResult>> append(ProduceRecordsRequest records, Caller caller) {
+        ResultOrError<ProduceRecordsRequest> own = caller.hasLogin()
+                ? service.tidemark().userKeys().forUser(caller.name(), records)
+                : ResultOrError.of(records);
+        return own instanceof ResultOrError.Failure<ProduceRecordsRequest> refused
+                ? Collections.nCopies(records.records().size(), ResultOrError.failure(refused.details()))
+                : service.tidemark().produceRecords(HttpErrorConverter.valueOf(own));
     }
 
     private static void requireWrite(ApiRequest request, Optional<String> transactionalId) {

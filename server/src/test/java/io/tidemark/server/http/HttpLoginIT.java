@@ -141,6 +141,20 @@ class HttpLoginIT {
     }
 
     @Test
+    void idempotencyKeyBelongsToItsUser() {
+        String topic = newTopic();
+        SecureHttpClient user = newReader(topic);
+        secure.allow(topic, AclOperation.WRITE, ResourceType.TOPIC, topic);
+
+        assertThat(Stream.of(admin, user, admin, user)
+                        .map(client -> client.with("Idempotency-Key", "order-1")
+                                .json("POST", "topics/" + topic + "/records", RECORD.formatted("tea"))
+                                .path("offset")
+                                .asInt()))
+                .containsExactly(1, 2, 1, 2);
+    }
+
+    @Test
     void rememberedTokenIsRefusedWhenItHasExpired() {
         // On a slow machine, a token can expire before its first use. The server has then not remembered it.
         SecureHttpClient client = ConditionWaiter.until(
