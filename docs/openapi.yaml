@@ -32,6 +32,7 @@ info:
     **Logins.** A server with `--tls-cert` needs a user's password or a token for everything but `/healthz`. Each operation
     needs the ACLs that Kafka asks for the same work; `security.md` lists them. Lists leave out what the user may not see.
     Answers name the user in the header `Tidemark-User`, percent-encoded. An API Gateway uses IAM or its own tokens instead.
+    Status 429 means that a password was not checked: send the request again.
 
     **CORS.** Web pages of other sites can call the server if it was started with `--allow-origin URL` for their origin.
     It then answers their `OPTIONS` preflight requests with status 204, and adds `Access-Control-Allow-Origin` to its
@@ -66,6 +67,7 @@ paths:
       security: []
       tags: [server]
       summary: Tell whether the server is ready
+      description: The status is 503 while the server's certificate has expired.
       responses:
         "200":
           description: the server is ready. It opens this port only when all routes and the Kafka port serve.
@@ -2250,7 +2252,8 @@ components:
         first offsets. A request with another number of records is refused; the records themselves are not compared.
         If only some partitions were written, the repeated request writes the others.
         After partitions were added to the topic, a repeated record may go to another partition and be written
-        twice. The key cannot be combined with a producer id.
+        twice. The key cannot be combined with a producer id. On a server with logins, each user has their own keys,
+        so repeat a request as the same user, and not through API Gateway.
       schema: {type: string, minLength: 1, maxLength: 255}
     producer_id:
       name: Tidemark-Producer-Id
@@ -3188,7 +3191,9 @@ components:
         cluster_id: {type: string}
         topic_name: {type: string}
         subscription_name: {type: string}
-        function: {type: string}
+        function:
+          description: Without ALTER on the cluster, the login and the query of a URL are shown as `***`.
+          type: string
         start: {type: string}
         batch_size: {type: integer}
         tries: {type: integer}
