@@ -9,7 +9,7 @@ trap 'echo "failed in line $LINENO: $BASH_COMMAND" >&2; cat "$directory/server.e
 mkdir "$directory"
 
 certificate() {
-    openssl req -x509 -newkey rsa:2048 -nodes -days 1 -subj "/CN=$1" \
+    openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj "/CN=$1" \
         -keyout "$directory/$1.key" -out "$directory/$1.pem" "${@:2}" 2>"$directory/server.err"
 }
 certificate ca
@@ -44,4 +44,4 @@ kcat=$!
 "$python" "$clients/logins.py" "$address"
 node "$clients/logins.js" "$address"
 wait $kcat
-[ ! -s "$directory/server.err" ]
+if grep -vF ' INFO io.tidemark.changes ' "$directory/server.err" >&2; then exit 1; fi

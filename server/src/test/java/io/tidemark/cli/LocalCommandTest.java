@@ -244,6 +244,9 @@ class LocalCommandTest {
                 "--oidc-issuer=i",
                 "--oidc-jwks=keys.json");
         assertRejected(
+                "--oidc-issuer, --oidc-audience and --oidc-jwks must be given together, and none can be empty",
+                "--oidc-user-claim=email");
+        assertRejected(
                 "--oidc-issuer also needs --tls-cert and --tls-key, because logins need TLS",
                 "--oidc-issuer=i",
                 "--oidc-audience=a",

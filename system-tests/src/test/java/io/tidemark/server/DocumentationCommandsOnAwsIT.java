@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.api.invocation.ChangeLog;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsTestEndpoint;
 import io.tidemark.store.aws.NeedsAws;
@@ -30,7 +31,7 @@ class DocumentationCommandsOnAwsIT {
         try (ServerProcess server = on(stores)) {
             DocumentationCommands.SessionResult tour = DocumentationCommands.run("docs/tour.md", server.url());
             assertThat(tour.status()).as(tour.output()).isZero();
-            assertThat(server.errors()).isEmpty();
+            assertThat(server.errors().lines()).allMatch(line -> line.contains(" INFO " + ChangeLog.NAME));
         }
     }
 

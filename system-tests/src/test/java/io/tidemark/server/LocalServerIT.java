@@ -225,6 +225,17 @@ class LocalServerIT {
     }
 
     @Test
+    void changeIsTheOnlyLineAtTheDefaultLevel() throws Exception {
+        try (ServerProcess server = ServerProcess.start("--port", "0", "--kafka-port", "0", "--in-memory")) {
+            new RawHttpClient(server.url()).send("DELETE /config HTTP/1.0\r\n\r\n");
+
+            assertThat(server.errors())
+                    .hasLineCount(1)
+                    .endsWith(" INFO io.tidemark.changes resetRegistryConfig user=ANONYMOUS address=127.0.0.1\n");
+        }
+    }
+
+    @Test
     void serverLogsOneLinePerRequest() throws Exception {
         try (ServerProcess server =
                 ServerProcess.start("--port", "0", "--kafka-port", "0", "--in-memory", "--log-level", "info")) {

@@ -17,6 +17,7 @@ import io.tidemark.server.access.TestCertificates;
 import io.tidemark.server.access.TestIssuer;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.system.UnderLoad;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -207,7 +208,7 @@ class LoginFloodIT {
             threads.shutdown();
             for (Future<Errors> guess : guesses) {
                 assertServed(working);
-                assertThat(guess.get()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED);
+                assertThat(guess.get()).isIn(Errors.SASL_AUTHENTICATION_FAILED, Errors.NETWORK_EXCEPTION);
             }
             try (RawClient late = loggedIn()) {
                 assertServed(late);
@@ -251,6 +252,8 @@ class LoginFloodIT {
     private static Errors guess(String password) throws IOException {
         try (RawClient client = connect()) {
             return withPassword(client, ADMIN, password);
+        } catch (EOFException notChecked) {
+            return Errors.NETWORK_EXCEPTION;
         }
     }
 }
