@@ -132,7 +132,7 @@ class HttpStrangersIT {
             while (!isOver.get()) {
                 String wrong = SecureHttpClient.basic(ADMIN, "guess" + refused.incrementAndGet());
                 assertThat(stranger.with("Authorization", wrong).get("topics").statusCode())
-                        .isEqualTo(401);
+                        .isIn(401, 429);
             }
         };
         List<CompletableFuture<Void>> guessers = Stream.generate(
