@@ -7,6 +7,7 @@ import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.ChangeLog;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.record.BatchWriter;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.logging.Logger;
 
 /**
  * Preloads classes before the SnapStart snapshot by running typical requests. This speeds up the first request after a
@@ -112,9 +114,16 @@ public final class SnapStartWarmup {
 
     private static void call(
             RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse> handler, APIGatewayV2HTTPEvent event) {
-        APIGatewayV2HTTPResponse response = handler.handleRequest(event, context());
-        if (response.getStatusCode() >= 300) {
-            throw new IllegalStateException(event.getRawPath() + " returned " + response);
+        // These changes are only in memory. In the log, they would look like those of a caller.
+        Logger changes = Logger.getLogger(ChangeLog.NAME);
+        changes.setFilter(line -> false);
+        try {
+            APIGatewayV2HTTPResponse response = handler.handleRequest(event, context());
+            if (response.getStatusCode() >= 300) {
+                throw new IllegalStateException(event.getRawPath() + " returned " + response);
+            }
+        } finally {
+            changes.setFilter(null);
         }
     }
 

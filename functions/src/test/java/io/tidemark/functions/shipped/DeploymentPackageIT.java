@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.functions.shipped.LambdaRuntimeApi.FunctionResponse;
@@ -242,7 +243,21 @@ class DeploymentPackageIT {
         PackagedFunction function = function(FROM_SNAPSHOT);
         assertThat(function.restores()).isOne();
         String message = "\"all warm-up calls before the snapshot succeeded\"";
-        assertThat(function.lines(line -> line.contains(message), 1)).anyMatch(line -> line.contains(message));
+        assertThat(function.lines(line -> line.contains(message), 1))
+                .anyMatch(line -> line.contains(message))
+                .noneMatch(line -> line.contains("createTopic user="));
+    }
+
+    @Test
+    void changeIsLoggedWithTheCallerThatApiGatewayNames() throws InterruptedException {
+        ObjectNode event = post(TOPICS, "{\"topic_name\":\"signed\"}");
+        event.withObject("/requestContext/authorizer/iam").put("userArn", "arn:aws:iam::111122223333:user/ann");
+
+        call("admin", event, 201);
+
+        assertThat(function("admin").lines(line -> line.contains("topic=signed"), 1))
+                .anyMatch(line -> line.contains(
+                        "createTopic user=arn:aws:iam::111122223333:user/ann address=192.0.2.1 topic=signed"));
     }
 
     @Test
