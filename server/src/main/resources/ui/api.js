@@ -48,11 +48,21 @@ export async function connect() {
 export const get = (path, signal) => call(cluster + path, { signal });
 /** Calls the schema registry, whose routes are not below the cluster. */
 export const getAtRoot = (path) => call(path);
-export const post = (path, body, signal) =>
-  call(cluster + path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body), signal });
+const sender = (method) => (path, body, signal) =>
+  call(cluster + path, { method, headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body), signal });
+export const post = sender('POST');
+export const put = sender('PUT');
 export const remove = (path) => call(cluster + path, { method: 'DELETE' });
 export const url = (path) => location.origin + cluster + path;
-export const topicPath = (topic) => `/topics/${encodeURIComponent(topic)}`;
+export const topicPath = (topic) => `/topics/${segment(topic)}`;
+
+/** Returns a name as a part of a path. A browser resolves dots even if they are encoded, and would call another route. */
+export function segment(name) {
+  if (['', '.', '..'].includes(name)) {
+    throw new Error(`A browser cannot send the name "${name}". Use Kafka's tools for it.`);
+  }
+  return encodeURIComponent(name);
+}
 
 /** Adds the parameters that are not undefined. */
 export function withQuery(path, parameters) {
@@ -73,9 +83,6 @@ export async function getIfKnown(path) {
   }
 }
 
-/** Like `getIfKnown`, but also undefined if the user may not see the answer. */
-export const getIfAllowed = (path) => getIfKnown(path).catch((error) => (error.status === 403 ? undefined : Promise.reject(error)));
-
 /** Returns all elements of a list that may have several pages. */
 export async function list(path) {
   const all = [];
@@ -93,13 +100,13 @@ export async function list(path) {
  *
  * @param lookups objects with topic, partition and timestamp; -1 is the end, -2 the start, -3 the largest timestamp
  */
-export async function offsets(lookups) {
+export async function offsets(lookups, isolation) {
   const requests = [];
   for (let i = 0; i < lookups.length; i += MAX_LOOKUPS) {
     const partitions = lookups.slice(i, i + MAX_LOOKUPS).map((lookup) => ({
       topic_name: lookup.topic, partition_id: lookup.partition, timestamp: lookup.timestamp,
     }));
-    requests.push(post('/offsets:list', { include_timestamps: true, partitions }));
+    requests.push(post('/offsets:list', { include_timestamps: true, isolation_level: isolation, partitions }));
   }
   const answers = (await Promise.all(requests)).flatMap((answer) => answer.data);
   const failed = answers.find((answer) => answer.kafka_error_code);

@@ -1,12 +1,19 @@
+import { showAccess } from './access.js';
 import { connect, user } from './api.js';
-import { hasGroups, showGroup, showGroups } from './consumers.js';
-import { h } from './dom.js';
+import { reportProblem } from './dialog.js';
+import { extrasButton, h, redraw, title } from './dom.js';
+import { hasGroups, showGroup, showGroups } from './groups.js';
+import { showOverview } from './overview.js';
+import { loadRights, mayOnCluster } from './rights.js';
 import { showSubject, showSubjects } from './schemas.js';
+import { showSubscription, showSubscriptions } from './subscriptions.js';
 import { showTable, showTables } from './tables.js';
 import { showTopic } from './topic.js';
 import { showTopics } from './topics.js';
 
 const main = document.getElementById('main');
+const nav = document.querySelector('nav');
+const menu = extrasButton('Menu');
 let visit = 0;
 let leave = () => {};
 
@@ -16,47 +23,77 @@ async function show() {
   const isCurrent = () => current === visit;
   leave();
   leave = () => {};
-  const [path, query = ''] = location.hash.slice(1).split('?');
-  const [view, name] = path.split('/').slice(1).map(decodeURIComponent);
-  document.title = name ? `${name} – Tidemark` : 'Tidemark';
+  document.querySelector('dialog')?.close();
   try {
-    if (view === 'topics' && name) {
-      const close = await showTopic(main, isCurrent, name, new URLSearchParams(query));
-      if (isCurrent()) {
-        leave = close ?? leave;
-      } else {
-        close?.();
-      }
-    } else if (view === 'groups') {
-      await (name ? showGroup(main, isCurrent, name) : showGroups(main, isCurrent));
-    } else if (view === 'tables') {
-      await (name ? showTable(main, isCurrent, name) : showTables(main, isCurrent));
-    } else if (view === 'schemas') {
-      await (name ? showSubject(main, isCurrent, name, new URLSearchParams(query)) : showSubjects(main, isCurrent));
+    const [path, query = ''] = location.hash.slice(1).split('?');
+    const [view, ...names] = path.split('/').slice(1).map(decodeURIComponent);
+    document.title = names.at(-1) ? `${names.at(-1)} – Tidemark` : 'Tidemark';
+    await loadRights();
+    if (!isCurrent()) {
+      return;
+    }
+    updateNavigation(view);
+    scrollTo(0, 0);
+    const close = await showView(isCurrent, view, names, new URLSearchParams(query));
+    if (isCurrent()) {
+      leave = close ?? leave;
     } else {
-      await showTopics(main, isCurrent);
+      close?.();
     }
   } catch (error) {
     if (isCurrent()) {
-      main.replaceChildren(h('h1', {}, 'This did not work'), h('p', { class: 'card problem', role: 'alert' }, error.message),
+      redraw(main, title('This did not work'), h('p', { class: 'card problem', role: 'alert' }, error.message),
         h('p', {}, h('button', { type: 'button', click: show }, 'Try again')));
     }
   }
 }
 
-/** Shows an error on the page if an action has failed, for example because the server has stopped. */
-addEventListener('unhandledrejection', (event) => {
-  const notice = document.getElementById('notice');
-  notice.textContent = event.reason?.message ?? String(event.reason);
-  notice.hidden = false;
-  setTimeout(() => (notice.hidden = true), 8000);
+/** A view can return a function that ends its requests. */
+function showView(isCurrent, view, [name, child], query) {
+  switch (view) {
+    case 'groups':
+      return name ? showGroup(main, isCurrent, name) : showGroups(main, isCurrent);
+    case 'subscriptions':
+      return child ? showSubscription(main, isCurrent, name, child) : showSubscriptions(main, isCurrent);
+    case 'schemas':
+      return name ? showSubject(main, isCurrent, name, query) : showSubjects(main, isCurrent);
+    case 'tables':
+      return name ? showTable(main, isCurrent, name) : showTables(main, isCurrent);
+    case 'access':
+      return showAccess(main, isCurrent);
+    case 'overview':
+      return showOverview(main, isCurrent);
+    default:
+      return view === 'topics' && name ? showTopic(main, isCurrent, name, query) : showTopics(main, isCurrent);
+  }
+}
+
+function updateNavigation(view) {
+  const links = [...nav.children];
+  const current = links.find((link) => link.hash === `#/${view}`) ?? links[0];
+  links.forEach((link) => (link.ariaCurrent = link === current ? 'page' : null));
+  document.getElementById('overview-link').hidden = !mayOnCluster('DESCRIBE');
+  document.getElementById('access-link').hidden = !user || !mayOnCluster('DESCRIBE');
+}
+
+nav.before(menu);
+nav.addEventListener('click', () => {
+  menu.ariaExpanded = 'false';
+  main.focus({ preventScroll: true });
 });
+// The part of the address after # names the view, so this link must not change it.
+document.querySelector('.skip').addEventListener('click', (event) => {
+  event.preventDefault();
+  main.focus();
+});
+// Shows an error on the page if an action has failed, for example because the server has stopped.
+addEventListener('unhandledrejection', (event) => reportProblem(event.reason?.message ?? String(event.reason)));
 addEventListener('hashchange', show);
 addEventListener('keydown', (event) => {
   const isTyping = event.target.matches('input, textarea, select');
   if (event.key === '/' && !isTyping) {
     event.preventDefault();
-    main.querySelector('input[type=search]')?.focus();
+    [...main.querySelectorAll('input[type=search]')].find((input) => input.offsetParent)?.focus();
   }
 });
 

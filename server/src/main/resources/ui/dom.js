@@ -11,8 +11,73 @@ export function h(tag, properties = {}, ...children) {
       element.setAttribute(name, value === true ? '' : value);
     }
   }
-  element.append(...children.flat(3).filter((child) => child !== null && child !== undefined && child !== false));
+  element.append(...present(children));
   return element;
+}
+
+const present = (children) => children.flat(Infinity).filter((child) => child !== null && child !== undefined && child !== false);
+
+/**
+ * Replaces the children of an element. If a control in it had the focus, its successor gets it: the one with the same
+ * `data-key`, or else with the same label.
+ */
+export function redraw(element, ...children) {
+  const keyOf = (control) => control.dataset.key ?? control.ariaLabel ?? control.textContent;
+  const focused = document.activeElement;
+  element.replaceChildren(...present(children));
+  if (focused !== document.activeElement) {
+    const successor = [...element.querySelectorAll(focused.tagName)].find((control) => keyOf(control) === keyOf(focused));
+    (successor ?? element.closest('main'))?.focus({ preventScroll: true });
+  }
+}
+
+export const card = (...children) => h('section', { class: 'card' }, children);
+export const button = (label, click, properties) => h('button', { type: 'button', class: 'quiet-button', click, ...properties }, label);
+export const textInput = (properties) => h('input', { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', ...properties });
+export const options = (labels) => Object.entries(labels).map(([value, label]) => h('option', { value }, label));
+
+/** Returns a label with a box in it. The box is its `control`. */
+export const checkbox = (label, properties) => h('label', { class: 'check' }, h('input', { type: 'checkbox', ...properties }), label);
+
+/** Returns a link to the view of one thing, such as `link('topics', 'orders')`. */
+export const link = (view, ...names) => h('a', { href: `#/${view}/${names.map(encodeURIComponent).join('/')}` }, names.at(-1));
+
+/** Returns a list of names with their values. Entries that are false are left out. */
+export const facts = (entries) =>
+  h('dl', { class: 'facts' }, entries.filter(Boolean).map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));
+
+/** Returns the top of a view. `up` is the name and the label of the view above it. */
+export function title(text, { up, subtitle, tools } = {}) {
+  return h('div', { class: 'title' },
+    h('h1', {}, up && [h('a', { href: `#/${up[0]}`, class: 'up' }, up[1]), h('span', { 'aria-hidden': 'true' }, ' / ')], text),
+    subtitle && h('p', { class: 'quiet subtitle' }, subtitle),
+    tools && h('div', { class: 'toolbar' }, tools));
+}
+
+export const numeric = (name) => ({ name, class: 'number' });
+export const PARTITION = { name: 'Partition', class: 'named' };
+export const ACTIONS = { name: 'Actions', class: 'actions' };
+
+/**
+ * Returns a table.
+ *
+ * @param columns each is a name, or an object with `name` and `class`
+ * @param rows each has the content of its cells
+ * @param kind on a phone, each row of a `stack` becomes a block, while `figures` keep their columns
+ */
+export function table(columns, rows, kind = 'stack') {
+  return h('table', { class: kind },
+    h('thead', {}, h('tr', {}, columns.map((column) => h('th', { scope: 'col', class: column.class }, column.name ?? column)))),
+    h('tbody', {}, rows.map((cells) => tableRow(columns, cells))));
+}
+
+export const tableRow = (columns, cells) => h('tr', {}, columns.map((column, i) =>
+  h(i ? 'td' : 'th', { scope: !i && 'row', class: column.class, 'data-label': column.name ?? column }, cells[i])));
+
+/** Returns a button that only a phone shows. There, the elements of the class `extra` after it are hidden until it is pressed. */
+export function extrasButton(label) {
+  const toggle = ({ currentTarget: self }) => (self.ariaExpanded = String(self.ariaExpanded !== 'true'));
+  return button(label, toggle, { class: 'quiet-button extras', 'aria-expanded': 'false' });
 }
 
 /** Returns a form field with its label. */
@@ -22,16 +87,11 @@ export function field(label, input, hint) {
 
 /** Returns a button that copies the result of `text`. */
 export function copyButton(label, text) {
-  const button = h('button', {
-    type: 'button',
-    class: 'quiet-button',
-    click: async () => {
-      await copy(text());
-      button.textContent = 'Copied';
-      setTimeout(() => (button.textContent = label), 1500);
-    },
-  }, label);
-  return button;
+  return button(label, async ({ currentTarget: self }) => {
+    await copy(text());
+    self.textContent = 'Copied';
+    setTimeout(() => (self.textContent = label), 1500);
+  });
 }
 
 async function copy(text) {
@@ -45,30 +105,4 @@ async function copy(text) {
   area.select();
   document.execCommand('copy');
   area.remove();
-}
-
-/** Returns a button for an action that cannot be undone. The first click asks, and the second click runs the action. */
-export function carefulButton(label, question, action) {
-  let asked = false;
-  const reset = () => {
-    asked = false;
-    button.textContent = label;
-    button.classList.remove('asking');
-  };
-  const button = h('button', {
-    type: 'button',
-    class: 'quiet-button',
-    blur: reset,
-    click: async () => {
-      if (!asked) {
-        asked = true;
-        button.textContent = question;
-        button.classList.add('asking');
-        return;
-      }
-      reset();
-      await action();
-    },
-  }, label);
-  return button;
 }

@@ -30,7 +30,7 @@ function cell({ data }, decoded) {
 /**
  * Returns a file, and a report for the user. If the file is full, the result also has a command that reads all records.
  *
- * @param query the parameters `from`, `to`, `partition` and `contains` of a range
+ * @param query the parameters `from`, `to`, `partition`, `contains` and `ignore_case` of a range
  * @param format jsonl or csv
  */
 export async function exportRecords(topic, query, format, { signal, progress, maxBytes = MAX_BYTES } = {}) {
@@ -63,9 +63,9 @@ export async function exportRecords(topic, query, format, { signal, progress, ma
   return result('');
 }
 
-function readCommand(topic, { from, to, partition, contains }, format) {
+function readCommand(topic, { from, to, partition, contains, ignore_case: ignoresCase }, format) {
   const options = Object.entries({ url: location.origin, user: user || undefined, from, to, partition, grep: contains, format })
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `--${name}=${quote(value)}`);
-  return `tidemark read ${options.join(' ')} -- ${quote(topic)}`;
+  return `tidemark read ${options.join(' ')}${ignoresCase ? ' --ignore-case' : ''} -- ${quote(topic)}`;
 }

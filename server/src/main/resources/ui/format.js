@@ -15,6 +15,10 @@ export const day = (ms) => DAY.format(ms);
 export const dayAndMinute = (ms) => DAY_AND_MINUTE.format(ms);
 export const moment = (ms) => MOMENT.format(ms);
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '' : 's'}`;
+export const sum = (entries, field) => entries.reduce((total, entry) => total + entry[field], 0);
+
+/** Returns a constant of the API in plain words, such as "preparing rebalance". */
+export const words = (constant) => constant.toLowerCase().replaceAll('_', ' ');
 
 /** The API takes no later time as text. */
 export const LAST_TIME = Date.UTC(9999, 11, 31);
@@ -30,6 +34,12 @@ export const counted = ({ at_least: least, at_most: most }) =>
 export function duration(ms) {
   const [length, unit] = UNITS.find(([least]) => ms % least === 0) ?? [1, 'millisecond'];
   return count(ms / length, unit);
+}
+
+/** Returns a length of time in its largest unit, rounded down. */
+export function roughDuration(ms) {
+  const [length, unit] = UNITS.find(([least]) => ms >= least) ?? UNITS.at(-1);
+  return count(Math.floor(ms / length), unit);
 }
 
 export function size(bytes) {
@@ -49,8 +59,7 @@ export function age(ms, now = Date.now()) {
   if (Math.abs(passed) < 1_000) {
     return 'now';
   }
-  const [length, unit] = UNITS.find(([least]) => Math.abs(passed) >= least);
-  const text = count(Math.floor(Math.abs(passed) / length), unit);
+  const text = roughDuration(Math.abs(passed));
   return passed > 0 ? `${text} ago` : `in ${text}`;
 }
 

@@ -8,8 +8,8 @@ import { curlGet, get, post, topicPath, withQuery } from './api.js';
 export const AS_TEXT = { key_format: 'string', value_format: 'string' };
 
 /** A source goes along the offsets. That is the order of the times only if the records were written in it. */
-const FORWARD = { sign: 1, sorted: 'oldest first', unsorted: 'as written in each partition, not sorted by time' };
-const BACKWARD = { sign: -1, sorted: 'newest first', unsorted: 'last written in each partition first, not sorted by time' };
+const FORWARD = { sign: 1, sorted: 'oldest first', inOne: 'as written', inSeveral: 'as written in each partition' };
+const BACKWARD = { sign: -1, sorted: 'newest first', inOne: 'last written first', inSeveral: 'last written in each partition first' };
 
 /** Yields the pages of a range. A page can be empty before the end. */
 export async function* rangePages(topic, query, signal) {

@@ -1,6 +1,6 @@
 import { curlEvents, get, topicPath, url, withQuery } from './api.js';
 import { parseAnswer } from './decoded.js';
-import { copyButton, h } from './dom.js';
+import { checkbox, copyButton, extrasButton, h } from './dom.js';
 import { exportRecords } from './export.js';
 import { count, iso } from './format.js';
 import { AS_TEXT, fromOffset, newest, range } from './reader.js';
@@ -28,9 +28,11 @@ export class RecordTable {
     this.topic = topic;
     this.partitions = partitions;
     this.search = h('input', {
-      type: 'search', placeholder: 'Exact text in key or value', 'aria-label': 'Search',
+      type: 'search', placeholder: 'Text in key or value', 'aria-label': 'Search',
       'aria-keyshortcuts': '/', input: () => this.#searchSoon(),
     });
+    const ignoreCase = checkbox('Ignore case', { change: () => this.search.value && this.#refresh() });
+    this.ignoreCase = ignoreCase.control;
     this.partition = h('select', { 'aria-label': 'Partition', change: () => this.#choosePartition() },
       h('option', { value: '' }, 'All partitions'),
       partitions.map(({ partition_id: id }) => h('option', { value: id }, `Partition ${id}`)));
@@ -46,8 +48,9 @@ export class RecordTable {
     this.body = h('tbody');
     this.more = h('button', { type: 'button', hidden: true, click: () => this.#reporting(() => this.#load()) });
     this.element = h('div', {},
-      h('div', { class: 'toolbar' }, this.search, this.partition, this.offset, this.followButton, this.exportChoice,
-        copyButton('Copy query as curl', () => this.command())),
+      h('div', { class: 'toolbar' }, this.search, extrasButton('Options'),
+        h('div', { class: 'extra' }, ignoreCase, this.partition, this.offset, this.followButton, this.exportChoice,
+          copyButton('Copy query as curl', () => this.command()))),
       this.exportStatus,
       this.status,
       h('table', { class: 'records' },
@@ -78,6 +81,7 @@ export class RecordTable {
       to: this.selection && iso(this.selection.to),
       partition: this.partition.value || undefined,
       contains: this.search.value || undefined,
+      ignore_case: (this.search.value && this.ignoreCase.checked) || undefined,
     };
   }
 
@@ -179,21 +183,28 @@ export class RecordTable {
     this.more.hidden = isLast;
     this.more.textContent = records.length < PAGE ? 'Search further' : 'Show more';
     const found = count(this.shown, this.search.value ? 'matching record' : 'record');
-    this.status.textContent = isLast && !this.shown ? 'No records here.' : `${found}${isLast ? '' : ' so far'}, ${this.#orderWith(records)}`;
+    this.status.textContent = isLast && !this.shown ? 'No records here.' : `${found}${isLast ? '' : ' so far'}, ${this.#orderWith(records, isLast)}`;
   }
 
-  /** Notes the times of further rows, and returns the words for the order of all rows. */
-  #orderWith(records) {
-    const { sign, sorted, unsorted } = this.source.direction;
+  /**
+   * Notes the times of further rows, and returns the words for the order of all rows. A record that is not read yet can
+   * have any time. So only a complete table is called sorted.
+   */
+  #orderWith(records, isComplete) {
+    const { sign, sorted, inOne, inSeveral } = this.source.direction;
     for (const { timestamp } of records) {
       this.isSorted &&= sign * (timestamp - (this.lastTime ?? timestamp)) >= 0;
       this.lastTime = timestamp;
     }
-    return this.isSorted ? sorted : unsorted;
+    const written = this.partitions.length > 1 && !this.partition.value ? inSeveral : inOne;
+    if (!this.isSorted) {
+      return `${written}, not sorted by time`;
+    }
+    return isComplete ? sorted : written;
   }
 
   #row(record) {
-    return recordRow(record, this.partitions.length > 1);
+    return recordRow(record, this.partitions.length > 1, this.#query());
   }
 
   #toggleFollow() {
@@ -214,8 +225,8 @@ export class RecordTable {
   #follow() {
     this.offset.value = '';
     const signal = this.#begin(true);
-    const { partition, contains } = this.#query();
-    const path = withQuery(`${topicPath(this.topic)}/records`, { partition, contains, page_token: 'latest', ...AS_TEXT });
+    const query = { ...this.#query(), from: undefined, to: undefined };
+    const path = withQuery(`${topicPath(this.topic)}/records`, { ...query, page_token: 'latest', ...AS_TEXT });
     this.command = () => curlEvents(path);
     this.body.replaceChildren();
     this.status.textContent = 'Connecting…';
@@ -250,7 +261,7 @@ export class RecordTable {
       }
     });
     this.shown += events.length;
-    this.status.textContent = this.shown ? `${count(this.shown, 'new record')}, newest first` : 'Waiting for new records…';
+    this.status.textContent = this.shown ? `${count(this.shown, 'new record')}, last arrived first` : 'Waiting for new records…';
   }
 
   /** An export is a range. Neither the live view nor a start at an offset is one. */

@@ -3,63 +3,59 @@
 import { decodedText } from './decoded.js';
 import { h } from './dom.js';
 import { iso, moment } from './format.js';
+import { BYTES, bytesOf, looksBinary, marked, matches, TEXT } from './text.js';
 
-/** A key or value with more characters is shown only in part, until the user opens it. */
-const LONG_TEXT = 400;
-
-export function recordRow(record, showsPartition) {
+/** @param search the parameters `contains` and `ignore_case`, whose matches are marked */
+export function recordRow(record, showsPartition, search) {
   const time = iso(record.timestamp);
   return h('tr', { class: record.aborted && 'aborted' },
     h('td', { class: 'time' }, time ? h('time', { datetime: time, title: time }, moment(record.timestamp)) : record.timestamp),
     h('td', { class: 'offset' }, showsPartition ? `${record.partition_id}, ${record.offset}` : record.offset),
-    h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, part(record.key, record.decoded_key))),
+    h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, part(record.key, record.decoded_key, search))),
     h('td', { class: 'value' },
       record.aborted && badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.'),
-      record.too_large ? badge('too large', 'A Kafka client can read this record.') : part(record.value, record.decoded_value),
+      record.too_large ? badge('too large', 'A Kafka client can read this record.') : part(record.value, record.decoded_value, search),
       headers(record.headers)));
 }
 
 const badge = (text, title) => h('span', { class: 'badge', title }, text);
 
 /** Shows the decoded JSON of a key or value if there is any, and else what is stored. */
-function part(stored, decoded) {
+function part(stored, decoded, search) {
   if (!decoded) {
-    return payload(stored);
+    return payload(stored, search);
   }
   const schema = `${decoded.type} schema ${decoded.schema_id}`;
   return decoded.error
-    ? [payload(asBinary(stored)), h('div', { class: 'quiet undecoded' }, `Not decoded with ${schema}. ${decoded.error}`)]
-    : h('div', { title: `Decoded with ${schema}` }, payload({ type: 'JSON', data: decodedText(decoded) }));
+    ? [binary(stored, search), h('div', { class: 'quiet undecoded' }, `Not decoded with ${schema}. ${decoded.error}`)]
+    : h('div', { title: `Decoded with ${schema}` }, payload({ type: 'JSON', data: decodedText(decoded) }, search));
 }
 
-/** Encoded data can be valid text by chance. Its control characters would be unreadable. */
-function asBinary({ type, data }) {
-  const base64 = () => btoa(Array.from(new TextEncoder().encode(data), (byte) => String.fromCharCode(byte)).join(''));
-  return { type: 'BINARY', data: type === 'BINARY' ? data : base64() };
-}
-
-/** Shows a key or value. JSON is shown on one line until the user opens it. */
-function payload({ type, data }) {
+function payload({ type, data }, search) {
   if (data === null) {
     return h('span', { class: 'quiet' }, '–');
   }
-  if (type === 'BINARY') {
-    const code = (text) => h('code', { class: 'binary', title: 'base64' }, text);
-    return data.length > LONG_TEXT ? folded(code(data.slice(0, LONG_TEXT)), () => h('pre', {}, code(data))) : code(data);
+  if (type === 'BINARY' || looksBinary(data)) {
+    return binary({ type, data }, search);
   }
   const begin = data.trimStart()[0];
-  if ((begin === '{' || begin === '[') && isJson(data)) {
-    return folded(h('code', {}, data.slice(0, LONG_TEXT)), () => h('pre', {}, indented(data)));
-  }
-  return data.length > LONG_TEXT
-    ? folded(data.slice(0, LONG_TEXT), () => h('pre', { class: 'text' }, data))
-    : h('span', { class: 'text' }, data);
+  return (begin === '{' || begin === '[') && isJson(data)
+    ? folded(data, { ...TEXT, class: 'json' }, search, indented)
+    : wholeIfShort(data, TEXT, search);
 }
 
-/** Builds the content when the user first opens it. */
-function folded(summary, content) {
-  const details = h('details', {}, h('summary', {}, summary));
-  details.addEventListener('toggle', () => details.append(content()), { once: true });
+const binary = ({ type, data }, search) => wholeIfShort(type === 'BINARY' ? atob(data) : bytesOf(data), BYTES, search);
+const wholeIfShort = (data, form, search) => (data.length > form.long ? folded(data, form, search) : whole('span', data, form, search));
+const whole = (tag, data, form, search) => h(tag, { class: form.class }, marked(data, form, matches(data, form, search)));
+
+/** Shows the beginning of the data, or its part around the first match. Builds the rest when the user first opens it. */
+function folded(data, form, search, layOut = (text) => text) {
+  const places = matches(data, form, search);
+  const length = form.long;
+  const from = places[0]?.[1] > length ? Math.max(0, places[0][0] - length / 4) : 0;
+  const details = h('details', {}, h('summary', {}, h('span', { class: form.class },
+    from > 0 && '…', marked(data, form, places, from, from + length), from + length < data.length && '…')));
+  details.addEventListener('toggle', () => details.append(whole('pre', layOut(data), form, search)), { once: true });
   return details;
 }
 
@@ -97,6 +93,8 @@ function indented(json) {
 
 function headers(list) {
   return list.length
-    ? h('dl', { class: 'headers' }, list.map((header) => [h('dt', {}, header.name), h('dd', {}, header.text ?? header.value)]))
+    ? h('dl', { class: 'headers' }, list.map((header) => [
+      h('dt', {}, TEXT.spell(header.name)),
+      h('dd', {}, payload(header.text === undefined ? { type: 'BINARY', data: header.value } : { data: header.text }))]))
     : null;
 }

@@ -2,12 +2,11 @@
 
 import { getAtRoot, user } from './api.js';
 import { diff } from './diff.js';
-import { copyButton, h } from './dom.js';
+import { copyButton, facts, h, link, numeric, redraw, title } from './dom.js';
 import { count } from './format.js';
+import { Listing } from './listing.js';
 
 const TYPES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
-/** Each row needs a request. The search finds the other subjects. */
-const MAX_ROWS = 100;
 /** JSON that fits into a line of this length stays in one. */
 const LINE_LENGTH = 100;
 /** So many unchanged lines are shown around a change. */
@@ -26,33 +25,16 @@ export async function showSubjects(main, isCurrent) {
   if (!isCurrent()) {
     return;
   }
-  if (!subjects.length) {
-    main.replaceChildren(h('h1', {}, 'Schemas'), h('p', { class: 'card quiet' },
-      `There are no schemas${user ? ' that you may see' : ''}. Register one with "tidemark schemas register", or give a Kafka client ${location.origin} as its schema registry.`));
-    return;
-  }
-  const rows = new Map();
-  const body = h('tbody');
-  const status = h('span', { class: 'quiet', role: 'status' });
-  const search = h('input', { type: 'search', placeholder: 'Find a subject', 'aria-label': 'Find a subject', input: () => fill() });
-  const fill = () => {
-    const found = subjects.filter((subject) => subject.toLowerCase().includes(search.value.toLowerCase()));
-    body.replaceChildren(...found.slice(0, MAX_ROWS).map((subject) => rows.get(subject) ?? rows.set(subject, subjectRow(subject)).get(subject)));
-    status.textContent = `${found.length > MAX_ROWS ? `The first ${MAX_ROWS} of ` : ''}${count(found.length, 'subject')}`;
-  };
-  fill();
-  main.replaceChildren(h('h1', {}, 'Schemas'), h('section', { class: 'card subjects' },
-    h('div', { class: 'toolbar' }, search, status),
-    h('table', {}, h('thead', {}, h('tr', {}, ['Subject', 'Type', 'Version', 'Id'].map((name, i) =>
-      h('th', { scope: 'col', class: i > 1 && 'number' }, name)))), body)));
-}
-
-function subjectRow(subject) {
-  const cells = ['', 'number', 'number'].map((kind) => h('td', { class: kind }, '…'));
-  getVersion(subject, 'latest')
-    .then((latest) => [TYPES[latest.schemaType], latest.version, latest.id], () => ['–', '–', '–'])
-    .then((texts) => cells.forEach((cell, i) => (cell.textContent = texts[i])));
-  return h('tr', {}, h('th', { scope: 'row' }, h('a', { href: subjectLink(subject) }, subject)), cells);
+  const listing = new Listing({
+    noun: 'subject',
+    columns: ['Subject', 'Type', numeric('Version'), numeric('Id')],
+    text: (subject) => subject,
+    cells: (subject) => [link('schemas', subject)],
+    moreCells: (subject) => getVersion(subject, 'latest').then((latest) => [TYPES[latest.schemaType], latest.version, latest.id]),
+    empty: `There are no schemas${user ? ' that you may see' : ''}. Register one with "tidemark schemas register", or give a Kafka client ${location.origin} as its schema registry.`,
+  });
+  redraw(main, title('Schemas'), h('section', { class: 'card subjects' }, listing.element));
+  await listing.show(subjects);
 }
 
 /** Shows the version in the query, or the latest. With `since`, it shows what has changed since that version. */
@@ -69,16 +51,18 @@ export async function showSubject(main, isCurrent, subject, query) {
   const go = (version, other) => (location.hash = subjectLink(subject, other ? { version, since: other } : { version }));
   const others = live.filter((version) => version !== number);
   const previous = others.findLast((version) => version < number);
-  main.replaceChildren(
-    h('h1', {}, h('a', { href: '#/schemas', class: 'up' }, 'Schemas'), h('span', { 'aria-hidden': 'true' }, ' / '), subject),
-    h('p', { class: 'subtitle quiet' }, `${TYPES[shown.schemaType]} · ${count(live.length, 'version')} · compatibility ${config.compatibilityLevel}`),
+  redraw(main,
+    title(subject, {
+      up: ['schemas', 'Schemas'],
+      subtitle: `${TYPES[shown.schemaType]} · ${count(live.length, 'version')} · compatibility ${config.compatibilityLevel}`,
+    }),
     h('section', { class: 'card schema' },
       h('div', { class: 'toolbar' },
         choice('Version', [...others, number], number, (version) => go(version, version !== since && since)),
         others.length > 0 && choice('Compare with', [0, ...others], since, (version) => go(number, version)),
         previous && !since && h('button', { type: 'button', class: 'quiet-button', click: () => go(number, previous) }, 'Show changes'),
         copyButton('Copy schema', () => readable(shown))),
-      facts(shown),
+      versionFacts(shown),
       earlier ? changes(earlier, shown) : h('pre', {}, readable(shown))));
 }
 
@@ -86,19 +70,19 @@ export async function showSubject(main, isCurrent, subject, query) {
 function choice(label, versions, chosen, choose) {
   const options = versions.toSorted((a, b) => (b || Infinity) - (a || Infinity))
     .map((version) => h('option', { value: version, selected: version === chosen }, version || 'none'));
-  return h('label', {}, `${label} `, h('select', { change: (event) => choose(Number(event.target.value)) }, options));
+  return h('label', {}, `${label} `, h('select', { 'data-key': label, change: (event) => choose(Number(event.target.value)) }, options));
 }
 
-function facts(version) {
+function versionFacts(version) {
   const references = (version.references ?? []).map((reference) => h('div', {}, `${reference.name}: `,
     h('a', { href: subjectLink(reference.subject, { version: reference.version }) }, `${reference.subject}, version ${reference.version}`)));
-  return h('dl', {}, [
+  return facts([
     ['Id', version.id],
     ['GUID', version.guid],
     version.deleted && ['State', 'Soft-deleted'],
     references.length > 0 && ['References', references],
     version.metadata && ['Metadata', JSON.stringify(version.metadata)],
-  ].filter(Boolean).map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]));
+  ]);
 }
 
 /** Returns the lines that differ, with some around them. References and metadata can change while the text stays. */

@@ -1,63 +1,113 @@
 /** The configs of a topic, and the button that deletes it. */
 
-import { remove, topicPath } from './api.js';
-import { h } from './dom.js';
+import { get, put, remove, topicPath } from './api.js';
+import { ask } from './dialog.js';
+import { ACTIONS, button, checkbox, field, h, redraw, table, textInput } from './dom.js';
 import { duration, size } from './format.js';
+import { lacking, mayOnCluster } from './rights.js';
 
 const RETENTION = ['retention.ms', 'retention.bytes', 'cleanup.policy'];
 
-/** Returns how long a topic keeps its records, such as "kept for 7 days". */
-export function retention(configs) {
-  const [time, bytes, policy] = RETENTION.map((name) => configs.find((config) => config.name === name).value);
-  const limits = policy.includes('delete')
-    ? [time >= 0 && `for ${duration(Number(time))}`, bytes >= 0 && `up to ${size(Number(bytes))} per partition`].filter(Boolean)
-    : [];
-  const kept = `kept ${limits.join(' and ') || 'forever'}`;
-  return policy.includes('compact') ? `newest record of each key ${kept}` : `records ${kept}`;
+/** The API lists Tidemark's own configs only if they are set. Those of a table have their own tab. */
+const OWN = ['tidemark.commit.immediate', 'tidemark.schema.validate'];
+
+export async function loadConfigs(topic) {
+  const path = `${topicPath(topic)}/configs`;
+  const [{ data: listed }, ...own] = await Promise.all([get(path), ...OWN.map((name) => get(`${path}/${name}`))]);
+  return [...listed.filter((config) => !OWN.includes(config.name)), ...own];
 }
 
-export function settings(configs) {
+function limits(configs) {
+  const [ms, bytes, policy] = RETENTION.map((name) => configs.find((config) => config.name === name).value);
+  const limit = (value) => (policy.includes('delete') && value >= 0 ? Number(value) : Infinity);
+  return { ms: limit(ms), bytes: limit(bytes), isCompacted: policy.includes('compact') };
+}
+
+/** Returns how long a topic keeps its records, such as "records kept for 7 days". */
+export function retention(configs) {
+  const { ms, bytes, isCompacted } = limits(configs);
+  const parts = [ms < Infinity && `for ${duration(ms)}`, bytes < Infinity && `up to ${size(bytes)} per partition`].filter(Boolean);
+  return `${isCompacted ? 'newest record of each key' : 'records'} kept ${parts.join(' and ') || 'forever'}`;
+}
+
+/**
+ * Returns the content of the tab Settings.
+ *
+ * @param allowed the operations that the user may do with the topic
+ * @param configs undefined if the user may not see them
+ * @param after runs after a config has changed
+ */
+export function settingsPanel(topic, allowed, configs, after, showsDefaults = false) {
+  const deletion = (allowed.includes('DELETE') || mayOnCluster('DELETE'))
+    && h('div', { class: 'deletion' }, button('Delete topic…', () => askToDelete(topic), { class: 'quiet-button problem' }));
+  if (!configs) {
+    return [lacking('DESCRIBE_CONFIGS'), deletion];
+  }
+  const mayEdit = allowed.includes('ALTER_CONFIGS');
+  const configTable = (shown) => table(['Config', 'Value', { name: 'Note', class: 'quiet' }, ACTIONS], shown.map((config) => [
+    config.name,
+    config.value,
+    [config.is_default ? 'default' : 'set', !config.has_effect && ', no effect'],
+    mayEdit && button('Edit…', () => askToEdit(topic, config, configs, after), { 'aria-label': `Edit ${config.name}` }),
+  ]), 'stack configs');
   const isProminent = (config) => RETENTION.includes(config.name) || !config.is_default;
   const others = configs.filter((config) => !isProminent(config));
   return [
     h('p', {}, `Retention: ${retention(configs)}.`, ' ',
       h('span', { class: 'quiet' }, 'The age of a record counts from its timestamp.')),
     configTable(configs.filter(isProminent)),
-    h('details', {}, h('summary', {}, `${others.length} more with their defaults`), configTable(others)),
+    h('details', { open: showsDefaults }, h('summary', {}, `${others.length} more with their defaults`), configTable(others)),
+    !mayEdit && lacking('ALTER_CONFIGS', 'topic', 'A change'),
+    deletion,
   ];
 }
 
-function configTable(configs) {
-  return h('table', { class: 'configs' },
-    h('thead', {}, h('tr', {}, ['Config', 'Value', 'Note'].map((name) => h('th', { scope: 'col' }, name)))),
-    h('tbody', {}, configs.map((config) => h('tr', {},
-      h('th', { scope: 'row' }, config.name),
-      h('td', {}, config.value),
-      h('td', { class: 'quiet' }, [config.is_default ? 'default' : 'set', !config.has_effect && 'no effect'].filter(Boolean).join(', '))))));
+function askToEdit(topic, { name, value, is_default: isDefault, synonyms }, configs, after) {
+  const path = `${topicPath(topic)}/configs/${name}`;
+  const defaultValue = synonyms.find((each) => each.source === 'DEFAULT_CONFIG')?.value ?? '';
+  const input = textInput({ value });
+  const useDefault = checkbox(`Use the default: ${defaultValue || 'empty'}`);
+  const effect = h('div', { class: 'effect', role: 'status' });
+  const confirm = ask({
+    title: `Edit a config of ${topic}`,
+    content: h('div', { input: preview }, field(name, input), !isDefault && useDefault, effect),
+    verb: 'Save',
+    change: () => (useDefault.control.checked ? remove(path) : put(path, { value: input.value.trim() })).then(() => `Saved ${name}.`),
+    after,
+  });
+
+  function preview() {
+    input.disabled = useDefault.control.checked;
+    const next = useDefault.control.checked ? defaultValue : input.value.trim();
+    const changed = configs.map((config) => (config.name === name ? { name, value: next } : config));
+    const isRetention = RETENTION.includes(name) && (name === 'cleanup.policy' ? /^(delete|compact|[, ])*$/ : /^[-+]?\d+$/).test(next);
+    const losesRecords = isRetention && keepsLess(limits(changed), limits(configs));
+    redraw(effect, isRetention ? `Retention: ${retention(changed)}.` : withUnit(name, next),
+      losesRecords && h('small', { class: 'problem' }, 'The other records can be deleted within minutes. This cannot be undone.'));
+    confirm.classList.toggle('danger', losesRecords);
+  }
+
+  preview();
+  input.select();
 }
 
-export function deletion(topic) {
-  const name = h('input', {
-    autocomplete: 'off', spellcheck: 'false', 'aria-label': 'Name of the topic', input: () => (confirm.disabled = name.value !== topic),
+const keepsLess = (next, now) => next.ms < now.ms || next.bytes < now.bytes || (next.isCompacted && !now.isCompacted);
+
+/** Returns a number of milliseconds or bytes in a larger unit; undefined for other values. */
+function withUnit(name, value) {
+  const format = { ms: duration, bytes: size }[name.split('.').at(-1)];
+  return /^\d{1,15}$/.test(value) ? format?.(Number(value)) : undefined;
+}
+
+function askToDelete(topic) {
+  const name = textInput({ input: () => (confirm.disabled = name.value !== topic) });
+  const confirm = ask({
+    title: `Delete the topic ${topic}?`,
+    content: [h('p', {}, 'All its records are deleted. This cannot be undone.'), field('Type its name to go on', name)],
+    verb: 'Delete',
+    isDangerous: true,
+    change: () => remove(topicPath(topic)).then(() => `Deleted the topic ${topic}.`),
+    after: () => (location.hash = '/'),
   });
-  const confirm = h('button', { class: 'danger', disabled: true }, 'Delete');
-  const problem = h('p', { class: 'problem', role: 'alert' });
-  const dialog = h('dialog', { class: 'card', 'aria-label': 'Delete topic' },
-    h('form', {
-      submit: async (event) => {
-        event.preventDefault();
-        try {
-          await remove(topicPath(topic));
-          location.hash = '/';
-        } catch (error) {
-          problem.textContent = error.message;
-        }
-      },
-    },
-    h('p', {}, 'Delete ', h('strong', {}, topic), ' with all its records? This cannot be undone. Type its name to go on.'),
-    h('div', { class: 'toolbar' }, name, confirm,
-      h('button', { type: 'button', class: 'quiet-button', click: () => dialog.close() }, 'Cancel')),
-    problem));
-  return h('div', { class: 'deletion' },
-    h('button', { type: 'button', class: 'quiet-button problem', click: () => dialog.showModal() }, 'Delete topic…'), dialog);
+  confirm.disabled = true;
 }

@@ -1,8 +1,10 @@
 /** Views for the Iceberg tables of topics. */
 
 import { get, getIfKnown, post, remove, topicPath, user } from './api.js';
-import { carefulButton, copyButton, field, h } from './dom.js';
+import { ask } from './dialog.js';
+import { button, copyButton, field, h, redraw, title } from './dom.js';
 import { count } from './format.js';
+import { lacking, topicRights } from './rights.js';
 
 const STATES = {
   ACTIVE: 'Active',
@@ -22,7 +24,7 @@ export async function showTables(main, isCurrent) {
   if (!isCurrent()) {
     return;
   }
-  main.replaceChildren(h('h1', {}, 'Tables'), tables.length
+  redraw(main, title('Tables'), tables.length
     ? h('table', { class: 'card tables' }, heading(['Topic', 'State', 'Lag', 'Last error']),
       h('tbody', {}, tables.map((table) => h('tr', {},
         h('th', { scope: 'row' }, h('a', { href: `#/tables/${encodeURIComponent(table.topic_name)}` }, table.topic_name)),
@@ -37,16 +39,18 @@ export async function showTable(main, isCurrent, topic) {
   const panel = h('section', { class: 'card' });
   await fillTablePanel(panel, topic);
   if (isCurrent()) {
-    main.replaceChildren(
-      h('h1', {}, h('a', { href: '#/tables', class: 'up' }, 'Tables'), h('span', { 'aria-hidden': 'true' }, ' / '), topic), panel);
+    redraw(main, title(topic, { up: ['tables', 'Tables'] }), panel);
   }
 }
 
 /** Shows the table of a topic in `panel`, or the form that creates it. */
 export async function fillTablePanel(panel, topic) {
   const refresh = () => fillTablePanel(panel, topic);
-  const table = await getIfKnown(tablePath(topic));
-  panel.replaceChildren(h('div', { class: 'iceberg' }, table ? details(table, refresh) : creation(topic, refresh)));
+  const [table, allowed] = await Promise.all([getIfKnown(tablePath(topic)), topicRights(topic)]);
+  const form = () => (allowed.includes('ALTER_CONFIGS')
+    ? creation(topic, refresh)
+    : lacking('ALTER_CONFIGS', 'topic', 'This topic has no table. Creating one'));
+  redraw(panel, h('div', { class: 'iceberg' }, table ? details(table, allowed, refresh) : form()));
 }
 
 function configure(topic, configs) {
@@ -72,7 +76,7 @@ function creation(topic, refresh) {
   h('button', {}, 'Create table'), problem);
 }
 
-function details(table, refresh) {
+function details(table, allowed, refresh) {
   const facts = [
     ['Name', table.table_name],
     ['State', STATES[table.state]],
@@ -81,10 +85,10 @@ function details(table, refresh) {
     ['Metadata', table.metadata_location ?? 'The next run creates the table.'],
     ['Last error', table.last_error ? h('span', { class: 'problem' }, table.last_error) : 'none'],
   ].filter(Boolean);
-  const action = (label, run) => h('button', { type: 'button', class: 'quiet-button', click: () => run().then(refresh) }, label);
+  const action = (label, run) => allowed.includes('ALTER_CONFIGS') && button(label, () => run().then(refresh), { 'data-key': 'pause' });
   const enable = (value) => configure(table.topic_name, { 'tidemark.table.enable': value });
   return [
-    h('dl', {}, facts.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)])),
+    h('dl', { class: 'facts' }, facts.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)])),
     table.duckdb_command && h('div', { class: 'command' },
       h('code', {}, table.duckdb_command), copyButton('Copy for DuckDB', () => table.duckdb_command)),
     table.columns.length > 0 && h('table', {}, heading(['Column', 'Type', 'Path in the value']),
@@ -95,7 +99,17 @@ function details(table, refresh) {
       h('button', { type: 'button', class: 'quiet-button', click: refresh }, 'Refresh'),
       table.state === 'ACTIVE' && action('Pause', () => enable('false')),
       table.state === 'PAUSED' && action('Resume', () => enable('true')),
-      table.state !== 'DROPPING'
-        && carefulButton('Drop table', 'Delete all its rows?', () => remove(tablePath(table.topic_name)).then(refresh))),
+      table.state !== 'DROPPING' && allowed.includes('DELETE') && button('Drop table…', () => askToDrop(table.topic_name, refresh))),
   ];
+}
+
+function askToDrop(topic, after) {
+  ask({
+    title: `Drop the table of ${topic}?`,
+    content: h('p', {}, 'All its rows are deleted. This cannot be undone.'),
+    verb: 'Drop',
+    isDangerous: true,
+    change: () => remove(tablePath(topic)).then(() => `Dropped the table of ${topic}.`),
+    after,
+  });
 }

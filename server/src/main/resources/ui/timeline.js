@@ -1,4 +1,4 @@
-import { h } from './dom.js';
+import { extrasButton, h } from './dom.js';
 import { count, counted, day, dayAndMinute, fromInput, isDay, moment, nextDay, number, span, toInput, ZONE } from './format.js';
 import { buckets, countBetween, edges, extent, maxBars, withinApi } from './times.js';
 
@@ -35,10 +35,10 @@ export class Timeline {
     this.zoomOutButton = button('Zoom out', 'Show more time', () => this.zoomOut());
     this.clearButton = button('All times', 'Select no time, and show all', () => this.#showAll());
     this.element = h('section', { class: 'timeline card', 'aria-label': 'Time line' },
-      h('div', { class: 'heading' }, this.caption,
-        button('Last 15 minutes', 'Select the last 15 minutes', () => this.#showRecent()), this.clearButton),
+      h('div', { class: 'heading' }, this.caption, extrasButton('Times'),
+        h('div', { class: 'extra' }, button('Last 15 minutes', 'Select the last 15 minutes', () => this.#showRecent()), this.clearButton)),
       h('div', { class: 'chart' }, this.scale, this.bars, this.axis), this.legend,
-      h('div', { class: 'toolbar' },
+      h('div', { class: 'toolbar extra' },
         h('label', {}, 'Day ', this.day),
         h('span', { class: 'range' }, this.from, h('span', { 'aria-hidden': 'true' }, '–'), this.to),
         this.zoomInButton, this.zoomOutButton,

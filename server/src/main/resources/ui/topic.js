@@ -1,9 +1,10 @@
 import { get, topicPath } from './api.js';
-import { showConsumers } from './consumers.js';
-import { h } from './dom.js';
+import { consumersPanel } from './consumers.js';
+import { h, redraw, title } from './dom.js';
 import { number, size } from './format.js';
 import { RecordTable } from './records.js';
-import { deletion, retention, settings } from './settings.js';
+import { lacking } from './rights.js';
+import { loadConfigs, retention, settingsPanel } from './settings.js';
 import { fillTablePanel } from './tables.js';
 import { Timeline } from './timeline.js';
 import { withinApi } from './times.js';
@@ -18,33 +19,42 @@ export async function showTopic(main, isCurrent, topic, query) {
   const [{ data: partitions }, { authorized_operations: allowed }] = await Promise.all(
     [get(`${topicPath(topic)}/partitions`), get(`${topicPath(topic)}?include_authorized_operations=true`)]);
   const mayRead = allowed.includes('READ');
-  const configs = allowed.includes('DESCRIBE_CONFIGS') ? (await get(`${topicPath(topic)}/configs`)).data : undefined;
+  const readConfigs = async () => (allowed.includes('DESCRIBE_CONFIGS') ? loadConfigs(topic) : undefined);
+  let configs = await readConfigs();
   if (!isCurrent()) {
     return undefined;
   }
   const selected = selection(query);
-  const subtitle = h('p', { class: 'quiet subtitle' }, ' ');
+  const subtitle = h('span');
   const table = new RecordTable(topic, partitions);
   table.search.value = query.get('search') ?? '';
-  const consumers = h('div', {});
+  table.ignoreCase.checked = query.get('ignore_case') === 'true';
   const timeline = new Timeline(topic, async (chosen) => {
-    remember(topic, chosen, table.search.value);
-    await Promise.all([table.show(chosen), showConsumers(consumers, topic, chosen, mayRead)]);
+    remember(topic, chosen, table);
+    await table.show(chosen);
   });
-  table.search.addEventListener('change', () => remember(topic, timeline.selection, table.search.value));
+  [table.search, table.ignoreCase].forEach((input) => input.addEventListener('change', () => remember(topic, timeline.selection, table)));
+  const settings = h('div', { class: 'settings' }, settingsPanel(topic, allowed, configs, reloadConfigs));
   const write = writeForm(topic, partitions, () => reload());
   const iceberg = h('div', {});
   const views = tabs([
     ['Records', mayRead ? table.element : lacking('READ')],
     ['Write', allowed.includes('WRITE') ? write : lacking('WRITE')],
     ['Partitions', partitionTable(partitions)],
-    ['Consumers', consumers],
-    ['Settings', h('div', { class: 'settings' }, configs ? settings(configs) : lacking('DESCRIBE_CONFIGS'), allowed.includes('DELETE') && deletion(topic))],
+    ['Consumers', ...consumersPanel(topic, allowed, () => timeline.selection?.from)],
+    ['Settings', settings, reloadConfigs],
     configs ? ['Table', iceberg, () => fillTablePanel(iceberg, topic)] : ['Table', lacking('DESCRIBE_CONFIGS')],
   ]);
-  main.replaceChildren(
-    h('h1', {}, h('a', { href: '#/', class: 'up' }, 'Topics'), h('span', { 'aria-hidden': 'true' }, ' / '), topic),
-    subtitle, mayRead ? timeline.element : '', views);
+  redraw(main, title(topic, { up: ['', 'Topics'], subtitle }), mayRead && timeline.element, views);
+
+  async function reloadConfigs() {
+    const fresh = await readConfigs();
+    if (JSON.stringify(fresh) !== JSON.stringify(configs)) {
+      configs = fresh;
+      redraw(settings, settingsPanel(topic, allowed, configs, reloadConfigs, settings.querySelector('details').open));
+      await summarize();
+    }
+  }
 
   /** Reads the ends of the partitions again, so that a new record appears. */
   async function reload() {
@@ -64,11 +74,9 @@ export async function showTopic(main, isCurrent, topic, query) {
     subtitle.textContent = [await headline(topic, partitions, mayRead), configs && retention(configs)].filter(Boolean).join(' · ');
   }
 
-  await Promise.all([showRecords(selected), summarize(), showConsumers(consumers, topic, selected, mayRead)]);
+  await Promise.all([showRecords(selected), summarize()]);
   return () => table.close();
 }
-
-const lacking = (operation) => h('p', { class: 'quiet' }, `This needs the permission ${operation} on the topic. An admin can grant it.`);
 
 function selection(query) {
   const from = withinApi(Date.parse(query.get('from')));
@@ -77,14 +85,17 @@ function selection(query) {
 }
 
 /** Stores the selected time and the search text in the URL, so that the user can share it. */
-function remember(topic, chosen, search) {
+function remember(topic, chosen, { search, ignoreCase }) {
   const query = new URLSearchParams();
   if (chosen) {
     query.set('from', new Date(chosen.from).toISOString());
     query.set('to', new Date(chosen.to).toISOString());
   }
-  if (search) {
-    query.set('search', search);
+  if (search.value) {
+    query.set('search', search.value);
+  }
+  if (ignoreCase.checked) {
+    query.set('ignore_case', 'true');
   }
   const text = query.toString();
   history.replaceState(null, '', `#${topicPath(topic)}${text ? `?${text}` : ''}`);

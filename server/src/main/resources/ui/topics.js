@@ -1,13 +1,16 @@
 import { get, list, offsets, post, topicPath, user } from './api.js';
-import { field, h } from './dom.js';
+import { ask } from './dialog.js';
+import { button, card, checkbox, field, h, link, numeric, redraw, textInput, title } from './dom.js';
 import { age, count, moment, number, size } from './format.js';
+import { Listing } from './listing.js';
+import { mayCreateTopics } from './rights.js';
 import { countBetween } from './times.js';
 
 const MINUTE = 60_000;
 const RATE_MINUTES = 5;
 
-/** Number of topics whose size and rate are read at the same time. */
-const PARALLEL = 4;
+/** Kafka's own topics begin with an underscore. So do those of its tools, such as _schemas. */
+const isInternal = (topic) => topic.topic_name.startsWith('_');
 
 /** Shows all topics with their size, rate and newest record. */
 export async function showTopics(main, isCurrent) {
@@ -15,42 +18,30 @@ export async function showTopics(main, isCurrent) {
   if (!isCurrent()) {
     return;
   }
-  const rows = topics.map((topic) => [topic, h('tr', {},
-    h('th', { scope: 'row' }, h('a', { href: `#${topicPath(topic.topic_name)}` }, topic.topic_name)),
-    ...['total', 'size', 'rate', 'newest'].map((name) => h('td', { class: `number ${name}` }, '…')))]);
-  main.replaceChildren(
-    h('h1', {}, 'Topics'),
-    topics.length
-      ? h('table', { class: 'topics card' },
-        h('thead', {}, h('tr', {}, ['Topic', 'Records', 'Size', 'Now', 'Newest record'].map((name, i) =>
-          h('th', { scope: 'col', class: i ? 'number' : '' }, name)))),
-        h('tbody', {}, rows.map(([, row]) => row)))
-      : h('p', { class: 'card quiet' }, user
-        ? 'There are no topics that you may see. Create one below, or ask an admin for permissions.'
-        : 'There are no topics yet. Create the first one below, or write with any Kafka client.'),
-    creation(topics.length === 0));
-  const waiting = [...rows];
-  const work = async () => {
-    while (waiting.length && isCurrent()) {
-      const [topic, row] = waiting.shift();
-      await measure(topic, row).catch(() => row.classList.add('quiet'));
-    }
-  };
-  await Promise.all(Array.from({ length: PARALLEL }, work));
+  const ordinary = topics.filter((topic) => !isInternal(topic));
+  const listing = new Listing({
+    noun: 'topic',
+    columns: ['Topic', ...['Records', 'Size', 'Now', 'Newest record'].map(numeric)],
+    text: (topic) => topic.topic_name,
+    cells: (topic) => [link('topics', topic.topic_name)],
+    moreCells: measuredCells,
+    empty: user ? 'There are no topics that you may see.' : 'There are no topics yet. Create the first one here, or write with any Kafka client.',
+    tools: ordinary.length < topics.length && checkbox(`Show ${count(topics.length - ordinary.length, 'internal topic')}`,
+      { change: (event) => listing.show(event.target.checked ? topics : ordinary) }),
+  });
+  redraw(main, title('Topics', { tools: mayCreateTopics() && button('New topic…', askToCreate) }), card(listing.element));
+  await listing.show(ordinary);
 }
 
-async function measure({ topic_name: topic, authorized_operations: allowed }, row) {
+async function measuredCells({ topic_name: topic, authorized_operations: allowed }) {
   const partitions = (await get(`${topicPath(topic)}/partitions`)).data;
   const measured = await measures(topic, partitions, allowed.includes('READ'));
-  const cell = (name, text, title) => {
-    const found = row.querySelector(`.${name}`);
-    found.textContent = text;
-    found.title = title ?? '';
-  };
-  cell('total', number(measured.records), 'Counted from offsets, so with transaction markers and compacted records');
-  cell('size', size(measured.size));
-  cell('rate', rate(measured) ?? '–');
-  cell('newest', measured.newest ? age(measured.newest) : '–', measured.newest && moment(measured.newest));
+  return [
+    h('span', { title: 'Counted from offsets, so with transaction markers and compacted records' }, number(measured.records)),
+    size(measured.size),
+    rate(measured),
+    measured.newest ? h('span', { title: moment(measured.newest) }, age(measured.newest)) : undefined,
+  ];
 }
 
 const rate = ({ perMinute }) => {
@@ -90,22 +81,17 @@ export async function headline(topic, partitions, mayRead) {
   ].filter(Boolean).join(' · ');
 }
 
-function creation(isOpen) {
-  const name = h('input', { name: 'name', required: true, pattern: '[A-Za-z0-9._\\-]{1,249}', autocomplete: 'off', spellcheck: 'false' });
-  const partitions = h('input', { name: 'partitions', type: 'number', min: 1, max: 1000, value: 1, required: true });
-  const problem = h('p', { class: 'problem', role: 'alert' });
-  return h('details', { class: 'creation', open: isOpen },
-    h('summary', {}, 'New topic'),
-    h('form', {
-      class: 'card form-row',
-      submit: async (event) => {
-        event.preventDefault();
-        try {
-          await post('/topics', { topic_name: name.value, partitions_count: Number(partitions.value) });
-          location.hash = topicPath(name.value);
-        } catch (error) {
-          problem.textContent = error.message;
-        }
-      },
-    }, field('Name', name, 'letters, digits, . _ -'), field('Partitions', partitions), h('button', {}, 'Create'), problem));
+function askToCreate() {
+  const name = textInput({ required: true });
+  const partitions = h('input', { type: 'number', min: 1, max: 1000, value: 1, required: true });
+  ask({
+    title: 'New topic',
+    content: [field('Name', name, 'letters, digits, . _ -'), field('Partitions', partitions)],
+    verb: 'Create',
+    change: async () => {
+      const created = await post('/topics', { topic_name: name.value.trim(), partitions_count: Number(partitions.value) });
+      return `Created the topic ${created.topic_name}.`;
+    },
+    after: () => (location.hash = topicPath(name.value.trim())),
+  });
 }

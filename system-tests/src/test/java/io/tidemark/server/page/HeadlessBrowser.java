@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,11 +35,16 @@ final class HeadlessBrowser implements AutoCloseable {
     private static final String LISTENING = "DevTools listening on ";
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
+    /** The browser itself acts on these keys only if the event has their number. */
+    private static final Map<String, Integer> KEY_CODES = Map.of("Tab", 9, "Enter", 13, "Escape", 27, "ArrowDown", 40);
+
     private final Process process;
     private final WebSocket socket;
     private final Answers answers;
     private final AtomicInteger lastId = new AtomicInteger();
     private Optional<String> session = Optional.empty();
+    private Optional<String> tab = Optional.empty();
+    private Optional<String> context = Optional.empty();
 
     /** Receives DevTools messages, and matches responses to requests by id. */
     private static final class Answers implements WebSocket.Listener {
@@ -137,27 +143,47 @@ final class HeadlessBrowser implements AutoCloseable {
         return answer.path("result");
     }
 
-    /** Opens a URL in a new tab with this size. */
+    /** Lets the next tabs begin without the logins that the browser remembers. */
+    void forgetLogins() {
+        closeTab();
+        context.ifPresent(id -> call("Target.disposeBrowserContext", Map.of("browserContextId", id)));
+        context = Optional.of(call("Target.createBrowserContext", Map.of())
+                .path("browserContextId")
+                .textValue());
+    }
+
+    private void closeTab() {
+        session = Optional.empty();
+        tab.ifPresent(id -> call("Target.closeTarget", Map.of("targetId", id)));
+        tab = Optional.empty();
+    }
+
+    /** Opens a URL in a new tab with this size, in place of the last one. */
     void open(URI url, int width, int height) {
         open(url, width, height, "UTC");
     }
 
     void open(URI url, int width, int height, String zone) {
-        session = Optional.empty();
-        String target = call("Target.createTarget", Map.of("url", "about:blank"))
-                .path("targetId")
-                .textValue();
+        closeTab();
+        Map<String, String> blank = new HashMap<>(Map.of("url", "about:blank"));
+        context.ifPresent(id -> blank.put("browserContextId", id));
+        String target = call("Target.createTarget", blank).path("targetId").textValue();
+        tab = Optional.of(target);
         session = Optional.of(call("Target.attachToTarget", Map.of("targetId", target, "flatten", true))
                 .path("sessionId")
                 .textValue());
-        call(
-                "Emulation.setDeviceMetricsOverride",
-                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
+        resize(width, height);
         call("Emulation.setTimezoneOverride", Map.of("timezoneId", zone));
         call("Emulation.setLocaleOverride", Map.of("locale", "en-GB"));
         call("Runtime.enable", Map.of());
         call("Page.navigate", Map.of("url", url.toString()));
         await("document.body?.dataset.ready");
+    }
+
+    void resize(int width, int height) {
+        call(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
     }
 
     void saveDownloadsIn(Path directory) {
@@ -199,8 +225,17 @@ final class HeadlessBrowser implements AutoCloseable {
 
     /** Presses a key, such as Enter or ArrowRight. */
     void press(String key) {
-        Map<String, String> event =
-                Map.of("type", "keyDown", "key", key, "code", key, "text", key.equals("Enter") ? "\r" : "");
+        Map<String, ?> event = Map.of(
+                "type",
+                "keyDown",
+                "key",
+                key,
+                "code",
+                key,
+                "windowsVirtualKeyCode",
+                KEY_CODES.getOrDefault(key, 0),
+                "text",
+                key.equals("Enter") ? "\r" : "");
         call("Input.dispatchKeyEvent", event);
         call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "code", key));
     }
@@ -210,12 +245,16 @@ final class HeadlessBrowser implements AutoCloseable {
         call("Input.insertText", Map.of("text", text));
     }
 
-    /** Clicks into the middle of an element. */
+    /** Clicks into the middle of an element. The pointer stays there. */
     void click(String selector) {
-        JsonNode at = run(
-                "(() => { const e = document.querySelector(`" + selector + "`); e.scrollIntoView({block: 'center'});"
-                        + " const b = e.getBoundingClientRect(); return {x: b.x + b.width / 2, y: b.y + b.height / 2}; })()");
-        for (String type : List.of("mousePressed", "mouseReleased")) {
+        pointAt("document.querySelector(`" + selector + "`)", "mousePressed", "mouseReleased");
+    }
+
+    /** Sends events of the mouse to the middle of the element that a JavaScript expression returns. */
+    void pointAt(String element, String... events) {
+        JsonNode at = run("(() => { const e = " + element + "; e.scrollIntoView({block: 'center'});"
+                + " const b = e.getClientRects()[0]; return {x: b.x + b.width / 2, y: b.y + b.height / 2}; })()");
+        for (String type : events) {
             call(
                     "Input.dispatchMouseEvent",
                     Map.of(

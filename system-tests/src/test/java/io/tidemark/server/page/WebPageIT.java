@@ -17,6 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Browser tests of the web page. The test data comes from the commands in docs/tour.md. Needs Chromium. */
@@ -83,8 +86,7 @@ class WebPageIT {
     @Test
     void topicListShowsRecordCounts() {
         open("/");
-        String row = ".topics tr:has(a[href='#/topics/packages'])";
-        browser.await("document.querySelector(`" + row + " .newest`).textContent !== '…'");
+        String row = ".listing tr:has(a[href='#/topics/packages'])";
 
         assertThat(browser.text(row)).containsPattern("packages\\s+[5-9],\\d{3}");
         assertThat(browser.text("nav")).contains("Consumer groups");
@@ -208,9 +210,40 @@ class WebPageIT {
 
         writeThreeDays("unsorted");
         open("/#/topics/unsorted?from=2026-05-01T00:00:00Z&to=2026-05-04T00:00:00Z");
-        awaitText(STATUS, "6 records, as written in each partition, not sorted by time");
+        awaitText(STATUS, "6 records, as written, not sorted by time");
         open("/#/topics/unsorted");
-        awaitText(STATUS, "6 records, last written in each partition first, not sorted by time");
+        awaitText(STATUS, "6 records, last written first, not sorted by time");
+    }
+
+    @Test
+    void sortedBeginningOfALongerTableIsNotCalledNewestFirst() {
+        createTopic("late");
+        send(
+                "POST",
+                "/topics/late/records:batch",
+                "{entries: [...Array(150).keys()].map(i => ({id: `${i}`, timestamp: Date.UTC(2026, 4, i ? 1 : 25) + i}))}");
+
+        open("/#/topics/late");
+
+        assertThat(browser.text(STATUS)).isEqualTo("100 records so far, last written first");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1366, 860, 10", "390, 844, 5", "375, 667, 3"})
+    void firstScreenShowsRecordsBelowTheTimeLine(int width, int height, int records) {
+        browser.open(URI.create(url + "/#/topics/packages"), width, height);
+
+        assertThat(browser.run(ROWS + ".filter(row => row.getBoundingClientRect().bottom <= " + height + ").length")
+                        .intValue())
+                .isGreaterThanOrEqualTo(records);
+    }
+
+    @Test
+    void serverWithoutLoginsHasAnOverviewButNoUsers() {
+        open("/#/overview");
+
+        assertThat(browser.text("main")).contains("1 server", "neither TLS nor logins", "you pay nothing");
+        assertThat(browser.text("nav")).contains("Overview").doesNotContain("Users");
     }
 
     @Test
@@ -422,15 +455,16 @@ class WebPageIT {
         writeThreeDays("returns");
         send("POST", "/consumer-groups/shop/offsets:reset", "{topic_name: 'returns', partition_id: 0, offset: 3}");
 
-        moveConsumerToLastRecord("returns", "0 records");
+        moveConsumerToLastRecord("returns", "0 records", "It reads 1 record again.");
 
         assertThat(browser.text(CONSUMER)).contains("shop", "consumer group");
         browser.click("#groups-link");
         browser.await("document.querySelector('h1').textContent === 'Consumer groups'");
+        awaitText("main tbody", "1 record");
         assertThat(browser.text("main tbody")).contains("shop", "empty", "1 record", "returns");
         browser.click("a[href='#/groups/shop']");
         browser.await("document.querySelector('h1').textContent.endsWith('shop')");
-        assertThat(browser.text("main tbody")).isEqualToNormalizingWhitespace("returns 0 2 3 1 –");
+        assertThat(browser.text("main tbody")).isEqualToNormalizingWhitespace("0 2 3 1 –");
     }
 
     @Test
@@ -441,7 +475,7 @@ class WebPageIT {
         send("POST", subscription + ":pause", "{}");
         writeThreeDays("sales");
 
-        moveConsumerToLastRecord("sales", "3 records");
+        moveConsumerToLastRecord("sales", "3 records", "It skips 2 records.");
 
         assertThat(browser.text(CONSUMER)).contains("billing", "subscription", "paused", "Resume");
     }
@@ -472,17 +506,16 @@ class WebPageIT {
     }
 
     /** Selects the last record on the time line, and resets the offset of the topic's only consumer to that record. */
-    private static void moveConsumerToLastRecord(String topic, String lagBefore) {
+    private static void moveConsumerToLastRecord(String topic, String lagBefore, String effect) {
         String row = "document.querySelector('" + CONSUMER + "').textContent";
         open("/#/topics/" + topic);
         browser.click("#tab-3");
-        assertThat(browser.text(CONSUMER)).contains(lagBefore);
+        awaitText(CONSUMER, lagBefore);
         browser.click(".bars button:last-child");
-        browser.await(row + ".includes('Move to the selected time')");
 
-        browser.click(CONSUMER + " button");
-        assertThat(browser.text(CONSUMER)).contains("Read again from 3 May 2026", lagBefore);
-        browser.click(CONSUMER + " button");
+        browser.click(CONSUMER + " button:last-child");
+        awaitText("dialog .effect", effect);
+        browser.click("dialog button:last-child");
 
         browser.await(row + ".includes('1 record')");
     }
@@ -530,7 +563,7 @@ class WebPageIT {
 
     private static String copiedCommand() {
         browser.run("window.copied = ''; navigator.clipboard.writeText = async (text) => { window.copied = text; }");
-        browser.click("#panel-0 .toolbar button:last-child");
+        browser.click("#panel-0 .extra button:last-child");
         browser.await("window.copied");
         return browser.run("window.copied").textValue();
     }
@@ -577,7 +610,7 @@ class WebPageIT {
                 .isRegularFile();
 
         browser.click(".iceberg .toolbar button:last-child");
-        browser.click(".iceberg .toolbar button:last-child");
+        browser.click("dialog .danger");
         browser.await("/Dropped|has no table/.test(document.querySelector('.iceberg').textContent)");
     }
 
@@ -596,7 +629,9 @@ class WebPageIT {
         open("/#/topics/written");
 
         awaitText(".records tbody", json);
-        assertThat(browser.text(".records .binary")).isEqualTo(broken);
+        assertThat(browser.text(".records .binary"))
+                .isEqualToIgnoringWhitespace(
+                        HexFormat.of().formatHex(Base64.getDecoder().decode(broken)));
         assertThat(browser.text(".records .undecoded")).contains("Not decoded with JSONSCHEMA schema", "is not JSON");
         export("jsonl", downloads);
         assertThat(Files.readString(downloaded(downloads, "written.jsonl"))).contains("\"data\":" + json);

@@ -1,0 +1,39 @@
+/** The view of users and ACLs. */
+
+import { aclListing } from './acls.js';
+import { get, user } from './api.js';
+import { card, h, redraw, title } from './dom.js';
+import { lacking, loadRights, mayOnCluster } from './rights.js';
+import { userListing } from './users.js';
+
+const TITLE = 'Users and ACLs';
+
+/** @param {string[]} [filters] the texts that the two filters had before a change */
+export async function showAccess(main, isCurrent, filters = ['', '']) {
+  if (!user || !mayOnCluster('DESCRIBE')) {
+    redraw(main, title(TITLE), card(user ? lacking('DESCRIBE', 'cluster') : 'This server has no logins. Start it with --tls-cert to get them.'));
+    return;
+  }
+  const [{ data: users }, { data: acls }] = await Promise.all([get('/users'), get('/acls')]);
+  if (!isCurrent()) {
+    return;
+  }
+  const names = users.map((each) => each.user_name);
+  const listings = [userListing(acls, refresh), aclListing(names, refresh)];
+  [names, acls].forEach((entries, i) => {
+    listings[i].filter.value = filters[i];
+    listings[i].show(entries);
+  });
+  redraw(main, title(TITLE), !mayOnCluster('ALTER') && lacking('ALTER', 'cluster', 'A change'),
+    h('section', { class: 'card users' }, h('h2', {}, 'Users'), listings[0].element),
+    h('section', { class: 'card acls' }, h('h2', {}, 'ACLs'), listings[1].element,
+      h('p', { class: 'caption' }, 'What no rule allows is denied, and a DENY rule wins. READ, WRITE, DELETE and ALTER include DESCRIBE.')));
+
+  /** A change can take rights from the user who has made it. */
+  async function refresh() {
+    await loadRights();
+    if (isCurrent()) {
+      await showAccess(main, isCurrent, listings.map((listing) => listing.filter.value));
+    }
+  }
+}

@@ -1,0 +1,108 @@
+/** Views for consumer groups. */
+
+import { get, getIfKnown, post, remove, segment, user } from './api.js';
+import { ask } from './dialog.js';
+import { button, card, h, link, numeric, PARTITION, redraw, table, title } from './dom.js';
+import { count, number, sum, words } from './format.js';
+import { Listing } from './listing.js';
+import { askForReset } from './reset.js';
+import { lacking, topicRights } from './rights.js';
+
+const GROUPS = '/consumer-groups';
+const HAS_MEMBERS = 'The group has members. Stop them before you reset or delete it.';
+const groupPath = (id) => `${GROUPS}/${segment(id)}`;
+const may = (group, operation) => group.authorized_operations.includes(operation);
+
+/** Returns false if the server runs without groups. Other errors are left to the view of the groups. */
+export const hasGroups = () => getIfKnown(GROUPS).then(Boolean, () => true);
+
+/** Shows all consumer groups with their state and lag. */
+export async function showGroups(main, isCurrent) {
+  const { data: groups } = await get(GROUPS);
+  if (!isCurrent()) {
+    return;
+  }
+  const listing = new Listing({
+    noun: 'group',
+    columns: ['Group', 'State', numeric('Members'), numeric('Lag'), 'Largest lag'],
+    text: (group) => group.consumer_group_id,
+    cells: (group) => [
+      may(group, 'DESCRIBE') ? link('groups', group.consumer_group_id) : group.consumer_group_id,
+      words(group.state), number(group.consumer_count)],
+    moreCells: (group) => (may(group, 'DESCRIBE') ? lagCells(group.consumer_group_id) : []),
+    empty: user ? 'There are no consumer groups that you may see.' : 'There are no consumer groups. A Kafka consumer with a group id creates one.',
+  });
+  redraw(main, title('Consumer groups'), card(listing.element));
+  await listing.show(groups);
+}
+
+async function lagCells(id) {
+  const lag = await get(`${groupPath(id)}/lag-summary`);
+  return [count(lag.total_lag, 'record'), lag.max_lag ? [link('topics', lag.max_lag_topic_name), ` ${number(lag.max_lag)}`] : '–'];
+}
+
+/** Shows the members of a group, and its position in each partition. */
+export async function showGroup(main, isCurrent, id) {
+  const group = await get(groupPath(id));
+  const [{ data: members }, { data: lags }] = await Promise.all([get(`${groupPath(id)}/consumers`), get(`${groupPath(id)}/lags`)]);
+  const refresh = () => showGroup(main, isCurrent, id);
+  const topics = await Promise.all([...new Set(lags.map((lag) => lag.topic_name))]
+    .map((topic) => topicCard(group, topic, lags.filter((lag) => lag.topic_name === topic), refresh)));
+  if (!isCurrent()) {
+    return;
+  }
+  const isBusy = group.consumer_count > 0;
+  redraw(main,
+    title(id, {
+      up: ['groups', 'Consumer groups'],
+      subtitle: [words(group.state), ` · ${count(members.length, 'member')}`, lags.length > 0 && ` · ${count(sum(lags, 'lag'), 'record')} behind`],
+      tools: [button('Refresh', refresh),
+        may(group, 'DELETE') && button('Delete group…', () => askToDelete(id), { class: 'quiet-button problem', disabled: isBusy })],
+    }),
+    isBusy && (may(group, 'READ') || may(group, 'DELETE')) && h('p', { class: 'caption' }, HAS_MEMBERS),
+    topics.length ? topics : h('p', { class: 'card quiet' }, `The group has no offsets${user ? ' in topics that you may see' : ''}.`),
+    members.length > 0 && card(h('h2', {}, 'Members'), table(['Client', 'Host', numeric('Partitions'), 'Member id'],
+      members.map((member) => [member.client_id, member.host.replace(/^\//, ''), number(member.assignments.length), member.consumer_id]))));
+}
+
+async function topicCard(group, topic, lags, refresh) {
+  const reset = groupResetButton(group, topic, await topicRights(topic), refresh);
+  return card(
+    h('div', { class: 'toolbar' }, h('h2', {}, link('topics', topic)), reset),
+    table([PARTITION, ...['Position', 'End', 'Lag'].map(numeric), 'Member'],
+      lags.map((lag) => [...[lag.partition_id, lag.current_offset, lag.log_end_offset, lag.lag].map(number), lag.client_id || '–'])),
+    !reset && lacking('READ', 'group and the topic', 'A reset'));
+}
+
+/** Returns the button that resets a group in one topic; false if the user may not do that. `selectedTime` is a function. */
+export function groupResetButton(group, topic, allowedOnTopic, after, selectedTime) {
+  const name = group.consumer_group_id;
+  const consumer = {
+    name,
+    topic,
+    isolation: 'read_uncommitted',
+    positions: () => positions(name, topic),
+    move: (partitions) => post(`${groupPath(name)}/offsets:reset`, { topic_name: topic, partitions }),
+  };
+  return may(group, 'READ') && allowedOnTopic.includes('READ')
+    && button('Reset…', () => askForReset(consumer, after, selectedTime?.()), { 'aria-label': `Reset ${name} in ${topic}` });
+}
+
+async function positions(id, topic) {
+  const [group, { data: lags }] = await Promise.all([get(groupPath(id)), get(`${groupPath(id)}/lags`)]);
+  if (group.consumer_count > 0) {
+    throw new Error(HAS_MEMBERS);
+  }
+  return lags.filter((lag) => lag.topic_name === topic).map((lag) => ({ partition: lag.partition_id, next: lag.current_offset, lag: lag.lag }));
+}
+
+function askToDelete(id) {
+  ask({
+    title: `Delete the group ${id}?`,
+    content: h('p', {}, 'It loses its offsets in all topics. A consumer that comes back begins where its auto.offset.reset says.'),
+    verb: 'Delete',
+    isDangerous: true,
+    change: () => remove(groupPath(id)).then(() => `Deleted the group ${id}.`),
+    after: () => (location.hash = '/groups'),
+  });
+}

@@ -1,0 +1,137 @@
+/** The form that moves a consumer group or a subscription. It shows the effect before the user confirms. */
+
+import { get, offsets, topicPath } from './api.js';
+import { ask } from './dialog.js';
+import { field, h, options, redraw } from './dom.js';
+import { count, fromInput, number, sum, toInput, ZONE } from './format.js';
+
+const TARGETS = { earliest: 'Earliest', latest: 'Latest', time: 'A time', offset: 'An offset' };
+
+/**
+ * @typedef {object} Consumer
+ * @property {string} name
+ * @property {string} topic
+ * @property {'read_committed' | 'read_uncommitted'} isolation
+ * @property {() => Promise<Array<{partition: number, next: number, lag: number}>>} positions fails if it cannot move now
+ * @property {(targets: Array<{partition_id: number, offset: number}>) => Promise} move
+ */
+
+/**
+ * Opens the form. It commits the offsets that it has shown, so records that arrive meanwhile are not skipped.
+ *
+ * @param {Consumer} consumer
+ * @param {number} [selectedTime] the time that the form begins with
+ */
+export function askForReset(consumer, after, selectedTime) {
+  const target = h('select', {}, options(TARGETS));
+  const partition = h('select', {}, h('option', { value: '' }, 'All'));
+  const time = h('input', { type: 'datetime-local', step: 'any', value: exactInput(selectedTime) });
+  const offset = h('input', { inputmode: 'numeric', autocomplete: 'off' });
+  const [timeField, offsetField] = [field('Time', time, ZONE), field('Offset', offset)];
+  const effect = h('div', { class: 'effect', role: 'status' });
+  target.value = selectedTime === undefined ? 'earliest' : 'time';
+  let moves;
+  let previews = 0;
+  const confirm = ask({
+    title: `Reset ${consumer.name} in ${consumer.topic}`,
+    content: h('div', { input: preview },
+      h('div', { class: 'pair' }, field('Continue at', target), field('Partition', partition)), timeField, offsetField, effect),
+    verb: 'Reset',
+    change: async () => {
+      const report = `Moved ${consumer.name}. ${sentence(moves)}`;
+      await consumer.move(moves.map((move) => move.target));
+      return report;
+    },
+    after,
+  });
+
+  async function preview() {
+    const current = ++previews;
+    const choice = { target: target.value, partition: partition.value, time: fromInput(time.value), offset: offset.value.trim() };
+    timeField.hidden = choice.target !== 'time';
+    offsetField.hidden = choice.target !== 'offset';
+    confirm.disabled = true;
+    redraw(effect, h('span', { class: 'quiet' }, 'Counting…'));
+    try {
+      const { data: partitions } = await get(`${topicPath(consumer.topic)}/partitions`);
+      partition.append(...partitions.slice(partition.length - 1).map(({ partition_id: id }) => h('option', {}, id)));
+      const planned = await plan(consumer, partitions, choice);
+      if (current === previews) {
+        moves = planned;
+        redraw(effect, h('strong', {}, sentence(moves)), h('small', { class: 'quiet' }, caveats(moves)));
+        confirm.classList.toggle('danger', moves.some((move) => move.skipped));
+        confirm.disabled = false;
+      }
+    } catch (error) {
+      if (current === previews) {
+        redraw(effect, error.message);
+      }
+    }
+  }
+
+  return preview();
+}
+
+/** A bar of the time line can begin inside a second. */
+const exactInput = (ms) => (ms === undefined ? toInput(Date.now()) : `${toInput(ms)}.${String(ms % 1000).padStart(3, '0')}`);
+
+/** Returns for each chosen partition its new offset, and how many records that skips or repeats. */
+async function plan(consumer, partitions, choice) {
+  const ranges = partitions.filter(({ partition_id: id }) => !choice.partition || String(id) === choice.partition)
+    .map((each) => ({
+      partition: each.partition_id,
+      start: each.log_start_offset,
+      end: consumer.isolation === 'read_committed' ? each.last_stable_offset : each.high_watermark,
+    }));
+  const [positions, targets] = await Promise.all([consumer.positions(), targetOffsets(consumer, ranges, choice)]);
+  return ranges.map(({ partition, start, end }, i) => {
+    const position = positions.find((each) => each.partition === partition);
+    const distance = targets[i] - Math.min(end, Math.max(start, position?.next ?? start));
+    return {
+      target: { partition_id: partition, offset: targets[i] },
+      skipped: Math.min(Math.max(0, distance), position?.lag ?? Infinity),
+      repeated: Math.max(0, -distance),
+      isNew: !position,
+    };
+  });
+}
+
+async function targetOffsets({ topic, isolation }, ranges, { target, time, offset }) {
+  if (target === 'offset') {
+    return [checkedOffset(ranges, offset)];
+  }
+  if (target !== 'time') {
+    return ranges.map(({ start, end }) => (target === 'earliest' ? start : end));
+  }
+  if (!Number.isFinite(time)) {
+    throw new Error('Give a date and a time.');
+  }
+  // A negative timestamp has a special meaning in a lookup.
+  const found = await offsets(ranges.map(({ partition }) => ({ topic, partition, timestamp: Math.max(0, time) })), isolation);
+  return found.map((answer, i) => (answer.offset < 0 ? ranges[i].end : answer.offset));
+}
+
+function checkedOffset(ranges, text) {
+  if (ranges.length > 1) {
+    throw new Error('Choose one partition, because each has its own offsets.');
+  }
+  const [{ start, end }] = ranges;
+  // The page shows offsets with separators of thousands, so users copy them like that.
+  const offset = Number(text.replace(/\D/g, ''));
+  if (!(/^\d+$/.test(text) || text === number(offset)) || offset < start || offset > end) {
+    throw new Error(`Give an offset from ${number(start)} to ${number(end)}.`);
+  }
+  return offset;
+}
+
+function sentence(moves) {
+  const [skipped, repeated] = ['skipped', 'repeated'].map((kind) => sum(moves, kind));
+  const effects = [skipped && `skips ${count(skipped, 'record')}`, repeated && `reads ${count(repeated, 'record')} again`];
+  return `It ${effects.filter(Boolean).join(' and ') || 'skips no record, and reads none again'}.`;
+}
+
+function caveats(moves) {
+  const withoutPosition = moves.filter((move) => move.isNew).length;
+  return ['Counted from offsets, so with transaction markers and compacted records.',
+    withoutPosition > 0 && ` In ${count(withoutPosition, 'partition')} without a position, the count begins at the first record.`];
+}

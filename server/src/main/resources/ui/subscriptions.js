@@ -1,0 +1,135 @@
+/** Views for subscriptions. */
+
+import { get, post, remove, segment, topicPath, user } from './api.js';
+import { ask, reportDone } from './dialog.js';
+import { button, card, facts, h, link, numeric, PARTITION, redraw, table, title } from './dom.js';
+import { count, number, roughDuration, sum, words } from './format.js';
+import { Listing } from './listing.js';
+import { askForReset } from './reset.js';
+import { lacking, mayOnCluster, topicRights } from './rights.js';
+
+const pathOf = (subscription) => `${topicPath(subscription.topic_name)}/subscriptions/${segment(subscription.subscription_name)}`;
+const mayControl = (allowedOnTopic) => allowedOnTopic.includes('ALTER') || mayOnCluster('ALTER');
+const errorText = (error) => (error ? h('span', { class: 'problem error' }, error) : undefined);
+
+/** A redrive is itself a subscription, on the topic of the dead letters. What fails again goes back into that topic. */
+const isRedrive = ({ topic_name: topic, subscription_name: name }) => name === 'redrive' && topic.endsWith('.dead');
+
+export const subscriptionLink = (subscription) => link('subscriptions', subscription.topic_name, subscription.subscription_name);
+export const lastError = ({ partitions }) => errorText(partitions.map((partition) => partition.last_error).find(Boolean));
+
+export function lagText({ partitions }) {
+  const seconds = Math.max(0, ...partitions.map((partition) => partition.lag_seconds));
+  return `${count(sum(partitions, 'lag'), 'record')}${seconds ? `, ${roughDuration(seconds * 1000)}` : ''}`;
+}
+
+/** Shows the subscriptions of all topics. */
+export async function showSubscriptions(main, isCurrent) {
+  const { data: names } = await get('/subscriptions');
+  if (!isCurrent()) {
+    return;
+  }
+  const listing = new Listing({
+    noun: 'subscription',
+    columns: ['Subscription', 'Topic', 'State', numeric('Lag'), numeric('Dead letters'), 'Last error'],
+    text: (each) => `${each.subscription_name} ${each.topic_name}`,
+    cells: (each) => [subscriptionLink(each), link('topics', each.topic_name)],
+    moreCells: async (each) => {
+      const found = await get(pathOf(each));
+      return [words(found.state), lagText(found), number(sum(found.partitions, 'dead_letters')), lastError(found)];
+    },
+    empty: `There are no subscriptions${user ? ' that you may see' : ''}. A subscription sends the records of a topic to your function; see "tidemark subscriptions --help".`,
+  });
+  redraw(main, title('Subscriptions'), card(listing.element));
+  await listing.show(names);
+}
+
+/** Shows the settings of a subscription, and its progress and error in each partition. */
+export async function showSubscription(main, isCurrent, topic, name) {
+  const names = { topic_name: topic, subscription_name: name };
+  const letters = isRedrive(names) ? topic : `${topic}.${name}.dead`;
+  const [subscription, allowed, allowedOnLetters] = await Promise.all([get(pathOf(names)), topicRights(topic), topicRights(letters)]);
+  if (!isCurrent()) {
+    return;
+  }
+  const refresh = () => showSubscription(main, isCurrent, topic, name);
+  const { partitions, dead_letters: keepsLetters } = subscription;
+  const skipped = sum(partitions, 'skipped');
+  redraw(main,
+    title(name, {
+      up: ['subscriptions', 'Subscriptions'],
+      subtitle: `${words(subscription.state)} · ${lagText(subscription)} behind`,
+      tools: [
+        button('Refresh', refresh),
+        subscriptionButtons(subscription, allowed, refresh),
+        mayControl(allowed) && keepsLetters && !isRedrive(names) && button('Redrive…', () => askToRedrive(subscription, letters, refresh)),
+        mayOnCluster('ALTER') && button('Delete…', () => askToDelete(subscription), { class: 'quiet-button problem' })],
+    }),
+    card(facts([
+      ['Topic', link('topics', topic)],
+      ['Function', subscription.function],
+      ['Batch size', number(subscription.batch_size)],
+      ['Tries', number(subscription.tries)],
+      ['Dead letters', keepsLetters
+        ? [`${number(sum(partitions, 'dead_letters'))} so far, each with its error in `, allowedOnLetters.includes('READ') ? link('topics', letters) : letters]
+        : 'off, so a record that fails blocks its partition'],
+      skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before their delivery`],
+    ]), !mayControl(allowed) && lacking('ALTER', 'topic', 'A pause, reset or redrive')),
+    card(table([PARTITION, 'State', ...['Position', 'Lag', 'Failed tries', 'Dead letters'].map(numeric), 'Last error'],
+      partitions.map((each) => [each.partition_id, words(each.state),
+        ...[each.next_offset, each.lag, each.tries, each.dead_letters].map(number), errorText(each.last_error) ?? '–']))));
+}
+
+/** Returns the buttons that pause, resume and reset a subscription; false if the user may not do that. */
+export function subscriptionButtons(subscription, allowedOnTopic, after, selectedTime) {
+  const { subscription_name: name, state } = subscription;
+  const action = (label, route, report, key) => button(label, async () => {
+    await post(`${pathOf(subscription)}:${route}`, {});
+    reportDone(report);
+    await after();
+  }, { 'aria-label': `${label} ${name}`, 'data-key': key });
+  return mayControl(allowedOnTopic) && [
+    state !== 'PAUSED' && lastError(subscription) && action('Retry', 'resume', `${name} tries again now.`),
+    state === 'PAUSED' ? action('Resume', 'resume', `Resumed ${name}.`, name) : action('Pause', 'pause', `Paused ${name}.`, name),
+    button('Reset…', () => askForReset(asConsumer(subscription), after, selectedTime?.()), { 'aria-label': `Reset ${name}` }),
+  ];
+}
+
+function asConsumer(subscription) {
+  const path = pathOf(subscription);
+  return {
+    name: subscription.subscription_name,
+    topic: subscription.topic_name,
+    isolation: 'read_committed',
+    positions: async () => (await get(path)).partitions.map((each) => ({ partition: each.partition_id, next: each.next_offset, lag: each.lag })),
+    move: async (targets) => {
+      for (const [moved, target] of targets.entries()) {
+        await post(`${path}:seek`, target).catch((cause) => {
+          throw new Error(`Moved ${moved} of ${count(targets.length, 'partition')}. ${cause.message}`, { cause });
+        });
+      }
+    },
+  };
+}
+
+function askToRedrive(subscription, letters, after) {
+  ask({
+    title: `Redrive the dead letters of ${subscription.subscription_name}?`,
+    content: h('p', {}, 'The function gets each dead letter that no earlier redrive has sent. A record that fails again becomes a new dead letter.'),
+    verb: 'Redrive',
+    change: () => post(`${pathOf(subscription)}:redrive`, {}).then(() => `The redrive has started, as the subscription "redrive" of ${letters}.`),
+    after,
+  });
+}
+
+function askToDelete(subscription) {
+  const name = subscription.subscription_name;
+  ask({
+    title: `Delete the subscription ${name}?`,
+    content: h('p', {}, 'Its function gets no more records, and its position is lost. Its dead letters stay.'),
+    verb: 'Delete',
+    isDangerous: true,
+    change: () => remove(pathOf(subscription)).then(() => `Deleted the subscription ${name}.`),
+    after: () => (location.hash = '/subscriptions'),
+  });
+}

@@ -1,0 +1,179 @@
+package io.tidemark.server.page;
+
+import static io.tidemark.server.access.SecureServer.ADMIN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+import io.tidemark.store.ConditionWaiter;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Each test has a topic, and a function that fails until the test repairs it. */
+class SubscriptionsPageIT extends PageWithLogins {
+    private static final String ERROR = "no price in <u>x</u>&lt;";
+
+    private final AtomicBoolean isRepaired = new AtomicBoolean();
+    private final AtomicInteger handledCalls = new AtomicInteger();
+    private HttpServer function;
+    private String topic;
+    private String path;
+    private String view;
+
+    @BeforeEach
+    void startFunction() throws IOException {
+        isRepaired.set(false);
+        handledCalls.set(0);
+        function = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        function.createContext("/", exchange -> {
+            boolean works = isRepaired.get();
+            String answer = works ? "null" : "{\"errorType\":\"KeyError\",\"errorMessage\":\"" + ERROR + "\"}";
+            handledCalls.addAndGet(works ? 1 : 0);
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(answer.getBytes(UTF_8));
+            exchange.close();
+        });
+        function.start();
+        topic = newTopic("sales", 2);
+        path = "topics/" + topic + "/subscriptions/mailer";
+        view = "subscriptions/" + topic + "/mailer";
+    }
+
+    @AfterEach
+    void stopFunction() {
+        admin.send("DELETE", path, "");
+        function.stop(0);
+    }
+
+    @Test
+    void errorIsShownUntilARetrySucceeds() throws IOException {
+        blockOnOneRecord();
+        open(operator(), "subscriptions");
+        assertThat(user.sees("main", "mailer " + topic + " waiting 1 record")).contains(ERROR);
+        user.looksAt("subscriptions");
+        user.click("mailer");
+        assertThat(user.sees("main", "Failed tries")).contains(ERROR);
+        user.looksAt("subscription");
+        isRepaired.set(true);
+
+        user.click("Retry");
+
+        awaitSum("lag", 0);
+        user.click("Refresh");
+        assertThat(user.sees("main", "active · 0 records behind")).doesNotContain(ERROR);
+    }
+
+    @Test
+    void pausedSubscriptionSkipsWhatTheResetShowsAndIsResumed() {
+        subscribe(true);
+        open(operator(), view);
+        user.click("Pause");
+        user.sees(".subtitle", "paused");
+        assertThat(user.focused()).isEqualTo("Resume");
+        for (int partition : List.of(0, 1, 1)) {
+            admin.json("POST", "topics/" + topic + "/records", "{'partition_id':" + partition + "}");
+        }
+
+        user.click("Reset");
+        user.choose("Continue at", "latest");
+        user.sees("dialog", "It skips 3 records.");
+        user.confirm("Reset");
+        user.sees("main", "1 paused 2 0");
+        user.click("Resume");
+
+        user.sees(".subtitle", "active");
+        assertThat(admin.json("GET", path, "").findValuesAsText("next_offset")).containsExactly("1", "2");
+        assertThat(user.buttons()).doesNotContain("Delete…");
+    }
+
+    @Test
+    void redriveSendsTheDeadLetterAgain() {
+        subscribe(true);
+        write(topic, "tea");
+        awaitSum("dead_letters", 1);
+        isRepaired.set(true);
+        open(operator(), view);
+        user.sees("main", "Dead letters 1 so far");
+
+        user.click("Redrive");
+        user.confirm("Redrive");
+
+        assertThat(ConditionWaiter.until(handledCalls::get, calls -> calls > 0)).isOne();
+        open(ADMIN, view);
+        user.click(topic + ".mailer.dead");
+        user.sees(".records", ERROR);
+    }
+
+    @Test
+    void readerSeesTheErrorButCannotChangeAnything() throws IOException {
+        blockOnOneRecord();
+
+        open(userWho(ResourceType.TOPIC, topic, AclOperation.READ), view);
+
+        assertThat(user.sees("main", ERROR)).contains("needs the permission ALTER on the topic");
+        assertThat(user.buttons()).containsExactly("Refresh");
+        user.click(topic);
+        user.click("Consumers");
+        user.sees("#panel-3", ERROR);
+        assertThat(user.texts("#panel-3 button")).isEmpty();
+        user.looksAt("consumers");
+    }
+
+    @Test
+    void writerSeesNoSubscription() {
+        subscribe(true);
+
+        open(userWho(ResourceType.TOPIC, topic, AclOperation.WRITE), "subscriptions");
+
+        assertThat(browser.text("main"))
+                .contains("no subscriptions that you may see")
+                .doesNotContain("mailer");
+    }
+
+    @Test
+    void adminDeletesASubscription() {
+        subscribe(true);
+        open(ADMIN, view);
+
+        user.click("Delete");
+        user.confirm("Delete");
+
+        assertThat(admin.get(path).statusCode()).isEqualTo(404);
+    }
+
+    private String operator() {
+        return userWho(ResourceType.TOPIC, topic, AclOperation.READ, AclOperation.ALTER);
+    }
+
+    private void subscribe(boolean keepsDeadLetters) {
+        admin.json(
+                "PUT",
+                path,
+                "{'function':'http://127.0.0.1:%d/','tries':1,'dead_letters':%b}"
+                        .formatted(function.getAddress().getPort(), keepsDeadLetters));
+    }
+
+    private void blockOnOneRecord() {
+        subscribe(false);
+        write(topic, "tea");
+        ConditionWaiter.until(() -> admin.json("GET", path, "").path("state").asText(), "WAITING"::equals);
+    }
+
+    private void awaitSum(String field, int expected) {
+        ConditionWaiter.until(
+                () -> admin.json("GET", path, "").path("partitions").findValues(field).stream()
+                        .mapToInt(JsonNode::asInt)
+                        .sum(),
+                sum -> sum == expected);
+    }
+}

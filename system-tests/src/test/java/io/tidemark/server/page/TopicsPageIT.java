@@ -1,0 +1,189 @@
+package io.tidemark.server.page;
+
+import static io.tidemark.server.access.SecureServer.ADMIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.List;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The list of topics, their configs, and the search in their records. */
+class TopicsPageIT extends PageWithLogins {
+    private static final String STATUS = "#panel-0 [role=status]";
+
+    private String topic;
+
+    @BeforeEach
+    void addTopic() {
+        topic = newTopic("orders", 1);
+    }
+
+    @Test
+    void filterFindsInternalTopicsOnlyOnRequest() throws IOException {
+        String ordinary = newTopic("consumer.prices", 1);
+        newTopic("x".repeat(240), 1);
+        commit("billing", topic, 0, 0);
+        open(ADMIN, "");
+        user.looksAt("topics");
+
+        browser.press("/");
+        browser.type("CONSUMER");
+        assertThat(user.texts("tbody th")).containsExactly(ordinary);
+        user.click("Show 1 internal topic");
+
+        assertThat(user.texts("tbody th")).containsExactlyInAnyOrder(ordinary, "__consumer_offsets");
+    }
+
+    @Test
+    void topicIsCreatedAfterAnInvalidNameIsCorrected() {
+        open(ADMIN, "");
+        user.click("New topic");
+        user.fill("Name", MARKUP);
+        user.click("Create");
+        user.sees("dialog [role=alert]", "name");
+
+        user.fill("Name", "fresh");
+        user.confirm("Create");
+
+        user.sees("h1", "Topics / fresh");
+    }
+
+    @Test
+    void configIsSetAndReturnedToItsDefault() throws IOException {
+        open(userWho(ResourceType.TOPIC, topic, AclOperation.DESCRIBE, AclOperation.ALTER_CONFIGS), "topics/" + topic);
+        user.click("Settings");
+        user.looksAt("settings");
+        user.click("Edit retention.ms");
+        browser.type("129600000");
+        assertThat(user.sees("dialog", "records kept for 36 hours")).contains("cannot be undone");
+        user.looksAt("config");
+        browser.press("Enter");
+        user.sees(".subtitle", "records kept for 36 hours");
+        assertThat(retention().path("value").asText()).isEqualTo("129600000");
+
+        user.click("Edit retention.ms");
+        user.click("Use the default: 604800000");
+        assertThat(user.sees("dialog", "records kept for 7 days")).doesNotContain("cannot be undone");
+        user.confirm("Save");
+
+        user.sees(".configs", "retention.ms 604800000 default");
+        assertThat(retention().path("is_default").asBoolean()).isTrue();
+    }
+
+    @Test
+    void configThatKafkaDoesNotHaveCanBeSet() {
+        open(ADMIN, "topics/" + topic);
+        user.click("Settings");
+        browser.click(".settings summary");
+        user.click("Edit tidemark.commit.immediate");
+        browser.type("true");
+
+        user.confirm("Save");
+
+        user.sees(".configs", "tidemark.commit.immediate true set");
+    }
+
+    @Test
+    void invalidConfigIsRefusedWithItsReason() {
+        open(ADMIN, "topics/" + topic);
+        user.click("Settings");
+        user.click("Edit retention.ms");
+        browser.type(MARKUP);
+
+        user.click("Save");
+
+        user.sees("dialog [role=alert]", "retention.ms");
+        assertThat(retention().path("value").asText()).isEqualTo("-1");
+    }
+
+    @Test
+    void userWhoMayOnlySeeConfigsGetsNoButtons() {
+        open(
+                userWho(ResourceType.TOPIC, topic, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS),
+                "topics/" + topic);
+
+        for (int tab : List.of(4, 5)) {
+            browser.click("#tab-" + tab);
+            user.sees("#panel-" + tab, "needs the permission ALTER_CONFIGS");
+            assertThat(user.buttons()).isEmpty();
+        }
+    }
+
+    @Test
+    void searchIgnoresCaseOnRequestAndMarksMatchesAlsoDeepInAValue() throws IOException {
+        write(topic, "İß <u>Ärger (.*) and <u>ärger (.*)");
+        write(topic, "{\\'note\\':\\'" + "tea ".repeat(500) + "<U>ÄRGER (.*)\\'}");
+        write(topic, "<u>ärger (none)");
+        open(ADMIN, "topics/" + topic);
+        user.fill("Search", "<u>ärger (.*)");
+        user.sees(STATUS, "1 matching record");
+        assertThat(user.texts("mark")).containsExactly("<u>ärger (.*)");
+
+        user.click("Ignore case");
+
+        user.sees(STATUS, "2 matching records");
+        open(ADMIN, browser.run("location.hash.slice(2)").textValue());
+        assertThat(user.texts("mark")).containsExactly("<u>Ärger (.*)", "<u>ärger (.*)", "<U>ÄRGER (.*)");
+        user.looksAt("search");
+        browser.click(".records summary");
+        user.sees(".records pre mark", "<U>ÄRGER (.*)");
+    }
+
+    @Test
+    void liveViewIgnoresCaseAndItsButtonIsReadableUnderThePointer() throws IOException {
+        open(ADMIN, "topics/" + topic + "?search=tea&ignore_case=true");
+        user.click("Follow live");
+        user.sees(STATUS, "Waiting");
+        user.hover("Stop");
+        user.looksAt("live");
+
+        write(topic, "coffee");
+        write(topic, "green TEA");
+
+        user.sees(STATUS, "1 new record, last arrived first");
+        assertThat(user.texts("mark")).containsExactly("TEA");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "AAAAKg==, 00 00 00 2a",
+        "AAAA/w==, 00 00 00 ff",
+        "AUFCQw==, 01 41 42 43",
+        "G1szMW1yZWQ=, \\x1b[31mred",
+        "w6l0w6k=, été"
+    })
+    void bytesAreReadableInKeyValueAndHeader(String base64, String shown) {
+        admin.json(
+                "POST",
+                "topics/" + topic + "/records",
+                "{'key':{'type':'BINARY','data':'$'},'value':{'type':'BINARY','data':'$'},'headers':[{'name':'h','value':'$'}]}"
+                        .replace("$", base64));
+
+        open(ADMIN, "topics/" + topic);
+
+        assertThat(user.texts(".records span")).containsExactly(shown, shown, shown);
+    }
+
+    @Test
+    void phoneReachesTheFoldedControls() throws IOException {
+        write(topic, "tea");
+        open(ADMIN, "topics/" + topic);
+        browser.resize(375, 860);
+        assertThat(user.buttons()).containsExactly("Menu", "Times", "Options");
+
+        List.of("Menu", "Times", "Options").forEach(user::click);
+
+        assertThat(user.texts("a, button")).contains("Overview", "Zoom in", "Last 15 minutes", "Follow live");
+        user.looksAt("unfolded");
+    }
+
+    private JsonNode retention() {
+        return admin.json("GET", "topics/" + topic + "/configs/retention.ms", "");
+    }
+}
