@@ -62,6 +62,21 @@ final class TopicDefaultsIT {
         }
     }
 
+    @Test
+    void synonymOverHttpIsTheDefaultOfTheTopic() throws Exception {
+        try (LocalServer server =
+                LocalServer.start(options().withTopicDefaults(new TopicDefaults(1, Map.of("retention.ms", YEAR_MS))))) {
+            HttpApiClient http = new HttpApiClient(server.url());
+            http.post("/topics", "{\"topic_name\":\"a\",\"configs\":[{\"name\":\"retention.ms\",\"value\":\"5\"}]}");
+
+            assertThat(http.get("/topics/a/configs/retention.ms")
+                            .json()
+                            .path("synonyms")
+                            .findValuesAsText("value"))
+                    .containsExactly("5", YEAR_MS);
+        }
+    }
+
     private ServerOptions options() {
         return ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Directory(data));
     }

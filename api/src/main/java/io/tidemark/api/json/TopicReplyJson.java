@@ -131,7 +131,14 @@ public final class TopicReplyJson {
         if (!config.isDefault()) {
             putSynonym(synonyms, config);
         }
-        TopicConfig.DEFAULTS.described(config.name()).ifPresent(each -> putSynonym(synonyms, each));
+        TopicConfig.DEFAULTS
+                .described(config.name())
+                .map(kafkas -> new DescribedTopicConfig(
+                        kafkas.name(),
+                        topic.config().defaults().getOrDefault(kafkas.name(), kafkas.value()),
+                        kafkas.source(),
+                        kafkas.hasEffect()))
+                .ifPresent(each -> putSynonym(synonyms, each));
         return json;
     }
 
