@@ -37,6 +37,11 @@ final class AvroCodec implements Codec {
     }
 
     @Override
+    public Shape shapeOf(TaggedBytes data) {
+        return AvroShapes.of(schema);
+    }
+
+    @Override
     public void encode(JsonNode value, ByteOutput out) {
         new AvroEncoder(out).encodeRoot(schema, value);
     }

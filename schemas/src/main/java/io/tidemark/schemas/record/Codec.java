@@ -36,6 +36,19 @@ interface Codec {
 
     void decode(TaggedBytes data, JsonGenerator json) throws IOException;
 
+    /** Works like {@link #decode}, but also writes the zeros that the standard JSON of the format leaves out. */
+    default void decodeWithZeros(TaggedBytes data, JsonGenerator json) throws IOException {
+        decode(data, json);
+    }
+
+    /** Returns what the JSON of this data looks like. */
+    Shape shapeOf(TaggedBytes data);
+
+    /** Returns which type the data has, if the schema offers several. */
+    default String typeNameOf(TaggedBytes data) {
+        return "";
+    }
+
     /** Writes what follows the id of the schema. */
     void encode(JsonNode value, ByteOutput out);
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.JsonSchema;
 import io.tidemark.schemas.json.JsonSchemaDocument;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ final class JsonCodec implements Codec {
     private final JsonSchemaDocument document;
     private final IntConsumer onGrowth;
     private final AtomicBoolean isCounted = new AtomicBoolean();
+    private volatile Optional<Shape> shape = Optional.empty();
     private volatile Optional<Consumer<JsonNode>> validator = Optional.empty();
 
     JsonCodec(JsonSchemaDocument document, IntConsumer onGrowth) {
@@ -32,9 +34,20 @@ final class JsonCodec implements Codec {
     }
 
     @Override
+    public Shape shapeOf(TaggedBytes data) {
+        return shape.orElseGet(this::findShape);
+    }
+
+    @Override
     public void encode(JsonNode value, ByteOutput out) {
         validator().accept(value);
         JsonValues.write(out, json -> JsonValues.copy(value, json));
+    }
+
+    private Shape findShape() {
+        Shape found = new JsonShapes(document).of(List.of(document.root()));
+        shape = Optional.of(found);
+        return found;
     }
 
     /** Takes no lock, because compiling can wait for memory. At worst, several threads compile. */

@@ -29,11 +29,30 @@ final class ProtobufCodec implements Codec {
 
     @Override
     public void decode(TaggedBytes data, JsonGenerator json) throws IOException {
+        write(data, new ProtobufJsonWriter(types, json, /* writesZeros= */ false));
+    }
+
+    @Override
+    public void decodeWithZeros(TaggedBytes data, JsonGenerator json) throws IOException {
+        write(data, new ProtobufJsonWriter(types, json, /* writesZeros= */ true));
+    }
+
+    private void write(TaggedBytes data, ProtobufJsonWriter writer) throws IOException {
         try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
             memory.growTo((long) data.data().size() * ProtobufMessage.INDEX_BYTES);
             Body body = body(data);
-            new ProtobufJsonWriter(types, json).write(ProtobufMessage.read(body.type(), body.bytes()));
+            writer.write(ProtobufMessage.read(body.type(), body.bytes()));
         }
+    }
+
+    @Override
+    public Shape shapeOf(TaggedBytes data) {
+        return new ProtobufShapes(types).of(body(data).type());
+    }
+
+    @Override
+    public String typeNameOf(TaggedBytes data) {
+        return body(data).type().getFullName();
     }
 
     @Override

@@ -6,9 +6,11 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.tidemark.record.Bytes;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 
 /** Writes a message in Protobuf's standard JSON, with the declared names of its fields. */
 final class ProtobufJsonWriter {
@@ -16,10 +18,13 @@ final class ProtobufJsonWriter {
 
     private final ProtobufTypes types;
     private final JsonGenerator json;
+    private final boolean writesZeros;
 
-    ProtobufJsonWriter(ProtobufTypes types, JsonGenerator json) {
+    /** @param writesZeros whether a field that cannot be unset is written although it is zero or empty */
+    ProtobufJsonWriter(ProtobufTypes types, JsonGenerator json, boolean writesZeros) {
         this.types = types;
         this.json = json;
+        this.writesZeros = writesZeros;
     }
 
     void write(ProtobufMessage message) throws IOException {
@@ -57,7 +62,7 @@ final class ProtobufJsonWriter {
     }
 
     private void writeFields(ProtobufMessage message) throws IOException {
-        for (FieldDescriptor field : message.fields()) {
+        for (FieldDescriptor field : writesZeros ? withZeros(message) : message.fields()) {
             try {
                 if (field.isRepeated()) {
                     json.writeFieldName(field.getName());
@@ -65,7 +70,7 @@ final class ProtobufJsonWriter {
                     continue;
                 }
                 Object value = message.value(field);
-                if (field.hasPresence() || !isZero(value)) {
+                if (writesZeros || field.hasPresence() || !isZero(value)) {
                     json.writeFieldName(field.getName());
                     writeValue(field, value);
                 }
@@ -73,6 +78,13 @@ final class ProtobufJsonWriter {
                 throw e.inField(field.getName());
             }
         }
+    }
+
+    private List<FieldDescriptor> withZeros(ProtobufMessage message) {
+        return Stream.concat(
+                        message.fields().stream(),
+                        types.of(message.type()).withoutPresence().stream().filter(field -> !message.has(field)))
+                .toList();
     }
 
     private static boolean isZero(Object value) {

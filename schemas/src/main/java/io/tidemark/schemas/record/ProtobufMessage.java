@@ -69,7 +69,7 @@ final class ProtobufMessage {
         return fields;
     }
 
-    private boolean has(FieldDescriptor field) {
+    boolean has(FieldDescriptor field) {
         return firstOf(field.getNumber()) < firstOf(field.getNumber() + 1);
     }
 

@@ -33,7 +33,11 @@ final class ProtobufTypes {
     }
 
     /** @param fields by their declared names, and by their names in JSON */
-    record Facts(Form form, Map<String, FieldDescriptor> fields, List<FieldDescriptor> required) {
+    record Facts(
+            Form form,
+            Map<String, FieldDescriptor> fields,
+            List<FieldDescriptor> required,
+            List<FieldDescriptor> withoutPresence) {
         void requireAll(Predicate<FieldDescriptor> isPresent) {
             for (FieldDescriptor field : required) {
                 if (!isPresent.test(field)) {
@@ -80,7 +84,8 @@ final class ProtobufTypes {
         return new Facts(
                 formOf(type),
                 fields,
-                type.getFields().stream().filter(FieldDescriptor::isRequired).toList());
+                type.getFields().stream().filter(FieldDescriptor::isRequired).toList(),
+                type.getFields().stream().filter(field -> !field.hasPresence()).toList());
     }
 
     /** A schema can declare its own type with a well-known name, so the fields must match too. */

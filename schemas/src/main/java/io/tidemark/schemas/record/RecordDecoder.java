@@ -51,9 +51,7 @@ public final class RecordDecoder {
     }
 
     private Bytes json(RegisteredSchema schema, TaggedBytes data) {
-        if (data.data().size() > RecordLimits.MAX_DECODED_BYTES) {
-            throw new MisfitException("data above " + (RecordLimits.MAX_DECODED_BYTES >> 20) + " MiB is not decoded");
-        }
+        data.requireDecodableSize();
         if (wastedBytes.get() > MAX_WASTED_BYTES) {
             throw new MisfitException("too many records before this one have failed: read it alone");
         }

@@ -49,6 +49,12 @@ record TaggedBytes(SchemaTag tag, Optional<Bytes> headerRest, Bytes data) {
         return Optional.of(new TaggedBytes(id, Optional.empty(), bytes.part(ID_BYTES, bytes.size())));
     }
 
+    void requireDecodableSize() {
+        if (data.size() > RecordLimits.MAX_DECODED_BYTES) {
+            throw new MisfitException("data above " + (RecordLimits.MAX_DECODED_BYTES >> 20) + " MiB is not decoded");
+        }
+    }
+
     static void writeTag(int id, ByteOutput out) {
         out.write(ByteBuffer.allocate(ID_BYTES).put(ID_FOLLOWS).putInt(id).array());
     }
