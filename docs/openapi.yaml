@@ -3302,6 +3302,27 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/TableColumn"
+        derived_columns:
+          description: the columns that come from schemas or from other programs, sorted by name
+          type: array
+          items:
+            type: object
+            required: [name, type]
+            properties:
+              name: {type: string}
+              type: {type: string}
+            additionalProperties: false
+        held_partitions:
+          description: number of partitions in which retention or compaction waits for the table
+          type: integer
+        next_offsets:
+          description: for each partition, the next offset to copy; empty if `lag` is null
+          type: array
+          items: {type: integer, format: int64}
+        end_offsets:
+          description: for each partition, the offset that the table must reach to have no lag; empty if `lag` is null
+          type: array
+          items: {type: integer, format: int64}
       additionalProperties: false
     TableColumn:
       type: object

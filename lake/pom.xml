@@ -27,6 +27,14 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
+      <artifactId>tidemark-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>tidemark-schemas</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
       <artifactId>tidemark-storage</artifactId>
     </dependency>
     <!-- Iceberg's Avro files and Hadoop need this library. The module schemas takes Avro without it. -->

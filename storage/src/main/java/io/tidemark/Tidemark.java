@@ -176,7 +176,7 @@ public final class Tidemark {
                         () -> decoders.get()),
                 environment);
         this.tables = new TableRegistry(items, topics, environment.clock());
-        this.tableAdmin = new TableAdmin(tables, topics, readableRanges);
+        this.tableAdmin = new TableAdmin(tables, topics, readableRanges, environment.executor());
         this.maintenance = new MaintenanceRunner(objects, heads.observedItems(), environment, settings.maintenance());
     }
 

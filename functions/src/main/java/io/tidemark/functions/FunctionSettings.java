@@ -1,24 +1,23 @@
 package io.tidemark.functions;
 
+import io.tidemark.api.AwsVariables;
 import io.tidemark.api.DeliveryVariables;
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.MetricSettings;
 import io.tidemark.api.StoreLimitVariables;
 import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.api.delivery.DeliverySettings;
+import io.tidemark.api.invocation.MetricLogLine;
 import io.tidemark.api.route.HttpLambdaFunction;
-import io.tidemark.functions.invocation.MetricLogLine;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.store.aws.AwsSettings;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -42,12 +41,7 @@ record FunctionSettings(
         MaintenanceSettings maintenance,
         DeliverySettings delivery) {
     static final String HANDLER = "QUARKUS_LAMBDA_HANDLER";
-    static final String REGION = "AWS_REGION";
     static final String STORE = "TIDEMARK_STORE";
-    static final String TABLE = "TIDEMARK_TABLE";
-    static final String BUCKET = "TIDEMARK_BUCKET";
-    static final String ENDPOINT = "TIDEMARK_ENDPOINT";
-    static final String CHECKSUMS = "TIDEMARK_CHECKSUMS";
     static final String CLUSTER_ID = "TIDEMARK_CLUSTER_ID";
     static final String MAINTENANCE_MARGIN_MS = "TIDEMARK_MAINTENANCE_MARGIN_MS";
     static final String MAINTENANCE_PARALLEL = "TIDEMARK_MAINTENANCE_PARALLEL";
@@ -65,11 +59,6 @@ record FunctionSettings(
 
     private static final String AWS = "aws";
     private static final String EMBEDDED = "embedded:";
-    private static final Pattern TABLE_NAME = Pattern.compile("[A-Za-z0-9_.-]{3,255}");
-    private static final Pattern BUCKET_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
-
-    /** Pattern for an AWS region such as {@code eu-central-1}. The name must be valid as part of a host name. */
-    private static final Pattern REGION_NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
     private static final int DEFAULT_MAINTENANCE_MARGIN_MS = 15_000;
     private static final int MIN_MAINTENANCE_MARGIN_MS = 1_000;
@@ -98,7 +87,7 @@ record FunctionSettings(
                 CLUSTER_ID, HandlerDependencies.CLUSTER_ID_PATTERN, HandlerDependencies.CLUSTER_ID_RULE, "tidemark");
         return new FunctionSettings(
                 handler,
-                stores(variables, limits),
+                stores(variables),
                 clusterId,
                 limits.attempt().plus(TIME_BESIDE_STORE_CALL),
                 Duration.ofMillis(variables.number(
@@ -128,10 +117,10 @@ record FunctionSettings(
         return Duration.ofMinutes(variables.number(name, (int) min.toMinutes(), max, (int) defaultValue.toMinutes()));
     }
 
-    private static StoreLocation stores(EnvironmentVariables variables, AwsSettings.AwsCallLimits limits) {
+    private static StoreLocation stores(EnvironmentVariables variables) {
         String store = variables.text(STORE).orElse("");
         if (store.equals(AWS)) {
-            return new StoreLocation.AwsLocation(aws(variables, limits));
+            return new StoreLocation.AwsLocation(AwsVariables.read(variables));
         }
         if (store.startsWith(EMBEDDED) && !store.equals(EMBEDDED)) {
             return new StoreLocation.Embedded(Path.of(store.substring(EMBEDDED.length())));
@@ -140,40 +129,5 @@ record FunctionSettings(
                 STORE,
                 store,
                 AWS + " for DynamoDB and S3, or " + EMBEDDED + "DIRECTORY to store everything in that directory");
-    }
-
-    private static AwsSettings aws(EnvironmentVariables variables, AwsSettings.AwsCallLimits limits) {
-        // The AWS SDK reads the region itself. This check only gives a better error message: the SDK's message for a
-        // missing region is long and unclear.
-        variables.matching(REGION, REGION_NAME, "the region of the table and the bucket, such as eu-central-1");
-        AwsSettings settings = AwsSettings.of(
-                        variables.matching(
-                                TABLE, TABLE_NAME, "the name of a table: 3 to 255 letters, digits, '_', '.', '-'"),
-                        variables.matching(
-                                BUCKET,
-                                BUCKET_NAME,
-                                "the name of a bucket: 3 to 63 lower-case letters, digits, '.', '-'"))
-                .withLimits(limits);
-        Optional<String> endpoint = variables.text(ENDPOINT);
-        if (endpoint.isPresent()) {
-            settings = settings.withEndpoint(url(endpoint.get()));
-        }
-        return variables.flag(CHECKSUMS, true) ? settings : settings.withoutChecksums();
-    }
-
-    private static URI url(String text) {
-        try {
-            URI url = new URI(text);
-            if (url.getHost() != null && ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))) {
-                return url;
-            }
-        } catch (URISyntaxException e) {
-            throw (IllegalArgumentException) wrongUrl(text).initCause(e);
-        }
-        throw wrongUrl(text);
-    }
-
-    private static IllegalArgumentException wrongUrl(String text) {
-        return EnvironmentVariables.wrong(ENDPOINT, text, "the URL of both services, such as http://127.0.0.1:4566");
     }
 }

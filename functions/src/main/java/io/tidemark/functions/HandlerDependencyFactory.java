@@ -4,6 +4,7 @@ import io.quarkus.runtime.StartupEvent;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.LayoutCheck;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.invocation.InvocationRunner;
@@ -11,12 +12,10 @@ import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.functions.delivery.LambdaSubscriberInvoker;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
-import io.tidemark.migration.Migration;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.StoreUsageCounter;
@@ -89,7 +88,7 @@ final class HandlerDependencyFactory {
 
     private HandlerDependencies service(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, FunctionSettings settings) {
-        refuseNewerLayout(items, environment);
+        LayoutCheck.refuseNewerLayout(items, environment);
         StoreUsageCounter meter = new StoreUsageCounter();
         InvocationLogger observer =
                 new InvocationLogger(environment.clock(), log, meter, settings.metrics(), System.out::println);
@@ -115,16 +114,6 @@ final class HandlerDependencyFactory {
         priming.addAll(SnapStartWarmup.storeCalls(settings.handler(), objects, items));
         snapStartHooks = Optional.of(new SnapStartHooks(service, priming));
         return service;
-    }
-
-    /** Data of an earlier layout does not prevent the start, so that a deployment can come before the migration. */
-    private static void refuseNewerLayout(ItemStore items, RuntimeEnvironment environment) {
-        try {
-            new Migration(items, environment).refuseNewerLayout();
-        } catch (StoreUnavailableException e) {
-            // Each item has its own version too, so no request can misread newer data.
-            LOG.warn("cannot check the layout of the stored data, reason={}", e.getMessage());
-        }
     }
 
     private static SubscriberInvocationConfig delivery(FunctionSettings settings) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.tidemark.api.delivery.DeliverySettings;
+import io.tidemark.api.invocation.MetricLogLine;
 import io.tidemark.functions.FunctionSettings.StoreLocation;
-import io.tidemark.functions.invocation.MetricLogLine;
 import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.store.aws.AwsSettings;
 import java.net.URI;

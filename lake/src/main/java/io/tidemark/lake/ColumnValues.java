@@ -1,16 +1,13 @@
 package io.tidemark.lake;
 
 import com.fasterxml.jackson.core.io.NumberInput;
+import io.tidemark.record.Bytes;
 import io.tidemark.topic.TableColumn;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -25,15 +22,6 @@ final class ColumnValues {
     private static final Pattern NUMBER =
             Pattern.compile("[+-]?+(?:[0-9]++(?:\\.[0-9]*+)?+|\\.[0-9]++)(?:[eE][+-]?+[0-9]{1,9}+)?+");
 
-    private static final long FIRST_MICROS =
-            Instant.parse("0001-01-01T00:00:00Z").toEpochMilli() * 1000;
-    private static final long LAST_MICROS =
-            Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli() * 1000 + 999;
-
-    /** The groups are the seconds, their fraction and the zone. Java's formatter takes several times as long. */
-    private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[Tt ]\\d\\d:\\d\\d"
-            + "(?::(\\d\\d)(?:\\.(\\d{1,6}+)0*+)?+)?+(?:[Zz]|([+-]\\d\\d(?::?+\\d\\d)?+))");
-
     private ColumnValues() {}
 
     /** Returns the value in Iceberg's internal form, or empty if it does not fit. */
@@ -44,8 +32,29 @@ final class ColumnValues {
             case DOUBLE -> toDouble(text);
             case DECIMAL -> toDecimal(text, column.precision(), column.scale());
             case BOOLEAN -> toBoolean(text);
-            case TIMESTAMP -> toMicros(text);
+            case TIMESTAMP ->
+                ColumnTimes.parse(text, column.zone()).or(() -> toLong(text).flatMap(ColumnTimes::ofMillis));
         };
+    }
+
+    /** Returns the note for a text that does not fit. */
+    static String whyMisfit(TableColumn column, String text) {
+        String note = "not a " + column.typeName();
+        if (column.type() != TableColumn.Type.TIMESTAMP
+                || ColumnTimes.parse(text, Optional.of(ZoneOffset.UTC)).isEmpty()) {
+            return note;
+        }
+        return note
+                + (column.zone().isPresent()
+                        ? ", because the clocks changed at that time"
+                        : " without a zone, so declare one as in timestamp(UTC)");
+    }
+
+    /** Returns empty unless the bytes are UTF-8. */
+    static Optional<String> toText(Bytes value) {
+        String text = value.utf8();
+        // Invalid bytes are decoded as the replacement character, but valid text may have it too.
+        return text.indexOf('\uFFFD') < 0 || Bytes.utf8(text).equals(value) ? Optional.of(text) : Optional.empty();
     }
 
     /** A JSON escape can name half of a surrogate pair, which UTF-8 cannot store. */
@@ -83,7 +92,7 @@ final class ColumnValues {
         return from < to;
     }
 
-    private static Optional<Long> toLong(String text) {
+    static Optional<Long> toLong(String text) {
         if (text.length() < LONG_DIGITS && areDigits(text, 0, text.length())) {
             return Optional.of(Long.parseLong(text));
         }
@@ -92,7 +101,7 @@ final class ColumnValues {
                 .map(BigDecimal::longValueExact);
     }
 
-    private static Optional<Double> toDouble(String text) {
+    static Optional<Double> toDouble(String text) {
         if (!isNumber(text)) {
             return Optional.empty();
         }
@@ -101,7 +110,7 @@ final class ColumnValues {
         return Double.isInfinite(value) || isTooSmall ? Optional.empty() : Optional.of(value);
     }
 
-    private static Optional<BigDecimal> toDecimal(String text, int precision, int scale) {
+    static Optional<BigDecimal> toDecimal(String text, int precision, int scale) {
         if (!isNumber(text)) {
             return Optional.empty();
         }
@@ -112,42 +121,11 @@ final class ColumnValues {
         return fits ? Optional.of(number.setScale(scale, RoundingMode.UNNECESSARY)) : Optional.empty();
     }
 
-    private static Optional<Boolean> toBoolean(String text) {
+    static Optional<Boolean> toBoolean(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true" -> Optional.of(true);
             case "false" -> Optional.of(false);
             default -> Optional.empty();
         };
-    }
-
-    private static Optional<Long> toMicros(String text) {
-        Matcher time = TIME.matcher(text);
-        Optional<Long> micros = time.matches()
-                ? toMicros(text, time)
-                : toLong(text)
-                        .filter(ms -> ms > Long.MIN_VALUE / 1000 && ms < Long.MAX_VALUE / 1000)
-                        .map(ms -> ms * 1000);
-        return micros.filter(value -> value >= FIRST_MICROS && value <= LAST_MICROS);
-    }
-
-    private static Optional<Long> toMicros(String text, Matcher time) {
-        try {
-            long seconds = LocalDateTime.of(
-                            digits(text, 0, 4),
-                            digits(text, 5, 7),
-                            digits(text, 8, 10),
-                            digits(text, 11, 13),
-                            digits(text, 14, 16),
-                            time.start(1) < 0 ? 0 : digits(text, 17, 19))
-                    .toEpochSecond(time.start(3) < 0 ? ZoneOffset.UTC : ZoneOffset.of(time.group(3)));
-            int fraction = time.start(2) < 0 ? 0 : digits(time.group(2) + "00000", 0, 6);
-            return Optional.of(seconds * 1_000_000 + fraction);
-        } catch (DateTimeException e) {
-            return Optional.empty();
-        }
-    }
-
-    private static int digits(String text, int from, int to) {
-        return Integer.parseInt(text, from, to, 10);
     }
 }

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * How far a topic is copied. It is stored in the table's properties, so it changes in the same commit as the rows.
+ * How far a topic is copied. It changes in the same commit as the rows; see {@link SnapshotPositions}.
  *
  * @param nextOffsets for each partition, the first offset that is not copied. Partitions beyond the list begin at 0.
  * @param columns the declaration with which the newest rows were written
@@ -28,9 +28,11 @@ record CopyPosition(List<Long> nextOffsets, TableColumns columns, long missedOff
 
     Map<String, String> encode() {
         return Map.of(
-                NEXT, nextOffsets.stream().map(String::valueOf).collect(joining(",")),
-                COLUMNS, columns.toString(),
-                MISSED, Long.toString(missedOffsets));
+                NEXT, encodeOffsets(nextOffsets), COLUMNS, columns.toString(), MISSED, Long.toString(missedOffsets));
+    }
+
+    static String encodeOffsets(List<Long> offsets) {
+        return offsets.stream().map(String::valueOf).collect(joining(","));
     }
 
     static CopyPosition decode(Map<String, String> properties) {
@@ -38,10 +40,14 @@ record CopyPosition(List<Long> nextOffsets, TableColumns columns, long missedOff
                 instanceof ResultOrError.Success<TableColumns> columns)) {
             throw damaged(COLUMNS);
         }
-        List<Long> next = Stream.of(properties.getOrDefault(NEXT, "").split(",", -1))
-                .map(text -> number(NEXT, text))
-                .toList();
+        List<Long> next = decodeOffsets(NEXT, properties.getOrDefault(NEXT, ""));
         return new CopyPosition(next, columns.value(), number(MISSED, properties.getOrDefault(MISSED, "0")));
+    }
+
+    static List<Long> decodeOffsets(String property, String text) {
+        return Stream.of(text.split(",", -1))
+                .map(offset -> number(property, offset))
+                .toList();
     }
 
     private static long number(String property, String text) {

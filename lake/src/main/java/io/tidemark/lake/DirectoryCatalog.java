@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectoryCatalog implements TableCatalog, AutoCloseable {
     static final String VERSION_HINT = "version-hint.text";
-    private static final String METADATA_SUFFIX = ".metadata.json";
 
     private final Path root;
     private final DirectoryFiles files;
@@ -85,7 +84,7 @@ public final class DirectoryCatalog implements TableCatalog, AutoCloseable {
     @Override
     public void publish(String name, TableOperations table) {
         TableMetadata metadata = table.current();
-        String version = OrphanSweep.nameOf(metadata.metadataFileLocation()).replace(METADATA_SUFFIX, "");
+        String version = OrphanSweep.nameOf(metadata.metadataFileLocation()).replace(TableFolder.METADATA_SUFFIX, "");
         Path hint = root.resolve(name).resolve("metadata").resolve(VERSION_HINT);
         if (!files.read(hint).equals(Optional.of(version))) {
             files.replace(hint, version);
@@ -138,7 +137,7 @@ public final class DirectoryCatalog implements TableCatalog, AutoCloseable {
         protected void doCommit(@Nullable TableMetadata base, TableMetadata metadata) {
             Optional<String> expected =
                     Optional.ofNullable(base).map(old -> OrphanSweep.nameOf(old.metadataFileLocation()));
-            String written = OrphanSweep.nameOf(writeNewMetadata(metadata, currentVersion() + 1));
+            String written = OrphanSweep.nameOf(writeNewMetadataIfRequired(base == null, metadata));
             if (!files.compareAndReplace(pointerOf(name), expected, written)) {
                 throw new CommitFailedException("Another commit to the table %s came first", name);
             }

@@ -7,12 +7,27 @@ import java.util.Locale;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
 
 /** Writes the SQL with which DuckDB reads a table without an extension for Iceberg. */
 final class DuckDbView {
+
+    /** Offsets order the rows of a partition. After partitions were added, a key can be in two, and the time decides. */
+    private static final String LATEST = """
+            -- The newest row of each key, without the deleted keys.
+            CREATE SCHEMA IF NOT EXISTS latest;
+            CREATE OR REPLACE VIEW latest.%1$s AS
+            FROM (
+              FROM main.%1$s WHERE kafka_key IS NOT NULL
+              QUALIFY row_number() OVER (PARTITION BY kafka_partition, kafka_key ORDER BY kafka_offset DESC) = 1
+            )
+            QUALIFY row_number() OVER (PARTITION BY kafka_key ORDER BY kafka_timestamp DESC, kafka_partition DESC) = 1
+              AND (kafka_value IS NOT NULL OR kafka_value_bytes IS NOT NULL);
+            """;
+
     private DuckDbView() {}
 
-    /** The view begins with a query without rows. It gives the columns that no file has yet. */
+    /** The first view begins with a query without rows. It gives the columns that no file has yet. */
     static String of(String name, Schema schema, List<DataFile> live) {
         String columns = schema.columns().stream()
                 .map(column -> "NULL::" + typeOf(column.type()) + " AS " + identifier(column.name()))
@@ -22,7 +37,7 @@ final class DuckDbView {
                 + "\n], union_by_name = true, hive_partitioning = false)";
         return "-- Tidemark replaces this file after each commit. Read it again to see new rows.\n"
                 + "CREATE OR REPLACE VIEW " + identifier(name) + " AS\nSELECT\n  " + columns + "\nWHERE false"
-                + (live.isEmpty() ? "" : files) + ";\n";
+                + (live.isEmpty() ? "" : files) + ";\n" + LATEST.formatted(identifier(name));
     }
 
     private static String typeOf(Type type) {
@@ -32,9 +47,13 @@ final class DuckDbView {
             case LONG -> "BIGINT";
             case DOUBLE -> "DOUBLE";
             case DECIMAL -> type.toString().toUpperCase(Locale.ROOT);
-            case TIMESTAMP -> "TIMESTAMPTZ";
+            case TIMESTAMP -> ((Types.TimestampType) type).shouldAdjustToUTC() ? "TIMESTAMPTZ" : "TIMESTAMP";
+            case DATE -> "DATE";
             case BINARY -> "BLOB";
             case LIST -> typeOf(type.asListType().elementType()) + "[]";
+            case MAP ->
+                "MAP(" + typeOf(type.asMapType().keyType()) + ", "
+                        + typeOf(type.asMapType().valueType()) + ")";
             case STRUCT ->
                 type.asStructType().fields().stream()
                         .map(field -> identifier(field.name()) + " " + typeOf(field.type()))

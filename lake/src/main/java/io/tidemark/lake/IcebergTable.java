@@ -1,8 +1,9 @@
 package io.tidemark.lake;
 
-import io.tidemark.topic.TableColumns;
+import io.tidemark.log.PartitionOffsets;
 import io.tidemark.topic.TableProgress;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
@@ -17,10 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.BaseTransaction;
 import org.apache.iceberg.DataFile;
@@ -29,18 +31,18 @@ import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.ManifestFiles;
 import org.apache.iceberg.ManifestReader;
+import org.apache.iceberg.OverwriteFiles;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.RewriteFiles;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableMetadata.MetadataLogEntry;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.TableProperties;
-import org.apache.iceberg.UpdateProperties;
-import org.apache.iceberg.UpdateSchema;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.NoSuchTableException;
@@ -48,6 +50,8 @@ import org.apache.iceberg.exceptions.NotFoundException;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.io.FileIO;
+import org.apache.iceberg.util.PropertyUtil;
+import org.apache.iceberg.util.SnapshotUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +65,12 @@ import org.jspecify.annotations.Nullable;
 final class IcebergTable {
     static final String TOPIC = "tidemark.topic";
     static final String TOPIC_ID = "tidemark.topic-id";
+
+    /** Where the partitions ended when the table was created. The table has not missed what was compacted before. */
+    private static final String FIRST_ENDS = "tidemark.first-ends";
+
+    /** In the summary of a snapshot that has removed expired rows: when it did so, in epoch milliseconds. */
+    private static final String EXPIRED_AT = "tidemark.rows-expired-at";
 
     /** A query can go on reading its snapshot for this number of commits. */
     static final int KEPT_SNAPSHOTS = 20;
@@ -118,59 +128,83 @@ final class IcebergTable {
     }
 
     CopyPosition position() {
-        return CopyPosition.decode(metadata().properties());
+        return SnapshotPositions.read(metadata(), files);
+    }
+
+    private CopyPosition positionOf(Table staged) {
+        return SnapshotPositions.read(((HasTableOperations) staged).operations().current(), files);
+    }
+
+    List<Long> firstEnds() {
+        return CopyPosition.decodeOffsets(FIRST_ENDS, metadata().property(FIRST_ENDS, "0"));
     }
 
     TableProgress progress() {
         CopyPosition position = position();
+        Map<String, String> derived = new HashMap<>();
+        TableSchema.derived(metadata().schema(), position.columns())
+                .forEach(
+                        column -> derived.put(DerivedColumns.nameOf(column.name()), TableSchema.nameOf(column.type())));
         return new TableProgress(
                 Optional.of(metadata().metadataFileLocation()),
                 position.nextOffsets(),
                 position.columns(),
                 position.missedOffsets(),
-                Optional.empty());
+                Optional.empty(),
+                derived);
     }
 
-    void create(Topic topic, String location, CopyPosition start) {
+    void create(Topic topic, String location, List<PartitionOffsets> offsets) {
+        CopyPosition start = new CopyPosition(
+                offsets.stream().map(PartitionOffsets::logStartOffset).toList(),
+                topic.config().tableColumns(),
+                0);
         Map<String, String> properties = new HashMap<>(SETTINGS);
         properties.putAll(start.encode());
         properties.put(TOPIC, topic.name().value());
         properties.put(TOPIC_ID, topic.id().toString());
-        Schema schema = TableSchema.of(start.columns());
+        properties.put(
+                FIRST_ENDS,
+                CopyPosition.encodeOffsets(
+                        offsets.stream().map(PartitionOffsets::highWatermark).toList()));
+        register(TableMetadata.newTableMetadata(
+                TableSchema.of(start.columns()), PartitionSpec.unpartitioned(), location, properties));
+    }
+
+    /** Creates the entry in the catalog. */
+    void register(TableMetadata metadata) {
         try {
-            operations.commit(
-                    null, TableMetadata.newTableMetadata(schema, PartitionSpec.unpartitioned(), location, properties));
+            operations.commit(null, metadata);
         } catch (AlreadyExistsException | CommitFailedException e) {
             throw new LostRaceException("another process has created it");
         }
     }
 
     /** Throws unless this table was created for this topic, in this location. */
-    void checkOwner(Topic topic, String location) {
+    void checkOwner(TopicId topic, String location) {
         if (!metadata().location().equals(location)) {
             throw new TableException("The catalog already has another table " + name + ", with its files in "
                     + metadata().location() + ". Remove it from the catalog.");
         }
-        if (!topic.id().toString().equals(metadata().properties().get(TOPIC_ID))) {
+        if (!topic.toString().equals(metadata().properties().get(TOPIC_ID))) {
             throw new TableException("The table " + name + " holds the rows of a topic with another id. Drop the table"
                     + " to copy this topic.");
         }
     }
 
-    /** Adds those of the columns that the schema does not have. */
-    void addColumns(TableColumns columns) {
-        if (!TableSchema.missing(metadata().schema(), columns).isEmpty()) {
-            commit((staged, obsolete) -> {
-                UpdateSchema update = staged.updateSchema();
-                TableSchema.missing(staged.schema(), columns)
-                        .forEach(column -> update.addColumn(column.name(), TableSchema.typeOf(column)));
-                update.commit();
-            });
+    /** Adds the fields that {@code extend} adds to the schema, if there are any. */
+    void addColumns(UnaryOperator<Schema> extend) {
+        Schema schema = metadata().schema();
+        if (extend.apply(schema).highestFieldId() > schema.highestFieldId()) {
+            commit((staged, obsolete) -> staged.updateSchema()
+                    .unionByNameWith(extend.apply(staged.schema()))
+                    .commit());
         }
     }
 
-    ParquetFile newFile(Schema schema) {
-        return new ParquetFile(files, metadata().location() + "/data/" + UUID.randomUUID() + ".parquet", schema);
+    /** @param copiedMs the time from which rows without a timestamp age */
+    ParquetFile newFile(Schema schema, long copiedMs) {
+        return new ParquetFile(files, metadata().location() + "/data/" + DataFileNames.create(copiedMs), schema);
     }
 
     CloseableIterable<StructLike> read(DataFile file, Schema schema) {
@@ -180,14 +214,12 @@ final class IcebergTable {
     /** Adds the file and moves the position in one commit, if the position is still {@code from}. */
     void append(CopyPosition from, CopyPosition to, Optional<DataFile> file) {
         commit((staged, obsolete) -> {
-            if (!CopyPosition.decode(staged.properties()).equals(from)) {
+            if (!positionOf(staged).equals(from)) {
                 throw new LostRaceException("another process has copied the same records");
             }
-            file.ifPresent(rows ->
-                    staged.newAppend().appendFile(rows).deleteWith(obsolete).commit());
-            UpdateProperties update = staged.updateProperties();
-            to.encode().forEach(update::set);
-            update.commit();
+            AppendFiles append = staged.newAppend().deleteWith(obsolete);
+            file.ifPresent(append::appendFile);
+            SnapshotPositions.commit(staged, append, to);
         });
     }
 
@@ -197,12 +229,60 @@ final class IcebergTable {
             RewriteFiles rewrite =
                     staged.newRewrite().validateFromSnapshot(snapshotId).deleteWith(obsolete);
             merged.forEach(rewrite::deleteFile);
-            try {
-                rewrite.addFile(file).commit();
-            } catch (ValidationException e) {
-                throw new LostRaceException("another process has changed the same files");
-            }
+            commitAtSamePosition(staged, rewrite.addFile(file));
         });
+    }
+
+    /** Removes files with expired rows and adds the rest of their rows, unless one has changed since the snapshot. */
+    void expire(long snapshotId, List<DataFile> removed, Optional<DataFile> rest) {
+        commit((staged, obsolete) -> {
+            OverwriteFiles overwrite = staged.newOverwrite()
+                    .validateFromSnapshot(snapshotId)
+                    .validateNoConflictingDeletes()
+                    .set(EXPIRED_AT, Long.toString(clock.millis()))
+                    .deleteWith(obsolete);
+            removed.forEach(overwrite::deleteFile);
+            rest.ifPresent(overwrite::addFile);
+            commitAtSamePosition(staged, overwrite);
+        });
+    }
+
+    private void commitAtSamePosition(Table staged, SnapshotUpdate<?> snapshot) {
+        try {
+            SnapshotPositions.commit(staged, snapshot, positionOf(staged));
+        } catch (ValidationException e) {
+            throw new LostRaceException("another process has changed the same files");
+        }
+    }
+
+    /** Expires the snapshots that still have rows which expired before this time. A quiet table would keep them. */
+    void forgetRowsExpiredBefore(Instant time) {
+        if (allowsDeletion(metadata())
+                && !snapshotsBeforeExpiry(new BaseTable(operations, name), time).isEmpty()) {
+            commit((staged, obsolete) -> {
+                ExpireSnapshots expiry =
+                        staged.expireSnapshots().expireOlderThan(0).cleanupLevel(ExpireSnapshots.CleanupLevel.NONE);
+                snapshotsBeforeExpiry(staged, time).forEach(expiry::expireSnapshotId);
+                expiry.commit();
+            });
+        }
+    }
+
+    private static Set<Long> snapshotsBeforeExpiry(Table table, Instant time) {
+        long firstKept = 0;
+        for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
+            if (PropertyUtil.propertyAsLong(snapshot.summary(), EXPIRED_AT, Long.MAX_VALUE) < time.toEpochMilli()) {
+                firstKept = Math.max(firstKept, snapshot.sequenceNumber());
+            }
+        }
+        Set<Long> ids = new HashSet<>();
+        for (Snapshot snapshot : table.snapshots()) {
+            if (snapshot.sequenceNumber() < firstKept) {
+                ids.add(snapshot.snapshotId());
+            }
+        }
+        table.refs().values().forEach(ref -> ids.remove(ref.snapshotId()));
+        return ids;
     }
 
     private interface Change {
@@ -244,7 +324,10 @@ final class IcebergTable {
 
     /** Expiry is a part of other commits, so an idle table is never written. Data files are left to the sweep. */
     private static void expireSnapshots(Table staged, TableMetadata metadata) {
-        if (metadata.snapshots().size() >= KEPT_SNAPSHOTS + SNAPSHOTS_PER_EXPIRY && allowsDeletion(metadata)) {
+        // Without a position in the current snapshot, the other snapshots are needed to find it.
+        if (metadata.snapshots().size() >= KEPT_SNAPSHOTS + SNAPSHOTS_PER_EXPIRY
+                && allowsDeletion(metadata)
+                && SnapshotPositions.hasPosition(metadata.currentSnapshot())) {
             staged.expireSnapshots()
                     .expireOlderThan(Long.MAX_VALUE)
                     .retainLast(KEPT_SNAPSHOTS)
@@ -302,13 +385,19 @@ final class IcebergTable {
         }
     }
 
-    /** Returns the data files of the current snapshot, with their statistics, the oldest first. */
+    /** Returns the data files of the current snapshot, the oldest first. Only their times have statistics. */
     static List<DataFile> liveFiles(TableMetadata metadata, FileIO files) {
+        Set<Integer> times = FileTimes.columnId(metadata.schema()).map(Set::of).orElse(Set.of());
+        return filesOf(metadata, metadata.currentSnapshot(), files, file -> file.copyWithStats(times));
+    }
+
+    /** Returns what {@code copy} keeps of each data file of a snapshot, the oldest first. */
+    static List<DataFile> filesOf(
+            TableMetadata metadata, @Nullable Snapshot snapshot, FileIO files, UnaryOperator<DataFile> copy) {
         List<DataFile> live = new ArrayList<>();
-        Snapshot snapshot = metadata.currentSnapshot();
         for (ManifestFile manifest : snapshot == null ? List.<ManifestFile>of() : snapshot.dataManifests(files)) {
             try (ManifestReader<DataFile> reader = ManifestFiles.read(manifest, files, metadata.specsById())) {
-                reader.forEach(live::add);
+                reader.forEach(file -> live.add(copy.apply(file)));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -1,18 +1,26 @@
 package io.tidemark.lake;
 
 import io.tidemark.Tidemark;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.record.UnreadableDataException;
+import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.table.TableJob;
 import io.tidemark.topic.StoredTable;
+import io.tidemark.topic.Topic;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -26,6 +34,7 @@ public final class Lake {
     private static final Logger LOG = LoggerFactory.getLogger(Lake.class);
 
     private final Tidemark log;
+    private final SchemaLookup schemas;
     private final TableCatalog catalog;
     private final Clock clock;
     private final Limits limits;
@@ -45,8 +54,18 @@ public final class Lake {
         this(log, catalog, clock, Limits.DEFAULT);
     }
 
+    /** Creates a lake for a process that has a cache of schemas already. */
+    public Lake(Tidemark log, SchemaLookup schemas, TableCatalog catalog, Clock clock) {
+        this(log, schemas, catalog, clock, Limits.DEFAULT);
+    }
+
     Lake(Tidemark log, TableCatalog catalog, Clock clock, Limits limits) {
+        this(log, new SchemaRegistry(log.registryStore()).lookup(), catalog, clock, limits);
+    }
+
+    private Lake(Tidemark log, SchemaLookup schemas, TableCatalog catalog, Clock clock, Limits limits) {
         this.log = log;
+        this.schemas = schemas;
         this.catalog = catalog;
         this.clock = clock;
         this.limits = limits;
@@ -60,13 +79,12 @@ public final class Lake {
      * @throws io.tidemark.store.StoreUnavailableException if the list of tables cannot be read
      */
     public synchronized LakeReport run(BooleanSupplier hasTime) {
-        List<TableJob> jobs = new ArrayList<>(log.tables().jobs());
-        sweeps.keySet().retainAll(jobs.stream().map(job -> job.table().name()).collect(Collectors.toSet()));
-        // If the time is never enough, it must not always be the same tables that wait.
-        Collections.shuffle(jobs, new Random(clock.millis()));
         Tally tally = new Tally();
-        Queue<Turns> waiting = new ArrayDeque<>();
-        jobs.forEach(job -> waiting.add(new Turns(job, turnsOf(job, hasTime, tally))));
+        List<Turns> all = turnsOfAll(new RunContext(log, schemas, catalog, clock, limits, sweeps, hasTime, tally));
+        sweeps.keySet().retainAll(all.stream().map(Turns::table).collect(Collectors.toSet()));
+        // If the time is never enough, it must not always be the same tables that wait.
+        Collections.shuffle(all, new Random(clock.millis()));
+        Queue<Turns> waiting = new ArrayDeque<>(all);
         while (!waiting.isEmpty() && hasTime.getAsBoolean()) {
             Turns turns = waiting.remove();
             if (takeTurn(turns, tally)) {
@@ -76,42 +94,43 @@ public final class Lake {
         return tally.report(!waiting.isEmpty());
     }
 
-    /**
-     * Corrects the paths of the tables whose directory was moved. A run does that only for the tables that it copies
-     * into, so not for paused ones and those of deleted topics. A table that fails is logged and skipped.
-     */
-    public synchronized void adoptMovedTables() {
-        for (StoredTable stored : log.tables().list()) {
-            String folder = catalog.locationOf(stored.name(), stored.createdAt()) + "/";
-            boolean isMoved = stored.progress()
-                    .metadataLocation()
-                    .filter(location -> !location.startsWith(folder))
-                    .isPresent();
-            if (isMoved && !stored.dropping()) {
-                adopt(stored);
+    /** @param next does a part of the work, and returns whether more is left */
+    private record Turns(String table, BooleanSupplier next) {}
+
+    private List<Turns> turnsOfAll(RunContext run) {
+        List<Turns> all = new ArrayList<>();
+        Set<String> busy = new HashSet<>();
+        for (TableJob job : log.tables().jobs()) {
+            all.add(new Turns(job.table().name(), turnsOf(job, run)));
+            if (!(job instanceof TableJob.Blocked)) {
+                busy.add(job.table().name());
             }
         }
+        for (StoredTable table : log.tables().list()) {
+            if (!busy.contains(table.name())
+                    && !table.dropping()
+                    && table.progress().metadataLocation().isPresent()) {
+                all.add(new Turns(table.name(), new TableRun(run, table, topicOf(table))::takeTurn));
+            }
+        }
+        return all;
     }
 
-    private void adopt(StoredTable stored) {
+    /** A damaged topic must not stop the other tables. */
+    private Optional<Topic> topicOf(StoredTable table) {
         try {
-            IcebergTable table = new IcebergTable(stored.name(), catalog.open(stored.name()), catalog.files(), clock);
-            if (table.exists()) {
-                catalog.publish(stored.name(), table.operations());
-                log.tables().report(stored, table.progress());
-            }
-        } catch (RuntimeException | LinkageError e) {
-            LOG.atError().addKeyValue("table", stored.name()).setCause(e).log("cannot correct a moved table's paths");
+            return log.topics().describe(table.topic()) instanceof ResultOrError.Success<Topic> found
+                    ? Optional.of(found.value()).filter(table::belongsTo)
+                    : Optional.empty();
+        } catch (UnreadableDataException e) {
+            LOG.atError().addKeyValue("table", table.name()).setCause(e).log("cannot read the topic of a table");
+            return Optional.empty();
         }
     }
 
-    /** @param next does a part of the job, and returns whether more is left */
-    private record Turns(TableJob job, BooleanSupplier next) {}
-
-    private BooleanSupplier turnsOf(TableJob job, BooleanSupplier hasTime, Tally tally) {
+    private BooleanSupplier turnsOf(TableJob job, RunContext run) {
         if (job instanceof TableJob.Copy copy) {
-            TableRun run = new TableRun(log, catalog, clock, limits, copy, hasTime, tally);
-            return () -> run.takeTurn(sweeps);
+            return new TableRun(run, copy.table(), Optional.of(copy.topic()))::takeTurn;
         }
         return () -> {
             if (job instanceof TableJob.Blocked blocked) {
@@ -123,18 +142,14 @@ public final class Lake {
     }
 
     private static boolean takeTurn(Turns turns, Tally tally) {
-        String name = turns.job().table().name();
+        String name = turns.table();
         try {
             return turns.next().getAsBoolean();
         } catch (LostRaceException e) {
             LOG.atInfo().addKeyValue("table", name).log("skipping a table in this run: {}", e.getMessage());
-        } catch (TableException e) {
-            LOG.atError().addKeyValue("table", name).log("cannot update a table: {}", e.getMessage());
-            tally.failed(name);
         } catch (RuntimeException | LinkageError e) {
             // A LinkageError comes from the native library of zstd, if the temporary directory does not allow it.
-            LOG.atError().addKeyValue("table", name).setCause(e).log("cannot update a table");
-            tally.failed(name);
+            tally.failed(name, e);
         }
         return false;
     }

@@ -17,4 +17,8 @@ public record LakeReport(
     public LakeReport {
         failedTables = List.copyOf(failedTables);
     }
+
+    public boolean isIdle() {
+        return rows == 0 && missedOffsets == 0 && failedTables.isEmpty() && !hasMore;
+    }
 }

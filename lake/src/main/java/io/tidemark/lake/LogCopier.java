@@ -14,7 +14,7 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
-import io.tidemark.topic.TableColumns;
+import io.tidemark.schemas.record.Shape;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.iceberg.DataFile;
@@ -36,37 +37,55 @@ final class LogCopier {
     /** What a row counts beside its content, so that empty records also reach the limit. */
     private static final int ROW_BYTES = 32;
 
+    /** One batch can have many records that are slow to decode. */
+    private static final int RECORDS_PER_TIME_CHECK = 256;
+
     private final Tidemark log;
     private final TopicName topic;
     private final RowConverter converter;
-    private final long maxBytes;
+    private final Bounds bounds;
     private final BooleanSupplier hasTime;
 
     private final List<Long> next = new ArrayList<>();
     private final List<Gap> gaps = new ArrayList<>();
     private long batchBytes;
     private long rowBytes;
+    private long records;
     private boolean hasStoreFailed;
+    private Optional<Shape> lacksColumns = Optional.empty();
 
-    /** Offsets that were deleted from the log before they were copied. {@code to} is not one of them. */
-    record Gap(int partition, long from, long to) {}
+    /**
+     * @param maxBytes the file ends with the batch in which its records reach this size
+     * @param expiredBeforeMs a record with an older timestamp gets no row
+     * @param firstEnds for each partition, the offset below which compacted records do not count as missed
+     */
+    record Bounds(long maxBytes, long expiredBeforeMs, List<Long> firstEnds) {}
+
+    /** Of the offsets from {@code from} to before {@code to}, {@code count} left the log before they were copied. */
+    record Gap(int partition, long from, long to, long count) {}
 
     /**
      * @param file empty if only transaction markers and aborted records were read
      * @param bytes the size of the batches that the rows come from
+     * @param lacksColumns the shape of the next record, if the table must get columns for it
      */
-    record Copied(Optional<DataFile> file, List<Long> nextOffsets, List<Gap> gaps, long bytes, long rowsWithError) {
+    record Copied(
+            Optional<DataFile> file,
+            List<Long> nextOffsets,
+            List<Gap> gaps,
+            long bytes,
+            long rowsWithError,
+            Optional<Shape> lacksColumns) {
         long missedOffsets() {
-            return gaps.stream().mapToLong(gap -> gap.to() - gap.from()).sum();
+            return gaps.stream().mapToLong(Gap::count).sum();
         }
     }
 
-    /** @param maxBytes the file ends with the batch in which its records reach this size */
-    LogCopier(Tidemark log, TopicName topic, TableColumns columns, long maxBytes, BooleanSupplier hasTime) {
+    LogCopier(Tidemark log, TopicName topic, RowConverter converter, Bounds bounds, BooleanSupplier hasTime) {
         this.log = log;
         this.topic = topic;
-        this.converter = new RowConverter(columns);
-        this.maxBytes = maxBytes;
+        this.converter = converter;
+        this.bounds = bounds;
         this.hasTime = hasTime;
     }
 
@@ -96,12 +115,15 @@ final class LogCopier {
                 fetch(behind, file);
                 behind = mayGoOn() ? mostBehind(ends) : List.of();
             }
-            return new Copied(file.finish(), next, gaps, batchBytes, converter.rowsWithError());
+            return new Copied(file.finish(), next, gaps, batchBytes, converter.rowsWithError(), lacksColumns);
         }
     }
 
     private boolean mayGoOn() {
-        return !hasStoreFailed && rowBytes < maxBytes && hasTime.getAsBoolean();
+        return !hasStoreFailed
+                && lacksColumns.isEmpty()
+                && rowBytes + converter.decodedBytes() < bounds.maxBytes()
+                && hasTime.getAsBoolean();
     }
 
     private List<Integer> mostBehind(List<PartitionOffsets> ends) {
@@ -126,10 +148,11 @@ final class LogCopier {
                 .toList();
         List<Long> before = List.copyOf(next);
         List<FetchResult> results = log.fetch(requests, BYTES_PER_FETCH, ByteBuffer::allocate);
-        for (int i = 0; i < results.size() && (next.equals(before) || mayGoOn()); i++) {
+        converter.forgetMissingSchemas();
+        for (int i = 0; i < results.size() && lacksColumns.isEmpty() && (next.equals(before) || mayGoOn()); i++) {
             take(partitions.get(i), results.get(i), file);
         }
-        if (next.equals(before) && !hasStoreFailed) {
+        if (next.equals(before) && !hasStoreFailed && lacksColumns.isEmpty()) {
             throw new TableException("Cannot read partition " + partitions.get(0) + " of the topic: it has nothing at"
                     + " offset " + next.get(partitions.get(0)) + ", which is before its end.");
         }
@@ -139,11 +162,12 @@ final class LogCopier {
         long from = next.get(partition);
         if (result instanceof FetchedBatches fetched) {
             next.set(partition, write(partition, from, fetched, file));
+            countCompacted(partition, from, fetched.batches());
         } else if (result instanceof FetchResult.OutOfRange range) {
             if (from >= range.logStartOffset()) {
                 throw unreadable(partition, range.details());
             }
-            gaps.add(new Gap(partition, from, range.logStartOffset()));
+            gaps.add(new Gap(partition, from, range.logStartOffset(), range.logStartOffset() - from));
             next.set(partition, range.logStartOffset());
         } else {
             KafkaErrorDetails failure = ((FetchResult.FailedFetch) result).details();
@@ -158,23 +182,64 @@ final class LogCopier {
     /** Returns the next offset to copy. */
     private long write(int partition, long from, FetchedBatches fetched, ParquetFile file) {
         for (StoredBatch batch : fetched.visibleBatches(IsolationLevel.READ_COMMITTED)) {
-            batch.verified().visit(RowConverter.MAX_RECORD_BYTES, (record, isTooLarge) -> {
-                // The log start can be inside a batch.
-                if (record.offset() >= from) {
-                    file.write(
-                            isTooLarge
-                                    ? converter.rowOfTooLarge(partition, record)
-                                    : converter.rowOf(partition, record));
-                    rowBytes += sizeOf(record);
-                }
-                return true;
-            });
+            Optional<Long> unwritten = write(partition, from, batch.verified(), file);
+            if (unwritten.isPresent()) {
+                return unwritten.get();
+            }
             batchBytes += batch.sizeBytes();
             if (!mayGoOn()) {
                 return batch.lastOffset() + 1;
             }
         }
         return fetched.nextOffset();
+    }
+
+    /** Returns the offset at which it has stopped, if that is before the end of the batch. */
+    private Optional<Long> write(int partition, long from, StoredBatch batch, ParquetFile file) {
+        AtomicReference<Long> unwritten = new AtomicReference<>();
+        try {
+            batch.visit(RowConverter.MAX_RECORD_BYTES, (record, isTooLarge) -> {
+                // The position can be inside a batch.
+                if (record.offset() < from || hasExpired(record)) {
+                    return true;
+                }
+                if (++records % RECORDS_PER_TIME_CHECK == 0 && !hasTime.getAsBoolean()) {
+                    unwritten.set(record.offset());
+                    return false;
+                }
+                file.write(
+                        isTooLarge ? converter.rowOfTooLarge(partition, record) : converter.rowOf(partition, record));
+                rowBytes += sizeOf(record);
+                return true;
+            });
+        } catch (MissingColumnsException e) {
+            lacksColumns = Optional.of(e.shape());
+            unwritten.set(e.offset());
+        }
+        return Optional.ofNullable(unwritten.get());
+    }
+
+    private boolean hasExpired(StoredRecord record) {
+        return record.timestampMs() != -1 && record.timestampMs() < bounds.expiredBeforeMs();
+    }
+
+    /** Each offset has a record or a marker until it is compacted. A batch counts for the copy that enters it. */
+    private void countCompacted(int partition, long from, List<StoredBatch> batches) {
+        long first = Math.max(
+                from, partition < bounds.firstEnds().size() ? bounds.firstEnds().get(partition) : 0);
+        long to = next.get(partition);
+        long checked = first;
+        long count = 0;
+        for (StoredBatch batch : batches) {
+            if (batch.baseOffset() < to) {
+                count += batch.baseOffset() < first ? 0 : batch.lastOffset() + 1 - checked - batch.recordCount();
+                checked = Math.max(checked, batch.lastOffset() + 1);
+            }
+        }
+        count += Math.max(0, to - checked);
+        if (count > 0) {
+            gaps.add(new Gap(partition, first, Math.max(to, checked), count));
+        }
     }
 
     private static long sizeOf(StoredRecord record) {

@@ -6,9 +6,11 @@ import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.BaseTransaction;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.Transactions;
+import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.InputFile;
 
 /**
@@ -23,25 +25,27 @@ final class MovedTable {
         TableMetadata old = table.current();
         UnaryOperator<String> move =
                 path -> location + path.substring(old.location().length());
-        List<DataFile> live = IcebergTable.liveFiles(old, new DirectoryFiles(false) {
+        FileIO moved = new DirectoryFiles(false) {
             private static final long serialVersionUID = 1;
 
             @Override
             public InputFile newInputFile(String path) {
                 return table.io().newInputFile(move.apply(path));
             }
-        });
+        };
+        List<DataFile> live = IcebergTable.filesOf(old, old.currentSnapshot(), moved, file -> file);
         TableMetadata empty = TableMetadata.buildFrom(old)
                 .setLocation(location)
                 .removeSnapshots(old.snapshots())
                 .build();
         BaseTransaction transaction = (BaseTransaction) Transactions.replaceTableTransaction(name, table, empty);
-        AppendFiles append = IcebergTable.staged(transaction).newAppend();
+        Table staged = IcebergTable.staged(transaction);
+        AppendFiles append = staged.newAppend();
         live.forEach(file -> append.appendFile(DataFiles.builder(old.spec())
                 .copy(file)
                 .withPath(move.apply(file.location()))
                 .build()));
-        append.commit();
+        SnapshotPositions.commit(staged, append, SnapshotPositions.read(old, moved));
         table.commit(old, transaction.currentMetadata());
     }
 }

@@ -4,12 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.ManifestFiles;
@@ -25,23 +26,38 @@ final class OrphanSweep {
     /** A younger file may belong to a commit that is still on its way. */
     static final Duration MIN_AGE = Duration.ofDays(1);
 
+    /** The time of a file comes from another clock than that of its table, and S3 rounds it down. */
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
     private OrphanSweep() {}
 
-    /** Returns false if the time has ended first. If any metadata is unreadable, throws and deletes nothing. */
-    static boolean run(IcebergTable table, SupportsPrefixOperations files, Instant now, BooleanSupplier hasTime) {
+    /**
+     * Returns false if the time has ended first. If any metadata is unreadable, throws and deletes nothing.
+     *
+     * @param createdAt when the table was created. An older file is not one of its own, and stays.
+     */
+    static boolean run(
+            IcebergTable table,
+            SupportsPrefixOperations files,
+            Instant createdAt,
+            Instant now,
+            BooleanSupplier hasTime) {
         if (!IcebergTable.allowsDeletion(table.metadata())) {
             return true;
         }
-        List<String> old = new ArrayList<>();
-        for (String folder : List.of("/data/", "/metadata/")) {
-            for (FileInfo file : files.listPrefix(table.metadata().location() + folder)) {
-                if (file.createdAtMillis() < now.minus(MIN_AGE).toEpochMilli()) {
-                    old.add(file.location());
-                }
-            }
+        TableFolder folder = new TableFolder(files, table.metadata().location());
+        List<String> old = folder.files().stream()
+                .filter(file ->
+                        file.createdAtMillis() >= createdAt.minus(CLOCK_SKEW).toEpochMilli())
+                .filter(file -> file.createdAtMillis() < now.minus(MIN_AGE).toEpochMilli())
+                .map(FileInfo::location)
+                .toList();
+        if (old.isEmpty()) {
+            return true;
         }
         // Read the table after the list, so that each listed file that was committed meanwhile counts as needed.
-        Set<String> needed = old.isEmpty() ? Set.of() : neededNames(table.refresh(), files);
+        Set<String> needed = neededNames(table.refresh(), files);
+        refuseSharedFolder(table.metadata(), folder.metadata(name -> !needed.contains(name)));
         for (String file : old) {
             if (!needed.contains(nameOf(file))) {
                 if (!hasTime.getAsBoolean()) {
@@ -51,6 +67,18 @@ final class OrphanSweep {
             }
         }
         return true;
+    }
+
+    /** Release 7f21046a created a new table over one whose entry was lost. A restore can also mix two tables. */
+    private static void refuseSharedFolder(TableMetadata own, Stream<TableMetadata> others) {
+        others.filter(other -> !own.uuid().equals(other.uuid()) && other.currentSnapshot() != null)
+                .max(Comparator.comparingLong(TableMetadata::lastUpdatedMillis))
+                .ifPresent(other -> {
+                    throw new TableException("No unused file is deleted, because the folder also has another table: "
+                            + other.metadataFileLocation()
+                            + ". Save its rows if you need them. Then delete the metadata"
+                            + " files with the table-uuid " + other.uuid() + ".");
+                });
     }
 
     /** Only the names count, because another program may spell the same folder differently, such as with s3a. */

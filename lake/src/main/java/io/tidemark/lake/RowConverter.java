@@ -1,15 +1,19 @@
 package io.tidemark.lake;
 
 import io.tidemark.concurrent.HeapShare;
+import io.tidemark.concurrent.LruCache;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.schemas.record.MisfitException;
+import io.tidemark.schemas.record.ShapedDecoder;
 import io.tidemark.topic.TableColumn;
 import io.tidemark.topic.TableColumns;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.iceberg.Schema;
 import org.apache.iceberg.StructLike;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +24,31 @@ final class RowConverter {
 
     private static final long MAX_TIMESTAMP_MS = Long.MAX_VALUE / 1000;
 
+    private static final int READERS_BYTES = MAX_RECORD_BYTES / 4;
+
+    private final Schema schema;
+    private final TableColumns declared;
+    private final Optional<ShapedDecoder> decoder;
+    private final LruCache<String, ShapeReader> readers = new LruCache<>(READERS_BYTES, ShapeReader::memoryBytes);
     private final List<TableColumn> columns;
     private final JsonFields fields;
     private final List<String> notes = new ArrayList<>();
     private long rowsWithError;
+    private long decodedBytes;
 
+    /** Creates a converter that fills only the fixed and the declared columns. */
     RowConverter(TableColumns columns) {
+        this(TableSchema.of(columns), columns, Optional.empty());
+    }
+
+    /**
+     * @param schema the fields of a row, from {@link TableSchema#select}
+     * @param decoder present if columns come from the schemas of the values
+     */
+    RowConverter(Schema schema, TableColumns columns, Optional<ShapedDecoder> decoder) {
+        this.schema = schema;
+        this.declared = columns;
+        this.decoder = decoder;
         this.columns = columns.list();
         this.fields =
                 new JsonFields(this.columns.stream().map(TableColumn::pointer).toList());
@@ -35,7 +58,17 @@ final class RowConverter {
         return rowsWithError;
     }
 
-    /** Returns the values in the order of {@link TableSchema#of}. */
+    /** Returns the size of the JSON of all values that were decoded. */
+    long decodedBytes() {
+        return decodedBytes;
+    }
+
+    /** Call this after each fetch. */
+    void forgetMissingSchemas() {
+        decoder.ifPresent(ShapedDecoder::forgetMisses);
+    }
+
+    /** @throws MissingColumnsException if the table must get more columns first */
     StructLike rowOf(int partition, StoredRecord record) {
         notes.clear();
         return fill(partition, record);
@@ -49,8 +82,8 @@ final class RowConverter {
     }
 
     private StructLike fill(int partition, StoredRecord record) {
-        Row row = new Row(TableSchema.FIXED.size() + columns.size());
-        Optional<String> text = record.value().flatMap(RowConverter::text);
+        Row row = new Row(schema.columns().size());
+        Optional<String> text = record.value().flatMap(ColumnValues::toText);
         row.set(0, partition);
         row.set(1, record.offset());
         row.set(2, micros(record.timestampMs()));
@@ -58,21 +91,14 @@ final class RowConverter {
         row.set(4, text.orElse(null));
         row.set(5, text.isPresent() ? null : buffer(record.value()));
         row.set(6, record.headers().stream().map(RowConverter::header).toList());
-        if (!columns.isEmpty() && record.value().isPresent()) {
-            text.ifPresentOrElse(json -> fillDeclared(row, json), () -> notes.add("kafka_value: not JSON"));
+        if (record.value().isPresent()) {
+            fillTyped(row, record, text);
         }
         if (!notes.isEmpty()) {
             row.set(7, String.join("; ", notes));
             rowsWithError++;
         }
         return row;
-    }
-
-    /** Returns empty unless the bytes are UTF-8. */
-    private static Optional<String> text(Bytes value) {
-        String text = value.utf8();
-        // Invalid bytes are decoded as the replacement character, but valid text may have it too.
-        return text.indexOf('\uFFFD') < 0 || Bytes.utf8(text).equals(value) ? Optional.of(text) : Optional.empty();
     }
 
     private @Nullable Long micros(long timestampMs) {
@@ -97,6 +123,35 @@ final class RowConverter {
         return row;
     }
 
+    private void fillTyped(Row row, StoredRecord record, Optional<String> text) {
+        Optional<ShapedDecoder.Value> decoded;
+        try {
+            decoded = decoder.flatMap(values -> values.decode(record));
+        } catch (MisfitException e) {
+            notes.add("kafka_value: " + e.getMessage());
+            return;
+        }
+        Optional<String> json = decoded.map(value -> value.json().utf8()).or(() -> text);
+        if (decoded.isPresent()) {
+            notes.addAll(readerOf(record, decoded.get()).fill(row, json.orElseThrow()));
+            decodedBytes += decoded.get().json().size();
+        } else if (decoder.isPresent()) {
+            notes.add("kafka_value: names no schema of the registry");
+        }
+        if (!columns.isEmpty()) {
+            json.ifPresentOrElse(found -> fillDeclared(row, found), () -> notes.add("kafka_value: not JSON"));
+        }
+    }
+
+    private ShapeReader readerOf(StoredRecord record, ShapedDecoder.Value value) {
+        return readers.getOrPut(value.shapeKey(), () -> {
+            if (DerivedColumns.extend(schema, declared, value.shape()).highestFieldId() > schema.highestFieldId()) {
+                throw new MissingColumnsException(record.offset(), value.shape());
+            }
+            return new ShapeReader(schema, declared, value.shape());
+        });
+    }
+
     private void fillDeclared(Row row, String json) {
         Optional<String> problem = fields.read(json);
         if (problem.isPresent()) {
@@ -115,32 +170,9 @@ final class RowConverter {
                 Optional<?> value = ColumnValues.convert(column, field);
                 row.set(TableSchema.FIXED.size() + i, value.orElse(null));
                 if (value.isEmpty()) {
-                    notes.add(column.name() + ": not a " + column.typeName());
+                    notes.add(column.name() + ": " + ColumnValues.whyMisfit(column, field));
                 }
             }
-        }
-    }
-
-    private static final class Row implements StructLike {
-        private final @Nullable Object[] values;
-
-        Row(int size) {
-            values = new Object[size];
-        }
-
-        @Override
-        public int size() {
-            return values.length;
-        }
-
-        @Override
-        public <T> @Nullable T get(int position, Class<T> type) {
-            return type.cast(values[position]);
-        }
-
-        @Override
-        public <T> void set(int position, @Nullable T value) {
-            values[position] = value;
         }
     }
 }

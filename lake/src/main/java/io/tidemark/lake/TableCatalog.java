@@ -8,7 +8,7 @@ import org.apache.iceberg.io.SupportsPrefixOperations;
 public interface TableCatalog {
     /**
      * Returns the access to one table. Its {@code current()} is null if the table does not exist, and a commit without
-     * a base creates it.
+     * a base creates its entry. If that metadata was read from a file, the entry names this file.
      *
      * <p>A commit must be atomic, and must fail if another commit came first. It must not delete its metadata file
      * after a failure, because the commit may have been applied.

@@ -7,11 +7,12 @@ import io.tidemark.topic.TableColumn;
 import io.tidemark.topic.TableColumns;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 
-/** The columns of a table: those that every table has, and then the declared ones. */
+/** The columns of a table: those that every table has, the declared ones, and those that are derived from schemas. */
 final class TableSchema {
     /** {@link RowConverter} fills them in this order. */
     static final List<Types.NestedField> FIXED = List.of(
@@ -45,26 +46,67 @@ final class TableSchema {
         return new Schema(fields);
     }
 
-    static List<TableColumn> missing(Schema table, TableColumns columns) {
-        return columns.list().stream()
-                .filter(column -> table.asStruct().field(column.name()) == null)
+    /** Returns the schema with those of the declared columns that it lacks. */
+    static Schema withDeclared(Schema table, TableColumns columns) {
+        List<Types.NestedField> fields = new ArrayList<>(table.columns());
+        int id = table.highestFieldId();
+        for (TableColumn column : columns.list()) {
+            Types.NestedField field = table.asStruct().field(column.name());
+            if (field == null) {
+                fields.add(optional(++id, column.name(), typeOf(column)));
+            } else if (!field.type().equals(typeOf(column))) {
+                throw new TableException("The table's column " + column.name() + " is a " + nameOf(field.type())
+                        + ", but tidemark.table.columns declares '" + column + "'. Declare it with another name, or"
+                        + " drop the table to copy the topic again.");
+            }
+        }
+        return new Schema(fields);
+    }
+
+    /** Returns whether no schema may fill the column with this name. */
+    static boolean isReserved(String name, TableColumns declared) {
+        return name.startsWith("kafka_")
+                || declared.list().stream().anyMatch(column -> column.name().equals(name));
+    }
+
+    /** Returns the columns that schemas may fill. Those that another program has added are among them. */
+    static List<Types.NestedField> derived(Schema table, TableColumns declared) {
+        return table.columns().stream()
+                .filter(column -> !isReserved(column.name(), declared))
                 .toList();
     }
 
-    /** Returns the fields that a row has, in its order, with the ids of the table. A user may have added others. */
-    static Schema select(Schema table, TableColumns columns) {
+    /** Returns the name of a type as a declaration spells it. A nested type is only a struct, list or map. */
+    static String nameOf(Type type) {
+        if (type instanceof Types.TimestampType time) {
+            return time.shouldAdjustToUTC() ? "timestamp" : "timestamp without zone";
+        }
+        return type.isNestedType()
+                ? type.typeId().name().toLowerCase(Locale.ROOT)
+                : type.toString().replace(" ", "");
+    }
+
+    /** Returns the fields that a row has, in its order, with the ids of the table.  */
+    static Schema select(Schema table, TableColumns columns, boolean withDerived) {
         List<Types.NestedField> fields = new ArrayList<>();
         for (Types.NestedField expected : of(columns).columns()) {
             Types.NestedField field = table.asStruct().field(expected.name());
             if (field == null
                     || field.type().typeId() != expected.type().typeId()
                     || (field.type().isPrimitiveType() && !field.type().equals(expected.type()))) {
-                throw new TableException("Another program has changed the column " + expected.name() + ". Undo the"
-                        + " change, or drop the table to copy the topic again.");
+                throw changed(expected.name());
             }
             fields.add(field);
         }
+        if (withDerived) {
+            fields.addAll(derived(table, columns));
+        }
         return new Schema(fields);
+    }
+
+    static TableException changed(String column) {
+        return new TableException("Another program has changed the column " + column + ". Undo the change, or drop the"
+                + " table to copy the topic again.");
     }
 
     static Type typeOf(TableColumn column) {

@@ -1,12 +1,17 @@
 package io.tidemark.lake;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.iceberg.DataFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Adds up the {@link LakeReport} of one run. */
 final class Tally {
-    private final List<String> failedTables = new ArrayList<>();
+    private static final Logger LOG = LoggerFactory.getLogger(Tally.class);
+
+    private final Set<String> failedTables = new TreeSet<>();
     private long rows;
     private long bytes;
     private long rowsWithError;
@@ -19,17 +24,17 @@ final class Tally {
         missedOffsets += copied.missedOffsets();
     }
 
-    void failed(String table) {
+    /** Also logs the failure. */
+    void failed(String table, Throwable failure) {
+        if (failure instanceof TableException) {
+            LOG.atError().addKeyValue("table", table).log("cannot update a table: {}", failure.getMessage());
+        } else {
+            LOG.atError().addKeyValue("table", table).setCause(failure).log("cannot update a table");
+        }
         failedTables.add(table);
     }
 
     LakeReport report(boolean hasMore) {
-        return new LakeReport(
-                rows,
-                bytes,
-                rowsWithError,
-                missedOffsets,
-                failedTables.stream().sorted().toList(),
-                hasMore);
+        return new LakeReport(rows, bytes, rowsWithError, missedOffsets, List.copyOf(failedTables), hasMore);
     }
 }

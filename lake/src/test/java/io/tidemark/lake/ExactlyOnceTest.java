@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.lake.Steps.Step;
 import io.tidemark.store.SilencedLogger;
+import io.tidemark.subject.SchemaType;
+import io.tidemark.topic.TableProgress;
+import io.tidemark.topic.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +43,11 @@ class ExactlyOnceTest {
 
     private static final boolean THOROUGH = Boolean.getBoolean("tidemark.thorough");
 
+    private static final String EXPIRED = "expired";
+
+    /** With more records, a run reads the partitions in another order, and so has other steps. */
+    private static final int RECORDS_WITH_SCHEMAS = 7;
+
     /** The tests share these, because they take long to build. Rivals only add records to their logs. */
     private static final Map<Scenario, Start> STARTS = new EnumMap<>(Scenario.class);
 
@@ -55,7 +63,11 @@ class ExactlyOnceTest {
         /** The run creates the table. */
         FIRST_RUN,
         /** The run adds a column, appends, expires snapshots, merges and sweeps. */
-        UPKEEP
+        UPKEEP,
+        /** The run registers a lost table, and copies a batch in which the schema changes. */
+        SCHEMAS,
+        /** The run drops a file of expired rows, rewrites another, and appends. */
+        EXPIRY
     }
 
     /**
@@ -64,7 +76,7 @@ class ExactlyOnceTest {
      * @param saved a copy of the tables
      * @param steps the steps of the run without a fault
      */
-    private record Start(LakeFixture lake, Path saved, List<String> rows, List<Step> steps) {}
+    private record Start(LakeFixture lake, Path saved, TableProgress reported, List<String> rows, List<Step> steps) {}
 
     @ParameterizedTest
     @EnumSource
@@ -165,6 +177,7 @@ class ExactlyOnceTest {
             String where = "step " + number + ": " + steps.get(number).name();
             lake = start.lake();
             restore(start.saved());
+            lake.log.tables().report(lake.log.tables().list().get(0), start.reported());
             Steps faulty = faults.apply(number);
             try {
                 failedRuns +=
@@ -180,6 +193,7 @@ class ExactlyOnceTest {
                 assertThat(lake.copied())
                         .as(where)
                         .doesNotHaveDuplicates()
+                        .filteredOn(row -> !row.endsWith(EXPIRED))
                         .isSubsetOf(lake.expected)
                         .containsAll(start.rows());
             }
@@ -199,7 +213,8 @@ class ExactlyOnceTest {
     /** Starts anew before the rivals' records make the run's file too large to be merged with the others. */
     private Start startOf(Scenario scenario) throws IOException {
         if (!STARTS.containsKey(scenario)
-                || STARTS.get(scenario).lake().expected.size() > 100) {
+                || STARTS.get(scenario).lake().expected.size()
+                        > (scenario == Scenario.SCHEMAS ? RECORDS_WITH_SCHEMAS : 100)) {
             STARTS.put(scenario, prepare(scenario));
         }
         return STARTS.get(scenario);
@@ -223,6 +238,10 @@ class ExactlyOnceTest {
             rowsBefore = lake.copied();
             lake.ageFiles();
             lake.declare("id long, city string");
+        } else if (scenario == Scenario.SCHEMAS) {
+            rowsBefore = prepareSchemas();
+        } else if (scenario == Scenario.EXPIRY) {
+            rowsBefore = prepareExpiry();
         }
         lake.append(0, "{\"id\":100}", "{\"id\":101}");
         lake.begin(1, "aborted").accept(false);
@@ -231,14 +250,44 @@ class ExactlyOnceTest {
         assertThat(lake.log.tables().jobs()).hasSize(1);
         Path saved = Path.of(lake.root + "-saved");
         LakeFixture.copy(lake.root, saved);
-        return new Start(lake, saved, rowsBefore, stepsWithoutFault(scenario));
+        return new Start(lake, saved, lake.progress(ORDERS), rowsBefore, stepsWithoutFault(scenario));
+    }
+
+    private List<String> prepareSchemas() throws IOException {
+        lake.append(0, "{}");
+        lake.run();
+        List<String> rows = lake.copied();
+        Files.delete(lake.root.resolve("orders/current"));
+        lake.set(TopicConfig.TABLE_SCHEMA, "true");
+        String value = lake.register(SchemaType.JSON, "{\"properties\":{\"a\":{}}}")
+                .apply("{\"a\":1}")
+                .utf8();
+        lake.append(0, "{}", value, value);
+        return rows;
+    }
+
+    private List<String> prepareExpiry() {
+        lake.append(ORDERS, 0, List.of(LakeFixture.record(0, EXPIRED)));
+        lake.run();
+        lake.append(ORDERS, 0, List.of(LakeFixture.record(0, EXPIRED)));
+        lake.append(0, "{}");
+        lake.run();
+        lake.set(TopicConfig.TABLE_RETENTION_MS, Long.toString(lake.clock.millis() / 2));
+        return List.copyOf(lake.expected);
     }
 
     private List<Step> stepsWithoutFault(Scenario scenario) {
         Steps steps = new Steps();
         lake.process(steps).run(() -> true);
         List<String> names = steps.seen.stream().map(Step::name).toList();
-        assertThat(names).filteredOn("commit"::equals).hasSize(scenario == Scenario.UPKEEP ? 3 : 2);
+        assertThat(names)
+                .filteredOn("commit"::equals)
+                .hasSize(
+                        switch (scenario) {
+                            case FIRST_RUN -> 2;
+                            case UPKEEP, EXPIRY -> 3;
+                            case SCHEMAS -> 4;
+                        });
         if (scenario == Scenario.UPKEEP) {
             assertThat(names).containsSubsequence("delete manifest list", "read data", "commit", "list", "delete data");
         }

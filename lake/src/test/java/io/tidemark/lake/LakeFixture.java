@@ -13,9 +13,13 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.schemas.record.RecordEncoder;
+import io.tidemark.schemas.registry.SchemaDefinition;
+import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.simulation.ManualClock;
+import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
-import io.tidemark.table.TableJob;
+import io.tidemark.subject.SchemaType;
 import io.tidemark.topic.TableProgress;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
@@ -36,10 +40,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileMetadata;
 import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.data.parquet.GenericParquetReaders;
@@ -59,6 +66,7 @@ final class LakeFixture {
     final List<String> expected = new ArrayList<>();
 
     private int transactions;
+    private int subjects;
 
     LakeFixture(Path root) {
         this.root = root;
@@ -70,9 +78,11 @@ final class LakeFixture {
     }
 
     void declare(String columns) {
-        value(log.topics()
-                .alterConfigs(
-                        new TopicName(ORDERS), List.of(TopicConfigChange.set(TopicConfig.TABLE_COLUMNS, columns))));
+        set(TopicConfig.TABLE_COLUMNS, columns);
+    }
+
+    void set(String config, String value) {
+        value(log.topics().alterConfigs(new TopicName(ORDERS), List.of(TopicConfigChange.set(config, value))));
     }
 
     static NewRecord record(long timestampMs, String value) {
@@ -98,6 +108,22 @@ final class LakeFixture {
 
     void append(int partition, String... values) {
         expect(partition, append(ORDERS, partition, records(values)), values);
+    }
+
+    /** Runs the log's maintenance after some time. */
+    void maintainAfter(Duration time) {
+        world.passes(time);
+        assertThat(world.runDue(StoreInterceptor.NONE).failed()).isEmpty();
+    }
+
+    /** Registers a schema, and returns what encodes JSON with it. */
+    Function<String, Bytes> register(SchemaType type, String schema) {
+        SchemaRegistry registry = new SchemaRegistry(log.registryStore());
+        int id = registry.registrar()
+                .register("subject-" + subjects++, new SchemaDefinition(type, schema, List.of()))
+                .id();
+        RecordEncoder encoder = new RecordEncoder(registry.lookup().byId(id).orElseThrow(), registry.lookup());
+        return json -> encoder.encode(Bytes.utf8(json));
     }
 
     private void expect(int partition, long baseOffset, String... values) {
@@ -146,8 +172,7 @@ final class LakeFixture {
     }
 
     TableProgress progress(String table) {
-        return log.tables().jobs().stream()
-                .map(TableJob::table)
+        return log.tables().list().stream()
                 .filter(stored -> stored.name().equals(table))
                 .findFirst()
                 .orElseThrow()
@@ -164,6 +189,18 @@ final class LakeFixture {
 
     Table table() {
         return new BaseTable(catalog().open(ORDERS), ORDERS, report -> {});
+    }
+
+    /** Commits what a DELETE in Athena leaves. */
+    void addDeleteFile(Path deletes) {
+        table().newRowDelta()
+                .addDeletes(FileMetadata.deleteFileBuilder(PartitionSpec.unpartitioned())
+                        .ofPositionDeletes()
+                        .withPath(deletes.toString())
+                        .withFileSizeInBytes(8)
+                        .withRecordCount(1)
+                        .build())
+                .commit();
     }
 
     List<DataFile> liveFiles() {

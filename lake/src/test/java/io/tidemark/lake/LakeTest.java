@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -88,6 +89,11 @@ class LakeTest {
             return IntStream.range(0, row.size())
                     .mapToObj(i -> shown(row.get(i)))
                     .collect(joining("|"));
+        }
+        if (value instanceof Map<?, ?> map) {
+            return map.entrySet().stream()
+                    .map(entry -> entry.getKey() + "=" + shown(entry.getValue()))
+                    .collect(joining(", ", "{", "}"));
         }
         if (value instanceof List<?> list) {
             return list.stream().map(LakeTest::shown).toList().toString();
@@ -322,7 +328,6 @@ class LakeTest {
 
     @ParameterizedTest
     @CsvSource({
-        "tidemark.next, 5, 'up to offset 4, but the partition''s end offset is 2'",
         "tidemark.next, x, tidemark.next is missing or invalid",
         "tidemark.topic-id, other, a topic with another id",
         "tidemark.columns, id string, has the column 'id string'"
@@ -337,6 +342,18 @@ class LakeTest {
         assertThat(lake.run().failedTables()).containsExactly(ORDERS);
         assertThat(lake.progress(ORDERS).error().orElseThrow()).contains(error);
         assertThat(lake.rows()).hasSize(1);
+    }
+
+    @Test
+    void tableThatIsAheadOfItsTopicStopsWithAnError() {
+        lake.create(ORDERS, 1, "");
+        lake.append(0, "a", "b");
+        lake.run();
+        lake.table().newAppend().set(CopyPosition.NEXT, "5").commit();
+
+        assertThat(lake.run().failedTables()).containsExactly(ORDERS);
+        assertThat(lake.progress(ORDERS).error().orElseThrow())
+                .contains("up to offset 4, but the partition's end offset is 2");
     }
 
     @Test

@@ -101,10 +101,7 @@ class RowConverterTest {
             boolean;      1
             boolean;      "yes"
             string;       "\\ud83d"
-            timestamp;    "2026-01-01T00:00:00"
-            timestamp;    "2026-01-01"
             timestamp;    "2026-02-30T00:00:00Z"
-            timestamp;    "2026-01-01T00:00:00.0000001Z"
             timestamp;    "2026-01-01T00:00:00+19:00"
             timestamp;    "2026-01-01T24:00:00Z"
             timestamp;    "0000-12-31T00:00:00Z"
@@ -115,6 +112,13 @@ class RowConverterTest {
     void fieldThatDoesNotFitIsNullWithANoteAndTheOthersAreFilled(String type, String field) {
         assertThat(convert("a " + type + ", b long", "{\"a\":" + field + ",\"b\":1}"))
                 .isEqualTo("a: not a " + type + "|null|1");
+    }
+
+    @Test
+    void timeThatIsNotOneMomentGetsANoteWithTheCause() {
+        assertThat(convert("a timestamp, b timestamp(Europe/Berlin) /a", "{\"a\":\"2025-10-26 02:30\"}"))
+                .isEqualTo("a: not a timestamp without a zone, so declare one as in timestamp(UTC);"
+                        + " b: not a timestamp(Europe/Berlin), because the clocks changed at that time|null|null");
     }
 
     @Test

@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.apache.iceberg.FileMetadata;
-import org.apache.iceberg.PartitionSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,15 +124,7 @@ class UpkeepTest {
     void tableWithDeleteFilesIsNotMergedAndKeepsThem() throws IOException {
         commit(1, 10);
         Path deletes = Files.writeString(lake.root.resolve("orders/data/deletes.parquet"), "not read");
-        lake.table()
-                .newRowDelta()
-                .addDeletes(FileMetadata.deleteFileBuilder(PartitionSpec.unpartitioned())
-                        .ofPositionDeletes()
-                        .withPath(deletes.toString())
-                        .withFileSizeInBytes(8)
-                        .withRecordCount(1)
-                        .build())
-                .commit();
+        lake.addDeleteFile(deletes);
         lake.ageFiles();
 
         commit(10, 10);

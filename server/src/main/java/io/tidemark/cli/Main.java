@@ -5,7 +5,6 @@ import io.tidemark.cli.access.UsersCommand;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
-import io.tidemark.cli.input.TypedTimes;
 import io.tidemark.cli.load.LoadCommand;
 import io.tidemark.cli.manage.CostCommand;
 import io.tidemark.cli.manage.GroupsCommand;
@@ -19,6 +18,7 @@ import io.tidemark.cli.records.WriteCommand;
 import io.tidemark.cli.schemas.SchemasCommand;
 import io.tidemark.server.LastingLog;
 import io.tidemark.server.StartupException;
+import io.tidemark.topic.ZoneNames;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
@@ -152,7 +152,7 @@ public final class Main {
         layOutHelp(parser);
         // The word after an option is its value, whatever it looks like. Of a repeated option, the last value counts.
         return parser.registerConverter(
-                        ZoneId.class, converter(TypedTimes::zone, "a zone such as UTC, Europe/Berlin or +02:00"))
+                        ZoneId.class, converter(ZoneNames::find, "a zone such as UTC, Europe/Berlin or +02:00"))
                 .registerConverter(
                         Charset.class, converter(Charset::forName, "an encoding such as windows-1252 or UTF-16LE"))
                 .setExpandAtFiles(false)

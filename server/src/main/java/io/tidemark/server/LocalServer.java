@@ -144,8 +144,8 @@ public final class LocalServer implements AutoCloseable {
         HandlerDependencies service =
                 new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());
         RecordSchemas.connect(tidemark, service.schemas(), system.clock());
-        LocalTables maintain =
-                new LocalTables(new MaintenanceJob(service), tidemark, options.location(), system.clock());
+        LocalTables maintain = new LocalTables(
+                new MaintenanceJob(service), tidemark, service.schemas().lookup(), options.location(), system.clock());
         Job wake = new DeliveryTriggerJob(service);
         ServerHeap heap = options.heap(security.isPresent());
         HttpRequestDispatcher dispatcher = new HttpRequestDispatcher(service, List.of(maintain, wake), heap, system);

@@ -5,9 +5,11 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.Tidemark;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.lake.DirectoryCatalog;
 import io.tidemark.lake.Lake;
 import io.tidemark.lake.LakeReport;
+import io.tidemark.schemas.registry.SchemaLookup;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +32,7 @@ final class LocalTables implements Job, AutoCloseable {
 
     private final Job maintenance;
     private final Tidemark tidemark;
+    private final SchemaLookup schemas;
     private final StorageBackend location;
     private final Clock clock;
     private final Counter rows = counter("rows", "Rows that were committed to tables");
@@ -37,23 +40,26 @@ final class LocalTables implements Job, AutoCloseable {
     private final Counter missed = counter("missed_offsets", "Offsets that were deleted before they were copied");
     private final Counter failures = counter("failures", "Times that a run could not update a table");
     private final Counter unfinished = counter("unfinished_runs", "Runs that left work for the next one");
+    private final Counter holds =
+            counter("holds", "Times that retention or compaction of a partition waited for a table");
     private final Lock running = new ReentrantLock();
     private Optional<Opened> opened = Optional.empty();
     private volatile boolean isClosed;
 
     /** The only code here that names types which need Iceberg. */
     private record Opened(DirectoryCatalog catalog, Lake lake) {
-        static Opened in(StorageBackend location, Tidemark tidemark, Clock clock) {
+        static Opened in(StorageBackend location, Tidemark tidemark, SchemaLookup schemas, Clock clock) {
             DirectoryCatalog catalog = location instanceof StorageBackend.Directory directory
                     ? new DirectoryCatalog(directory.path().resolve("tables"))
                     : DirectoryCatalog.temporary();
-            return new Opened(catalog, new Lake(tidemark, catalog, clock));
+            return new Opened(catalog, new Lake(tidemark, schemas, catalog, clock));
         }
     }
 
-    LocalTables(Job maintenance, Tidemark tidemark, StorageBackend location, Clock clock) {
+    LocalTables(Job maintenance, Tidemark tidemark, SchemaLookup schemas, StorageBackend location, Clock clock) {
         this.maintenance = maintenance;
         this.tidemark = tidemark;
+        this.schemas = schemas;
         this.location = location;
         this.clock = clock;
     }
@@ -71,6 +77,7 @@ final class LocalTables implements Job, AutoCloseable {
         registry.register(missed);
         registry.register(failures);
         registry.register(unfinished);
+        registry.register(holds);
     }
 
     @Override
@@ -91,7 +98,11 @@ final class LocalTables implements Job, AutoCloseable {
                 running.unlock();
             }
         }
-        return maintenance.run(event, invocation);
+        try {
+            return maintenance.run(event, invocation);
+        } finally {
+            holds.inc(invocation.count(InvocationMetric.TABLE_HOLDS));
+        }
     }
 
     private void update(Duration time) {
@@ -99,8 +110,7 @@ final class LocalTables implements Job, AutoCloseable {
             return;
         }
         if (opened.isEmpty()) {
-            opened = Optional.of(Opened.in(location, tidemark, clock));
-            opened.orElseThrow().lake().adoptMovedTables();
+            opened = Optional.of(Opened.in(location, tidemark, schemas, clock));
         }
         Instant end = clock.instant().plus(time);
         LakeReport report = opened.orElseThrow()

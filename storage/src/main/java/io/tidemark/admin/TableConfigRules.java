@@ -7,11 +7,13 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableColumn;
+import io.tidemark.topic.TableColumns;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
+import java.util.Map;
 import java.util.Optional;
 
-/** The rules for the two table configs that depend on the store or on earlier values. Thread-safe. */
+/** The rules for the table configs that depend on the store or on earlier values. Thread-safe. */
 final class TableConfigRules {
     private final ItemStore items;
 
@@ -28,10 +30,11 @@ final class TableConfigRules {
     /** Returns {@code wanted}, or INVALID_CONFIG. Reads the store only if a table config changes. */
     ResultOrError<TopicConfig> checkChange(Topic topic, TopicConfig wanted) {
         TopicConfig current = topic.config();
-        Optional<TableColumn> lost = wanted.tableColumns().firstNotKept(current.tableColumns());
-        if (lost.isPresent() && hasTable(topic)) {
-            return invalid("The table's column '" + lost.get() + "' cannot be changed, moved or removed. Add new"
-                    + " columns at the end of " + TopicConfig.TABLE_COLUMNS + ", or drop the table first.");
+        if (!wanted.tableColumns().equals(current.tableColumns())) {
+            Optional<String> refusal = refusalOf(topic, wanted.tableColumns());
+            if (refusal.isPresent()) {
+                return invalid(refusal.get());
+            }
         }
         if (wanted.isTableEnabled() && !current.isTableEnabled()) {
             // An earlier topic with the same name is no reason to refuse: tests and tools recreate their topics.
@@ -45,10 +48,30 @@ final class TableConfigRules {
         return ResultOrError.of(wanted);
     }
 
-    /** If the table is enabled, a run may be creating it right now. */
-    private boolean hasTable(Topic topic) {
-        return topic.config().isTableEnabled()
-                || liveTable(topic).filter(table -> table.belongsTo(topic)).isPresent();
+    private Optional<String> refusalOf(Topic topic, TableColumns wanted) {
+        Optional<StoredTable> table = liveTable(topic).filter(found -> found.belongsTo(topic));
+        Map<String, String> derived =
+                table.map(found -> found.progress().derivedColumns()).orElse(Map.of());
+        // If the table is enabled, a run may be creating it right now.
+        boolean hasTable = table.isPresent() || topic.config().isTableEnabled();
+        // A run can derive a column while a user declares it. The user must be able to take that declaration back.
+        Optional<TableColumn> lost = wanted.firstNotKept(topic.config().tableColumns())
+                .filter(column -> hasTable && !clashes(column, derived));
+        if (lost.isPresent()) {
+            return Optional.of("The table's column '" + lost.get() + "' cannot be changed, moved or removed. Add new"
+                    + " columns at the end of " + TopicConfig.TABLE_COLUMNS + ", or drop the table first.");
+        }
+        return wanted.list().stream()
+                .filter(column -> clashes(column, derived))
+                .findFirst()
+                .map(column ->
+                        "The table already has a column " + column.name() + " of the type " + derived.get(column.name())
+                                + ". Declare yours with another name and a path, or drop the table first.");
+    }
+
+    private static boolean clashes(TableColumn column, Map<String, String> derived) {
+        String type = column.withoutZone().typeName();
+        return !derived.getOrDefault(column.name(), type).equals(type);
     }
 
     private Optional<StoredTable> liveTable(Topic topic) {

@@ -22,6 +22,9 @@ public sealed interface CompactionOutcome {
      */
     record Completed(PartitionHead head, boolean more) implements CompactionOutcome {}
 
+    /** The topic's table has not copied the next segments yet. */
+    record Held() implements CompactionOutcome {}
+
     /** Compaction stopped at the time limit. The next maintenance run resumes it. */
     record TimeLimitReached() implements CompactionOutcome {}
 

@@ -13,6 +13,7 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.table.TableHold;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,13 +60,28 @@ public final class LogCompactor {
             return new CompactionOutcome.NotDue(Optional.empty());
         }
         try {
-            return runIfDue(task);
+            return new TableHold(items, task.topic(), task.partition(), task.now())
+                    .compactionEnd(task.head())
+                    .map(end -> runUpToHold(task, end))
+                    .orElseGet(() -> runIfDue(task, task.compactableTo()));
         } catch (StalePartitionHeadException e) {
             return overtakenOrDamaged(task, e);
         }
     }
 
-    private CompactionOutcome runIfDue(CompactionInput task) {
+    /** Never reports that all is done, so that the partition stays in the queue until the hold ends. */
+    private CompactionOutcome runUpToHold(CompactionInput task, long endOffset) {
+        if (endOffset <= task.dirtyFrom()) {
+            return new CompactionOutcome.Held();
+        }
+        CompactionOutcome outcome = runIfDue(task, endOffset);
+        if (outcome instanceof CompactionOutcome.Completed completed) {
+            return new CompactionOutcome.Completed(completed.head(), true);
+        }
+        return outcome instanceof CompactionOutcome.NotDue ? new CompactionOutcome.Held() : outcome;
+    }
+
+    private CompactionOutcome runIfDue(CompactionInput task, long endOffset) {
         PartitionHead.Offsets offsets = task.head().offsets();
         List<SegmentStatistics> segments = new ArrayList<>();
         List<LogSegment> dirty = new ArrayList<>();
@@ -76,8 +92,7 @@ public final class LogCompactor {
                         dirty.add(segment);
                     }
                 });
-        UncompactedRange range =
-                UncompactedRange.of(segments, task.dirtyFrom(), task.compactableTo(), task.config(), task.now());
+        UncompactedRange range = UncompactedRange.of(segments, task.dirtyFrom(), endOffset, task.config(), task.now());
         boolean hasMaxLag = task.config().maxCompactionLag().toMillis() < Long.MAX_VALUE;
         Optional<Long> oldestMs = hasMaxLag ? oldestMs(task.partition(), dirty) : Optional.empty();
         if (!range.isDue(task.config(), oldestMs, task.now())) {

@@ -17,7 +17,9 @@ import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Stores a {@link StoredTable}. The item has the partition key {@code L}, and the table's name as sort key. */
 public final class TableItem {
@@ -31,6 +33,9 @@ public final class TableItem {
     private static final String COLUMNS = "columns";
     private static final String MISSED = "missed";
     private static final AttributePath ERROR = AttributePath.of("error");
+
+    /** A line for each column, with its name, a space and its type. Absent if there is no such column. */
+    private static final AttributePath DERIVED = AttributePath.of("derived");
 
     private TableItem() {}
 
@@ -71,6 +76,12 @@ public final class TableItem {
                 .set(MISSED, ItemValue.of(progress.missedOffsets()));
         progress.metadataLocation().ifPresent(location -> item.set(METADATA, ItemValue.of(location)));
         progress.error().ifPresent(error -> item.set(ERROR, ItemValue.of(error)));
+        if (!progress.derivedColumns().isEmpty()) {
+            String lines = progress.derivedColumns().entrySet().stream()
+                    .map(column -> column.getKey() + " " + column.getValue())
+                    .collect(joining("\n"));
+            item.set(DERIVED, ItemValue.of(lines));
+        }
         return item.build();
     }
 
@@ -91,10 +102,23 @@ public final class TableItem {
                             offsets(attributes.text(NEXT)),
                             columns.value(),
                             attributes.number(MISSED),
-                            attributes.optionalText(ERROR)));
+                            attributes.optionalText(ERROR),
+                            derivedColumns(attributes)));
         } catch (IllegalArgumentException e) {
             throw new UnreadableItemException(attributes.name() + ": " + e.getMessage());
         }
+    }
+
+    private static Map<String, String> derivedColumns(AttributeReader attributes) {
+        Map<String, String> columns = new HashMap<>();
+        attributes.optionalText(DERIVED).orElse("").lines().forEach(line -> {
+            String[] nameAndType = line.split(" ", 2);
+            if (nameAndType.length != 2) {
+                throw attributes.damaged(DERIVED.attribute(), "a list of columns");
+            }
+            columns.put(nameAndType[0], nameAndType[1]);
+        });
+        return columns;
     }
 
     private static List<Long> offsets(String text) {

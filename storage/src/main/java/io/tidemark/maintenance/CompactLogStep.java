@@ -27,6 +27,9 @@ final class CompactLogStep implements MaintenanceStep {
         if (outcome instanceof NotDue notDue) {
             return new MaintenanceStepResult.Idle(notDue.next());
         }
+        if (outcome instanceof CompactionOutcome.Held) {
+            return new MaintenanceStepResult.Held();
+        }
         if (outcome instanceof Overtaken overtaken) {
             return new MaintenanceStepResult.Skipped(overtaken.reason());
         }

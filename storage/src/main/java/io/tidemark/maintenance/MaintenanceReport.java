@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param failed maintenance steps that failed
  * @param swept result of the sweep; empty if it did not run
  * @param lags how far maintenance is behind schedule
+ * @param heldForTables number of the processed partitions in which retention or compaction waits for a table
  */
 public record MaintenanceReport(
         int partitionsVisited,
@@ -26,7 +27,8 @@ public record MaintenanceReport(
         List<Incident> failed,
         Optional<OrphanSweepResult> swept,
         Lags lags,
-        Duration elapsed) {
+        Duration elapsed,
+        int heldForTables) {
 
     /**
      * How far maintenance is behind schedule.
@@ -50,5 +52,18 @@ public record MaintenanceReport(
         done = Map.copyOf(done);
         skipped = List.copyOf(skipped);
         failed = List.copyOf(failed);
+    }
+
+    /** Creates the report of a run that has not waited for a table. */
+    public MaintenanceReport(
+            int partitionsVisited,
+            int leftDue,
+            Map<MaintenanceStepName, Integer> done,
+            List<Incident> skipped,
+            List<Incident> failed,
+            Optional<OrphanSweepResult> swept,
+            Lags lags,
+            Duration elapsed) {
+        this(partitionsVisited, leftDue, done, skipped, failed, swept, lags, elapsed, 0);
     }
 }

@@ -17,10 +17,15 @@ final class MaintenanceReportBuilder {
     private Optional<OrphanSweepResult> swept = Optional.empty();
     private Optional<Instant> oldestUnmerged = Optional.empty();
     private final Set<PartitionId> visited = new HashSet<>();
+    private final Set<PartitionId> heldForTables = new HashSet<>();
     private int leftDue;
 
     synchronized void visited(PartitionId partition) {
         visited.add(partition);
+    }
+
+    synchronized void heldForTable(PartitionId partition) {
+        heldForTables.add(partition);
     }
 
     synchronized void leftDue() {
@@ -68,6 +73,7 @@ final class MaintenanceReportBuilder {
                 failures.failedSteps(),
                 swept,
                 new MaintenanceReport.Lags(sinceLastRun, mergeLag),
-                time.elapsed());
+                time.elapsed(),
+                heldForTables.size());
     }
 }

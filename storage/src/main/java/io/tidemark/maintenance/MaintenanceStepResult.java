@@ -33,6 +33,9 @@ sealed interface MaintenanceStepResult {
      */
     record Skipped(String reason) implements MaintenanceStepResult {}
 
+    /** The step waits until the topic's table has copied more records. */
+    record Held() implements MaintenanceStepResult {}
+
     /** The step has thrown an exception for this partition. The next run tries again. */
     record Failed(RuntimeException cause) implements MaintenanceStepResult {}
 

@@ -61,6 +61,11 @@ final class PartitionVisit {
             job = job.with(done.head());
             return done.more();
         }
+        if (result instanceof MaintenanceStepResult.Held) {
+            report.heldForTable(queued.id());
+            // A table cannot write to the queue. So the partition gets the earliest entry after this run.
+            return accept(step, MaintenanceStepResult.idleUntil(job.now().plusMillis(1)));
+        }
         if (result instanceof MaintenanceStepResult.Idle idle) {
             idle.unmergedSince().ifPresent(report::unmergedSince);
             next = Stream.of(next, idle.next()).flatMap(Optional::stream).min(Instant::compareTo);

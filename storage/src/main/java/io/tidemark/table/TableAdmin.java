@@ -3,6 +3,7 @@ package io.tidemark.table;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.log.ReadableRange;
 import io.tidemark.log.ReadableRangeReader;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.table.TableStatus.State;
 import io.tidemark.topic.StoredTable;
@@ -13,13 +14,17 @@ import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Describes and drops tables for users. Thread-safe. Only for Tidemark's own modules; it may change in any release.
@@ -31,11 +36,25 @@ public final class TableAdmin {
     private final TableRegistry registry;
     private final TopicAdmin topics;
     private final ReadableRangeReader ranges;
+    private final Executor executor;
+
+    /** The part of a {@link TableStatus} that compares the table with the log. */
+    private record Backlog(Optional<Long> lag, List<Long> nextOffsets, List<Long> endOffsets, int heldPartitions) {
+        static Backlog unknown(int heldPartitions) {
+            return new Backlog(Optional.empty(), List.of(), List.of(), heldPartitions);
+        }
+    }
 
     public TableAdmin(TableRegistry registry, TopicAdmin topics, ReadableRangeReader ranges) {
+        this(registry, topics, ranges, Runnable::run);
+    }
+
+    /** @param executor reads several partitions at once */
+    public TableAdmin(TableRegistry registry, TopicAdmin topics, ReadableRangeReader ranges, Executor executor) {
         this.registry = registry;
         this.topics = topics;
         this.ranges = ranges;
+        this.executor = executor;
     }
 
     /** Returns the table of this topic, also if the topic is deleted, or if no run has created the table yet. */
@@ -104,7 +123,9 @@ public final class TableAdmin {
         if (inTheWay.isPresent()) {
             TableProgress shown = table.map(StoredTable::progress).orElse(TableProgress.NONE);
             String reason = TableRegistry.whyBlocked(inTheWay.get(), enabled.orElseThrow());
-            return Optional.of(withoutTopic(name, State.BLOCKED, shown.withError(reason)));
+            int held = backlog(enabled.orElseThrow(), TableProgress.NONE).heldPartitions();
+            return Optional.of(
+                    status(name, State.BLOCKED, shown.withError(reason), Backlog.unknown(held), shown.columns()));
         }
         if (table.isEmpty()) {
             return enabled.map(each -> withTopic(each, TableProgress.NONE));
@@ -124,33 +145,56 @@ public final class TableAdmin {
                 topic.name(),
                 state,
                 progress,
-                lag(topic, progress),
+                backlog(topic, progress),
                 topic.config().tableColumns());
     }
 
     private static TableStatus withoutTopic(TopicName name, State state, TableProgress progress) {
-        return status(name, state, progress, Optional.empty(), progress.columns());
+        return status(name, state, progress, Backlog.unknown(0), progress.columns());
     }
 
     private static TableStatus status(
-            TopicName name, State state, TableProgress progress, Optional<Long> lag, TableColumns columns) {
+            TopicName name, State state, TableProgress progress, Backlog backlog, TableColumns columns) {
         return new TableStatus(
-                name, state, progress.metadataLocation(), lag, columns, progress.missedOffsets(), progress.error());
+                name,
+                state,
+                progress.metadataLocation(),
+                backlog.lag(),
+                columns,
+                progress.missedOffsets(),
+                progress.error(),
+                progress.derivedColumns(),
+                backlog.nextOffsets(),
+                backlog.endOffsets(),
+                backlog.heldPartitions());
     }
 
-    private Optional<Long> lag(Topic topic, TableProgress progress) {
+    private Backlog backlog(Topic topic, TableProgress progress) {
         Map<TopicPartition, Long> next = new HashMap<>();
         for (int partition = 0; partition < topic.partitionCount(); partition++) {
             next.put(new TopicPartition(topic.name(), partition), progress.nextOffset(partition));
         }
+        Map<TopicPartition, ResultOrError<ReadableRange>> read = ranges.read(next);
+        List<Long> nextOffsets = new ArrayList<>();
+        List<Long> endOffsets = new ArrayList<>();
         long lag = 0;
-        for (Map.Entry<TopicPartition, ResultOrError<ReadableRange>> read :
-                ranges.read(next).entrySet()) {
-            if (!(read.getValue() instanceof ResultOrError.Success<ReadableRange> range)) {
-                return Optional.empty();
+        for (int partition = 0; partition < topic.partitionCount(); partition++) {
+            if (!(read.get(new TopicPartition(topic.name(), partition))
+                    instanceof ResultOrError.Success<ReadableRange> found)) {
+                return Backlog.unknown(0);
             }
-            lag += range.value().lagOf(progress.nextOffset(read.getKey().partition()));
+            ReadableRange range = found.value();
+            nextOffsets.add(
+                    Math.max(progress.nextOffset(partition), range.offsets().logStartOffset()));
+            endOffsets.add(range.endOfRecords());
+            lag += range.lagOf(progress.nextOffset(partition));
         }
-        return Optional.of(lag);
+        List<Integer> behind = IntStream.range(0, topic.partitionCount())
+                .filter(partition -> nextOffsets.get(partition) < endOffsets.get(partition))
+                .boxed()
+                .toList();
+        List<Boolean> holds =
+                ParallelTaskRunner.map(executor, behind, partition -> registry.holds(topic, partition, progress));
+        return new Backlog(Optional.of(lag), nextOffsets, endOffsets, Collections.frequency(holds, true));
     }
 }

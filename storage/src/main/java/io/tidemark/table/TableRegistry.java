@@ -89,7 +89,7 @@ public final class TableRegistry {
     }
 
     /** Returns the table that has the table name of this topic. It may belong to another topic. */
-    Optional<StoredTable> find(TopicName topic) {
+    public Optional<StoredTable> find(TopicName topic) {
         ItemKey key = TableItem.key(topic);
         return items.get(key).map(item -> TableItem.decode(key, item));
     }
@@ -101,6 +101,12 @@ public final class TableRegistry {
                 .forEachRemaining(
                         entry -> decode(entry.key(), entry.item()).ifPresent(table -> tables.put(table.name(), table)));
         return tables;
+    }
+
+    /** Returns whether retention or compaction waits for a table with this progress in a partition. */
+    boolean holds(Topic topic, int partition, TableProgress progress) {
+        return new TableHold(items, topic, topic.partition(partition), clock.instant(), Optional.of(progress))
+                .isHolding();
     }
 
     void requestDrop(StoredTable table) {
@@ -127,7 +133,7 @@ public final class TableRegistry {
     }
 
     /** One damaged item must not stop the other tables. */
-    private static Optional<StoredTable> decode(ItemKey key, Item item) {
+    static Optional<StoredTable> decode(ItemKey key, Item item) {
         try {
             return Optional.of(TableItem.decode(key, item));
         } catch (UnreadableItemException e) {

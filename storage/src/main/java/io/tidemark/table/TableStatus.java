@@ -3,6 +3,8 @@ package io.tidemark.table;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableColumns;
 import io.tidemark.topic.TopicName;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -13,6 +15,10 @@ import java.util.Optional;
  *     a partition cannot be read.
  * @param columns the declared columns. The next run adds those that the table does not have yet.
  * @param missedOffsets how many offsets were deleted from the log before they were copied
+ * @param derivedColumns the type of each column that is neither fixed nor declared, by name
+ * @param nextOffsets the next offset to copy in each partition. Empty if there is no {@code lag}.
+ * @param endOffsets the offset after the last record of each partition. Empty if there is no {@code lag}.
+ * @param heldPartitions in how many partitions retention or compaction waits for the table
  */
 public record TableStatus(
         TopicName topic,
@@ -21,7 +27,23 @@ public record TableStatus(
         Optional<Long> lag,
         TableColumns columns,
         long missedOffsets,
-        Optional<String> error) {
+        Optional<String> error,
+        Map<String, String> derivedColumns,
+        List<Long> nextOffsets,
+        List<Long> endOffsets,
+        int heldPartitions) {
+
+    /** Creates a status without derived columns, offsets and holds. */
+    public TableStatus(
+            TopicName topic,
+            State state,
+            Optional<String> metadataLocation,
+            Optional<Long> lag,
+            TableColumns columns,
+            long missedOffsets,
+            Optional<String> error) {
+        this(topic, state, metadataLocation, lag, columns, missedOffsets, error, Map.of(), List.of(), List.of(), 0);
+    }
 
     /** Whether runs copy records into the table. */
     public enum State {

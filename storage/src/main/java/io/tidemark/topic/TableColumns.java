@@ -23,11 +23,16 @@ public record TableColumns(List<TableColumn> list) {
         return TableColumnsParser.parse(declaration);
     }
 
-    /** Returns the first of the {@code earlier} columns that is missing here, or has changed or moved. */
+    /**
+     * Returns the first of the {@code earlier} columns that is missing here, or has changed or moved. Getting a zone is
+     * no change, because each time that fitted before keeps its meaning.
+     */
     public Optional<TableColumn> firstNotKept(TableColumns earlier) {
         for (int i = 0; i < earlier.list.size(); i++) {
-            if (i >= list.size() || !list.get(i).equals(earlier.list.get(i))) {
-                return Optional.of(earlier.list.get(i));
+            TableColumn old = earlier.list.get(i);
+            if (i >= list.size()
+                    || !(old.equals(list.get(i)) || old.equals(list.get(i).withoutZone()))) {
+                return Optional.of(old);
             }
         }
         return Optional.empty();

@@ -2,6 +2,7 @@ package io.tidemark.topic;
 
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +63,7 @@ final class TableColumnsParser {
             char c = declaration.charAt(i);
             if (c == '"') {
                 inQuotes = !inQuotes;
-            } else if (c == '/') {
+            } else if (c == '/' && !inParentheses) {
                 inPath = true;
             } else if ((c == '(' || c == ')') && !inPath) {
                 inParentheses = c == '(';
@@ -102,10 +103,13 @@ final class TableColumnsParser {
         if (type.equals(Optional.of(TableColumn.Type.DECIMAL))) {
             return decimal(name, size.orElse(""), pointer);
         }
+        if (type.equals(Optional.of(TableColumn.Type.TIMESTAMP)) && size.isPresent()) {
+            return timestamp(name, size.get().strip(), pointer);
+        }
         if (type.isEmpty() || size.isPresent()) {
             String given = word + size.map(text -> "(" + text + ")").orElse("");
             return invalid("The column " + name + " has the unknown type '" + TopicConfig.shown(given)
-                    + "'. Use string, long, double, decimal(P,S), boolean or timestamp.");
+                    + "'. Use string, long, double, decimal(P,S), boolean, timestamp or timestamp(ZONE).");
         }
         return ResultOrError.of(new TableColumn(name, type.get(), 0, 0, pointer));
     }
@@ -121,6 +125,16 @@ final class TableColumnsParser {
         }
         return invalid("The column " + name + " needs a type such as decimal(18,2): 1 to " + MAX_PRECISION
                 + " digits, and how many of them follow the decimal point.");
+    }
+
+    private static ResultOrError<TableColumn> timestamp(String name, String zone, String pointer) {
+        try {
+            return ResultOrError.of(new TableColumn(
+                    name, TableColumn.Type.TIMESTAMP, 0, 0, pointer, Optional.of(ZoneNames.find(zone))));
+        } catch (DateTimeException e) {
+            return invalid("The column " + name + " has the unknown zone '" + TopicConfig.shown(zone)
+                    + "'. Write it like timestamp(UTC), timestamp(Europe/Berlin) or timestamp(+02:00).");
+        }
     }
 
     private static ResultOrError<String> pointer(String name, Optional<String> given) {

@@ -1,23 +1,29 @@
 package io.tidemark.topic;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * What the last run knew about a topic's table. It is only shown to users. The table itself says where copying goes on.
+ * What the last run knew about a topic's table. Users see it, and retention waits for its offsets. The table itself says
+ * where copying goes on.
  *
  * @param metadataLocation the table's current metadata file; empty until the table exists
  * @param nextOffsets the next offset to copy, for each partition from 0 on. Newer partitions may be missing.
  * @param columns the declared columns that the table has
  * @param missedOffsets how many offsets were deleted from the log before they were copied
  * @param error why the last run failed. Only its first {@link #MAX_ERROR_CHARS} characters are kept.
+ * @param derivedColumns the type of each column that is neither fixed nor declared, by name
  */
 public record TableProgress(
         Optional<String> metadataLocation,
         List<Long> nextOffsets,
         TableColumns columns,
         long missedOffsets,
-        Optional<String> error) {
+        Optional<String> error,
+        Map<String, String> derivedColumns) {
     public static final int MAX_ERROR_CHARS = 1_000;
 
     /** The progress of a table that no run has reported on. */
@@ -27,10 +33,22 @@ public record TableProgress(
     public TableProgress {
         nextOffsets = List.copyOf(nextOffsets);
         error = error.map(TableProgress::shortened);
+        derivedColumns = Collections.unmodifiableMap(new TreeMap<>(derivedColumns));
+    }
+
+    /** Creates the progress of a table without derived columns. */
+    public TableProgress(
+            Optional<String> metadataLocation,
+            List<Long> nextOffsets,
+            TableColumns columns,
+            long missedOffsets,
+            Optional<String> error) {
+        this(metadataLocation, nextOffsets, columns, missedOffsets, error, Map.of());
     }
 
     public TableProgress withError(String message) {
-        return new TableProgress(metadataLocation, nextOffsets, columns, missedOffsets, Optional.of(message));
+        return new TableProgress(
+                metadataLocation, nextOffsets, columns, missedOffsets, Optional.of(message), derivedColumns);
     }
 
     public long nextOffset(int partition) {

@@ -39,6 +39,15 @@ public final class TopicConfig {
     /** The name of the config that declares the typed columns of that table. */
     public static final String TABLE_COLUMNS = "tidemark.table.columns";
 
+    /** The name of the config with which the table gets columns from the schemas of the values. */
+    public static final String TABLE_SCHEMA = "tidemark.table.schema";
+
+    /** The name of the config with which the table's rows expire. */
+    public static final String TABLE_RETENTION_MS = "tidemark.table.retention.ms";
+
+    /** The name of the config that limits how long retention and compaction wait for the table. */
+    public static final String TABLE_MAX_HOLD_MS = "tidemark.table.max.hold.ms";
+
     /** The name of the config with which the topic's records and commits never wait for the commit interval. */
     public static final String COMMIT_IMMEDIATE = "tidemark.commit.immediate";
 
@@ -189,7 +198,24 @@ public final class TopicConfig {
         return ((ResultOrError.Success<TableColumns>) TableColumns.parse(value(TopicConfigKeys.TABLE_COLUMNS))).value();
     }
 
-    /** Returns whether one of the two table configs is set, even to its default value. */
+    public boolean hasColumnsFromSchemas() {
+        return Boolean.parseBoolean(value(TopicConfigKeys.TABLE_SCHEMA));
+    }
+
+    /** Returns the age at which the table's rows expire, or empty if they stay. */
+    public Optional<Duration> tableRetention() {
+        return Optional.of(number(TopicConfigKeys.TABLE_RETENTION_MS))
+                .filter(ms -> ms >= 0)
+                .map(Duration::ofMillis);
+    }
+
+    /** Returns how long retention and compaction wait for the table at most. Zero unless the table is enabled. */
+    public Duration maxTableHold() {
+        long ms = isTableEnabled() ? number(TopicConfigKeys.TABLE_MAX_HOLD_MS) : 0;
+        return Duration.ofMillis(ms < 0 ? Long.MAX_VALUE : ms);
+    }
+
+    /** Returns whether {@link #TABLE_ENABLE} or {@link #TABLE_COLUMNS} is set, even to its default value. */
     public boolean hasTableConfigs() {
         return overrides.containsKey(TABLE_ENABLE) || overrides.containsKey(TABLE_COLUMNS);
     }
@@ -364,9 +390,8 @@ public final class TopicConfig {
     }
 
     /**
-     * Checks three rules: {@code min.compaction.lag.ms} must not be above {@code max.compaction.lag.ms},
-     * {@code remote.storage.enable} must be false, and a compacted topic has no table. Returns the same configs, or
-     * INVALID_CONFIG.
+     * Checks two rules: {@code min.compaction.lag.ms} must not be above {@code max.compaction.lag.ms}, and
+     * {@code remote.storage.enable} must be false. Returns the same configs, or INVALID_CONFIG.
      */
     private static ResultOrError<TopicConfig> consistent(TopicConfig config) {
         if (config.minCompactionLag().compareTo(config.maxCompactionLag()) > 0) {
@@ -378,10 +403,6 @@ public final class TopicConfig {
             return invalid(
                     "remote.storage.enable must be false: every segment is in object storage already, so there is"
                             + " no second tier.");
-        }
-        if (config.isTableEnabled() && config.isCompacted()) {
-            return invalid("A compacted topic cannot have a table, because compaction could remove records before they"
-                    + " are copied. Set " + TABLE_ENABLE + " to false, or cleanup.policy to delete.");
         }
         return ResultOrError.of(config);
     }

@@ -89,9 +89,21 @@ final class TopicConfigKeys {
     static final TopicConfigKey SCHEMA_VALIDATE = own(TopicConfig.SCHEMA_VALIDATE, new Flag(), "false", 4);
     static final TopicConfigKey TABLE_COLUMNS = own(TopicConfig.TABLE_COLUMNS, new Columns(), "", 3);
     static final TopicConfigKey TABLE_ENABLE = own(TopicConfig.TABLE_ENABLE, new Flag(), "false", 3);
+    static final TopicConfigKey TABLE_MAX_HOLD_MS =
+            own(TopicConfig.TABLE_MAX_HOLD_MS, WholeNumber.int64(-1), "604800000", 4);
+    static final TopicConfigKey TABLE_RETENTION_MS =
+            own(TopicConfig.TABLE_RETENTION_MS, WholeNumber.int64(-1), "-1", 4);
+    static final TopicConfigKey TABLE_SCHEMA = own(TopicConfig.TABLE_SCHEMA, new Flag(), "false", 4);
 
     /** The configs that Kafka does not have, sorted by name. */
-    static final List<TopicConfigKey> OWN = List.of(COMMIT_IMMEDIATE, SCHEMA_VALIDATE, TABLE_COLUMNS, TABLE_ENABLE);
+    static final List<TopicConfigKey> OWN = List.of(
+            COMMIT_IMMEDIATE,
+            SCHEMA_VALIDATE,
+            TABLE_COLUMNS,
+            TABLE_ENABLE,
+            TABLE_MAX_HOLD_MS,
+            TABLE_RETENTION_MS,
+            TABLE_SCHEMA);
 
     private static final Map<String, TopicConfigKey> BY_NAME =
             Stream.concat(DEFINED.stream(), OWN.stream()).collect(toUnmodifiableMap(TopicConfigKey::name, identity()));

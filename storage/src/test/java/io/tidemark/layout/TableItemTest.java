@@ -4,6 +4,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.store.Item;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableColumns;
@@ -12,6 +13,7 @@ import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,8 +41,19 @@ final class TableItemTest {
         assertThat(TableItem.decode(golden.key(), golden.item())).isEqualTo(table);
     }
 
+    @Test
+    void derivedColumnsAreOneMoreAttribute() {
+        Item item = golden.with("derived", ItemValue.of("at timestamp without zone\nprice decimal(38,2)"));
+
+        StoredTable table = TableItem.decode(golden.key(), item);
+
+        assertThat(table.progress().derivedColumns())
+                .isEqualTo(Map.of("at", "timestamp without zone", "price", "decimal(38,2)"));
+        assertThat(TableItem.encode(table)).isEqualTo(item);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"v", "topic", "id", "next", "columns"})
+    @ValueSource(strings = {"v", "topic", "id", "next", "columns", "derived"})
     void damagedAttributeIsReported(String attribute) {
         assertThatThrownBy(() -> TableItem.decode(golden.key(), golden.with(attribute, ItemValue.of("?"))))
                 .isInstanceOf(UnreadableItemException.class)

@@ -24,6 +24,7 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.table.TableStatus.State;
 import io.tidemark.topic.StoredTable;
 import io.tidemark.topic.TableProgress;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
@@ -57,12 +58,39 @@ final class TablesTest {
     }
 
     @Test
-    void compactedTopicCannotHaveATable() {
+    void whatLayout3TakesForDamageIsRefusedUntilTheLayoutIs4() {
+        env.items().put(StoreLayout.key(), StoreLayout.encode(3), List.of());
         env.create(ORDERS.value(), 1, ENABLED);
-        assertRefused(alter(set("cleanup.policy", "compact,delete")), "compacted topic");
+        List<TopicConfigChange> changes = List.of(
+                set("cleanup.policy", "compact"),
+                set(TABLE_COLUMNS, "id long, at timestamp(UTC)"),
+                set(TopicConfig.TABLE_SCHEMA, "true"),
+                set(TopicConfig.TABLE_RETENTION_MS, "1"),
+                set(TopicConfig.TABLE_MAX_HOLD_MS, "0"));
 
-        value(alter(set("cleanup.policy", "compact"), reset(TABLE_ENABLE)));
-        assertRefused(alter(set(TABLE_ENABLE, "true")), "compacted topic");
+        changes.forEach(change -> assertRefused(alter(change), "needs layout 4"));
+        assertRefused(
+                log.topics()
+                        .create(new NewTopic(
+                                "new", Optional.empty(), Map.of(TABLE_ENABLE, "true", "cleanup.policy", "compact"))),
+                "compacted topic needs layout 4");
+
+        new StoreLayout(env.items(), env.clock()).raise();
+        changes.forEach(change -> value(alter(change)));
+    }
+
+    @Test
+    void timestampColumnCanGetAZoneButNotAnotherOne() {
+        createWithTable();
+        value(alter(set(TABLE_COLUMNS, "id long, at timestamp /a/b, n long")));
+
+        assertRefused(
+                alter(set(TABLE_COLUMNS, "id long, at timestamp(Mars/Base) /a/b, n long")), "unknown zone 'Mars/Base'");
+        value(alter(set(TABLE_COLUMNS, "id long, at timestamp( europe/berlin ) /a/b, n long")));
+
+        assertThat(status().columns()).hasToString("id long, at timestamp(Europe/Berlin) /a/b, n long");
+        assertRefused(alter(set(TABLE_COLUMNS, "id long, at timestamp(UTC) /a/b, n long")), "cannot be changed");
+        assertRefused(alter(set(TABLE_COLUMNS, "id long, at timestamp /a/b, n long")), "cannot be changed");
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.UnreliableProxy;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -138,6 +140,48 @@ final class LocalTablesIT {
                         .content()
                         .contains(table.resolve("data").toString());
             }
+        }
+    }
+
+    @Test
+    void describeAndAMetricShowThatRetentionWaitsForAFailingTable() throws Exception {
+        try (LocalServer server = startIn(directory)) {
+            url = server.url();
+            Path inTheWay = Files.writeString(directory.resolve("tables"), "not a folder");
+            run("topics", "create", "orders", "retention.ms=-1", "tidemark.table.enable=true");
+            run("write", "orders", "x", "--time", "2020-01-01");
+            // A changed config makes the partition due at once.
+            call("POST", "/v3/clusters/local/topics/orders/configs:alter", """
+                    {"data": [{"name": "retention.ms", "value": "1"}]}""");
+            maintain();
+
+            assertThat(run("tables", "describe", "orders", "--format", "table"))
+                    .contains("Data is held", "1 partition,");
+            assertThat(call("GET", "/metrics")).containsPattern("tidemark_table_holds_total [1-9]");
+
+            Files.delete(inTheWay);
+            maintain();
+            assertThat(run("tables", "describe", "orders", "--format", "table")).doesNotContain("Data is held");
+            assertThat(call("GET", "/metrics")).contains("tidemark_table_rows_total 1.0");
+        }
+    }
+
+    @Test
+    void waitEndsOnATopicThatAlwaysHasANewRecord() throws Exception {
+        try (LocalServer server = startIn(directory);
+                UnreliableProxy busy = new UnreliableProxy(server.url().toString(), request -> {
+                    assertThatCode(this::maintain).doesNotThrowAnyException();
+                    run("write", "orders", "x");
+                    return request <= 2 ? UnreliableProxy.Fate.FORWARD : UnreliableProxy.Fate.FAIL_BEFORE;
+                })) {
+            url = server.url();
+            run("topics", "create", "orders", "tidemark.table.enable=true");
+
+            CommandResult waited =
+                    CommandResult.of("tables", "wait", "orders", "--url", busy.url() + "/v3/clusters/local");
+
+            assertThat(waited.status()).as(waited.err()).isZero();
+            assertThat(busy.requests()).isEqualTo(2);
         }
     }
 

@@ -77,6 +77,7 @@ public final class MaintenanceJob implements Job {
         invocation.add(InvocationMetric.MAINTENANCE_SKIPPED, report.skipped().size());
         invocation.add(InvocationMetric.MAINTENANCE_FAILED, report.failed().size());
         invocation.add(InvocationMetric.MAINTENANCE_LEFT_DUE, report.leftDue());
+        invocation.add(InvocationMetric.TABLE_HOLDS, report.heldForTables());
         report.lags().merge().ifPresent(lag -> invocation.add(InvocationMetric.MERGE_LAG, lag.toSeconds()));
         report.swept().ifPresent(swept -> invocation.add(InvocationMetric.GARBAGE_BYTES, swept.bytesDeleted()));
         if (isIdle(report)) {
@@ -101,7 +102,7 @@ public final class MaintenanceJob implements Job {
         boolean hasSwept = report.swept()
                 .filter(swept -> !swept.finished() || swept.objectsDeleted() > 0 || swept.queueEntriesRestored() > 0)
                 .isPresent();
-        return !hasCommits && !hasIncidents && !hasSwept;
+        return !hasCommits && !hasIncidents && !hasSwept && report.heldForTables() == 0;
     }
 
     private static Set<MaintenanceStepName> steps(Map<String, Object> event) {

@@ -38,7 +38,15 @@ public enum InvocationMetric {
      */
     MERGE_LAG("MergeLag", Unit.SECONDS),
     /** Total size in bytes of the unused objects that maintenance has deleted. */
-    GARBAGE_BYTES("GarbageBytes");
+    GARBAGE_BYTES("GarbageBytes"),
+    /** Number of partitions in which this maintenance run has kept records that a table has not copied yet. */
+    TABLE_HOLDS("TableHolds", Unit.COUNT),
+    TABLE_ROWS("TableRows", Unit.COUNT),
+    TABLE_ROWS_WITH_ERROR("TableRowsWithError", Unit.COUNT),
+    TABLE_MISSED_OFFSETS("TableMissedOffsets", Unit.COUNT),
+    TABLES_FAILED("TablesFailed", Unit.COUNT),
+    /** 1 if the time of a run for tables ended before its work. */
+    TABLES_OUT_OF_TIME("TablesOutOfTime", Unit.COUNT);
 
     /** The unit of a CloudWatch metric. */
     public enum Unit {

@@ -25,6 +25,31 @@ public final class JsonLogLine {
         return line;
     }
 
+    /**
+     * Adds the request id, the handler name and the cold start flag to a log line. Also adds the operation, topic and
+     * partition, if they are known.
+     */
+    public static void putSubject(ObjectNode line, FunctionInvocation invocation) {
+        line.put("request_id", invocation.context().requestId());
+        line.put("function", invocation.function());
+        line.put("cold_start", invocation.coldStart());
+        FunctionInvocation.Subject subject = invocation.subject();
+        if (!subject.operation().isEmpty()) {
+            line.put("operation", subject.operation());
+        }
+        subject.topic().ifPresent(topic -> put(line, "topic", topic));
+        subject.partition().ifPresent(partition -> put(line, "partition", partition));
+    }
+
+    /** Adds a field as text, or as a number if it is a partition. */
+    public static void put(ObjectNode line, String name, String value) {
+        if (name.equals("partition") && value.matches("-?[0-9]{1,9}")) {
+            line.put(name, Integer.parseInt(value));
+        } else {
+            line.put(name, value);
+        }
+    }
+
     /** Returns Lambda's name for a log level, such as ERROR for SEVERE. */
     private static String level(Level level) {
         if (level.intValue() >= Level.SEVERE.intValue()) {

@@ -35,6 +35,7 @@ public final class TableJson {
                 .put("metadata_location", table.metadataLocation().orElse(null))
                 .put("lag", table.lag().orElse(null))
                 .put("missed_offsets", table.missedOffsets())
+                .put("held_partitions", table.heldPartitions())
                 .put("last_error", table.error().orElse(""))
                 .put(
                         "duckdb_command",
@@ -48,6 +49,11 @@ public final class TableJson {
                     .put("type", column.typeName())
                     .put("path", column.pointer());
         }
+        ArrayNode derived = json.putArray("derived_columns");
+        table.derivedColumns()
+                .forEach((name, type) -> derived.addObject().put("name", name).put("type", type));
+        table.nextOffsets().forEach(json.putArray("next_offsets")::add);
+        table.endOffsets().forEach(json.putArray("end_offsets")::add);
         return json;
     }
 

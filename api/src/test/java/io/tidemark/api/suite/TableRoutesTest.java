@@ -75,6 +75,8 @@ abstract class TableRoutesTest {
 
         JsonNode table = api.get(TABLE).json();
         assertThat(table.path("lag").longValue()).isEqualTo(1);
+        assertThat(table.path("next_offsets")).hasToString("[2,0]");
+        assertThat(table.path("end_offsets")).hasToString("[3,0]");
         assertThat(table.path("last_error").asText()).isEqualTo("disk full");
         assertThat(table.path("duckdb_command").asText())
                 .isEqualTo("duckdb -init '/my data/it'\\''s/tables/eu_orders/view.sql'");

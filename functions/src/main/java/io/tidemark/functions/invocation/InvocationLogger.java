@@ -3,6 +3,7 @@ package io.tidemark.functions.invocation;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.invocation.InvocationObserver;
+import io.tidemark.api.invocation.MetricLogLine;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Clock;

@@ -46,35 +46,11 @@ public final class JsonLogFormatter extends ExtFormatter {
     public String format(ExtLogRecord logged) {
         String message = Optional.ofNullable(formatMessage(logged)).orElse("");
         ObjectNode line = JsonLogLine.of(logged, message);
-        current.ifPresent(invocation -> putSubject(line, invocation));
+        current.ifPresent(invocation -> JsonLogLine.putSubject(line, invocation));
         Matcher pairs = PAIR.matcher(message);
         while (pairs.find()) {
-            put(line, pairs.group(1), pairs.group(2));
+            JsonLogLine.put(line, pairs.group(1), pairs.group(2));
         }
         return line + "\n";
-    }
-
-    /**
-     * Adds the request id, the handler name and the cold start flag to a log line. Also adds the operation, topic and
-     * partition, if they are known.
-     */
-    static void putSubject(ObjectNode line, FunctionInvocation invocation) {
-        line.put("request_id", invocation.context().requestId());
-        line.put("function", invocation.function());
-        line.put("cold_start", invocation.coldStart());
-        FunctionInvocation.Subject subject = invocation.subject();
-        if (!subject.operation().isEmpty()) {
-            line.put("operation", subject.operation());
-        }
-        subject.topic().ifPresent(topic -> put(line, "topic", topic));
-        subject.partition().ifPresent(partition -> put(line, "partition", partition));
-    }
-
-    private static void put(ObjectNode line, String name, String value) {
-        if (name.equals("partition") && value.matches("-?[0-9]{1,9}")) {
-            line.put(name, Integer.parseInt(value));
-        } else {
-            line.put(name, value);
-        }
     }
 }

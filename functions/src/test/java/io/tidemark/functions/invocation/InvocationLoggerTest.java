@@ -8,6 +8,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.invocation.InvocationRunner;
+import io.tidemark.api.invocation.MetricLogLine;
 import io.tidemark.functions.FixedLambdaContext;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.partition.ParallelTaskRunner;

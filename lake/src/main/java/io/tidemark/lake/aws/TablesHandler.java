@@ -2,27 +2,31 @@ package io.tidemark.lake.aws;
 
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestHandler;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Tidemark;
-import io.tidemark.concurrent.DaemonThreadFactory;
+import io.tidemark.api.AwsVariables;
+import io.tidemark.api.EnvironmentVariables;
+import io.tidemark.api.LayoutCheck;
+import io.tidemark.api.MetricSettings;
+import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.invocation.CallContext;
+import io.tidemark.api.invocation.Caller;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.api.invocation.MetricLogLine;
 import io.tidemark.lake.Lake;
 import io.tidemark.lake.LakeReport;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.List;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.logging.LogManager;
 
@@ -36,12 +40,14 @@ public final class TablesHandler implements RequestHandler<Object, Map<String, O
     /** The last quarter of the time is for committing what was read. */
     private static final int MARGIN_DIVISOR = 4;
 
+    private static final String DATABASE = "TIDEMARK_GLUE_DATABASE";
+
     static {
         configureLogging();
     }
 
-    private final Clock clock = Clock.systemUTC();
-    private final Optional<String> metricsNamespace;
+    private final Clock clock;
+    private final Optional<MetricLogLine> metrics;
     private final Consumer<String> metricLines;
     private final AwsStores stores;
     private final GlueTables catalog;
@@ -52,32 +58,35 @@ public final class TablesHandler implements RequestHandler<Object, Map<String, O
         this(System.getenv(), System.out::println);
     }
 
-    /** @throws IllegalArgumentException if a variable is missing; the message names it */
-    TablesHandler(Map<String, String> variables, Consumer<String> metricLines) {
-        AwsSettings settings = AwsSettings.of(
-                        required(variables, "TIDEMARK_TABLE"), required(variables, "TIDEMARK_BUCKET"))
-                .withRegion(required(variables, "AWS_REGION"));
-        settings = optional(variables, "TIDEMARK_ENDPOINT")
-                .map(URI::create)
-                .map(settings::withEndpoint)
-                .orElse(settings);
-        RuntimeEnvironment environment = new RuntimeEnvironment(
-                clock,
-                new SecureRandom(),
-                time -> LockSupport.parkNanos(time.toNanos()),
-                Executors.newCachedThreadPool(new DaemonThreadFactory("tidemark-store")));
-        this.metricsNamespace = optional(variables, "TIDEMARK_METRICS_NAMESPACE");
+    /** @throws IllegalArgumentException if a variable is missing or wrong; the message names it */
+    TablesHandler(Map<String, String> values, Consumer<String> metricLines) {
+        EnvironmentVariables variables = new EnvironmentVariables(values);
+        AwsSettings settings = AwsVariables.read(variables)
+                .withRegion(variables.text(AwsVariables.REGION).orElseThrow());
+        String database = variables
+                .text(DATABASE)
+                .orElseThrow(() -> EnvironmentVariables.wrong(DATABASE, "", "the name of a database in Glue"));
+        RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
+        this.clock = environment.clock();
+        this.metrics = MetricSettings.of(variables);
         this.metricLines = metricLines;
-        this.catalog = new GlueTables(settings, required(variables, "TIDEMARK_GLUE_DATABASE"));
         this.stores = AwsStores.open(settings, environment.random());
+        LayoutCheck.refuseNewerLayout(stores.items(), environment);
+        this.catalog = new GlueTables(settings, database);
         this.lake = new Lake(new Tidemark(stores.objects(), stores.items(), environment), catalog, clock);
     }
 
     @Override
     public Map<String, Object> handleRequest(Object event, Context context) {
-        int marginMs = context.getRemainingTimeInMillis() / MARGIN_DIVISOR;
+        Instant start = clock.instant();
+        CallContext call = new CallContext(
+                context.getAwsRequestId(), Caller.ANONYMOUS, Duration.ofMillis(context.getRemainingTimeInMillis()));
+        long marginMs = call.timeLimit().toMillis() / MARGIN_DIVISOR;
         LakeReport report = lake.run(() -> context.getRemainingTimeInMillis() > marginMs);
-        metricsNamespace.ifPresent(namespace -> sendMetrics(namespace, context.getFunctionName(), report));
+        // Metrics cost money, so an idle run sends none.
+        if (!report.isIdle()) {
+            metrics.ifPresent(format -> sendMetrics(format, call, start, report));
+        }
         if (!report.failedTables().isEmpty() || report.missedOffsets() > 0) {
             throw new IllegalStateException("These tables have failed: " + report.failedTables() + ". "
                     + report.missedOffsets() + " offsets were deleted before they were copied. Run `tidemark tables`.");
@@ -89,30 +98,16 @@ public final class TablesHandler implements RequestHandler<Object, Map<String, O
                 "has_more", report.hasMore());
     }
 
-    /** Writes a line in CloudWatch's embedded metric format. Metrics cost money, so it leaves out each zero. */
-    private void sendMetrics(String namespace, String function, LakeReport report) {
-        ObjectNode line = JsonNodeFactory.instance.objectNode().put("FunctionName", function);
-        ObjectNode directive = line.putObject("_aws")
-                .put("Timestamp", clock.millis())
-                .putArray("CloudWatchMetrics")
-                .addObject()
-                .put("Namespace", namespace);
-        directive.putArray("Dimensions").addArray().add("FunctionName");
-        ArrayNode metrics = directive.putArray("Metrics");
-        for (Map.Entry<String, Long> value : List.of(
-                Map.entry("TableRows", report.rows()),
-                Map.entry("TableRowsWithError", report.rowsWithError()),
-                Map.entry("TableMissedOffsets", report.missedOffsets()),
-                Map.entry("TablesFailed", (long) report.failedTables().size()),
-                Map.entry("TablesOutOfTime", report.hasMore() ? 1L : 0L))) {
-            if (value.getValue() != 0) {
-                line.put(value.getKey(), value.getValue());
-                metrics.addObject().put("Name", value.getKey()).put("Unit", "Count");
-            }
-        }
-        if (!metrics.isEmpty()) {
-            metricLines.accept(line.toString());
-        }
+    private void sendMetrics(MetricLogLine format, CallContext call, Instant start, LakeReport report) {
+        FunctionInvocation invocation = new FunctionInvocation(
+                "tables", call, /* coldStart= */ false, new RequestDeadline(start.plus(call.timeLimit())), clock);
+        invocation.add(InvocationMetric.TABLE_ROWS, report.rows());
+        invocation.add(InvocationMetric.TABLE_ROWS_WITH_ERROR, report.rowsWithError());
+        invocation.add(InvocationMetric.TABLE_MISSED_OFFSETS, report.missedOffsets());
+        invocation.add(InvocationMetric.TABLES_FAILED, report.failedTables().size());
+        invocation.add(InvocationMetric.TABLES_OUT_OF_TIME, report.hasMore() ? 1 : 0);
+        Instant now = clock.instant();
+        metricLines.accept(format.of(invocation, Duration.between(start, now), now));
     }
 
     @Override
@@ -127,14 +122,5 @@ public final class TablesHandler implements RequestHandler<Object, Map<String, O
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static Optional<String> optional(Map<String, String> variables, String name) {
-        return Optional.ofNullable(variables.get(name)).filter(value -> !value.isBlank());
-    }
-
-    private static String required(Map<String, String> variables, String name) {
-        return optional(variables, name)
-                .orElseThrow(() -> new IllegalArgumentException("The environment variable " + name + " is not set."));
     }
 }

@@ -13,7 +13,7 @@ final class InvocationContext {
                 new Class<?>[] {Context.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "getRemainingTimeInMillis" -> 300_000;
-                    case "getFunctionName" -> "test-tables";
+                    case "getAwsRequestId" -> "request-1";
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
     }

@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.lake.aws.AwsCalls.Call;
+import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
@@ -219,6 +221,25 @@ final class TablesHandlerIT {
         assertThat(glueTables())
                 .singleElement()
                 .matches(entry -> entry.parameters().isEmpty());
+    }
+
+    @Test
+    void entryThatIsDeletedInGlueIsRegisteredAgain() {
+        append("");
+        run(function);
+        glue.deleteTable(request -> request.databaseName(database).name("orders"));
+        append("");
+
+        assertThat(run(function)).containsEntry("rows", 1L);
+
+        assertExact();
+    }
+
+    @Test
+    void newerLayoutIsRefusedAtTheStart() {
+        stores.items().put(StoreLayout.key(), StoreLayout.encode(StoreLayout.NEWEST + 1), List.of());
+
+        assertThatThrownBy(this::newFunction).isInstanceOf(UnreadableItemException.class);
     }
 
     /** Emulators do not check permissions, so no other test finds a missing one. */

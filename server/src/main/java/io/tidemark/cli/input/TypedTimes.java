@@ -1,5 +1,6 @@
 package io.tidemark.cli.input;
 
+import io.tidemark.topic.ZoneNames;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -57,7 +58,7 @@ public final class TypedTimes {
         try {
             Matcher zoned = ZONE_AT_END.matcher(text);
             return zoned.matches()
-                    ? onCalendar(zoned.group(1), zone(zoned.group(2)), sameDayAs)
+                    ? onCalendar(zoned.group(1), ZoneNames.find(zoned.group(2)), sameDayAs)
                     : onCalendar(text, clock.getZone(), sameDayAs);
         } catch (InputException | DateTimeException e) {
             throw new InputException(InputException.quote(typed) + " is not a clear time since 1970. Write it like "
@@ -89,14 +90,6 @@ public final class TypedTimes {
                 " An abbreviation can mean several zones: write an offset or a name, such as +02:00 or Europe/Berlin.";
             case OTHER -> "";
         };
-    }
-
-    /** Returns the zone with this name or offset, in any letter case. Throws {@link DateTimeException} if none has it. */
-    public static ZoneId zone(String name) {
-        return ZoneId.of(ZoneId.getAvailableZoneIds().stream()
-                .filter(name::equalsIgnoreCase)
-                .findFirst()
-                .orElse(name.toUpperCase(Locale.ROOT)));
     }
 
     private Instant onCalendar(String text, ZoneId zone, Instant sameDayAs) {

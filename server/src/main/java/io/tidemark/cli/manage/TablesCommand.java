@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Parameters;
         description = "copy topics into Iceberg tables, to query them in SQL",
         footer = {
             "  tidemark tables enable orders --columns 'id long, city string /to/city'",
+            "  tidemark tables enable payments --from-schema",
             "  tidemark tables wait orders",
             "  tidemark tables describe orders"
         })
@@ -60,11 +62,18 @@ public final class TablesCommand implements Runnable {
         }
         List<JsonNode> columns = new ArrayList<>();
         table.path("columns").forEach(columns::add);
+        table.path("derived_columns").forEach(columns::add);
         if (!columns.isEmpty()) {
             listing.note("");
             listing.print(columns, "name", "type", "path");
         }
         listing.note("");
+        int held = table.path("held_partitions").asInt();
+        if (held > 0) {
+            listing.note("Data is held: retention or compaction waits for this table in " + held
+                    + (held == 1 ? " partition" : " partitions") + ", at most for " + TopicConfig.TABLE_MAX_HOLD_MS
+                    + ".");
+        }
         if (!error(table).isEmpty()) {
             listing.note("Last error: " + error(table));
         }
@@ -78,10 +87,19 @@ public final class TablesCommand implements Runnable {
                             names = "--columns",
                             paramLabel = "COLUMNS",
                             description = "all typed columns, each as NAME TYPE [/PATH], with commas between them."
-                                    + " Types: string, long, double, decimal(P,S), boolean, timestamp")
-                    Optional<String> columns) {
+                                    + " Types: string, long, double, decimal(P,S), boolean, timestamp,"
+                                    + " timestamp(ZONE)")
+                    Optional<String> columns,
+            @Option(
+                            names = "--from-schema",
+                            description =
+                                    "add a column for each field of values that have an Avro, Protobuf or JSON schema")
+                    boolean fromSchema) {
         Map<String, String> configs = new HashMap<>(Map.of(TopicConfig.TABLE_ENABLE, "true"));
         columns.ifPresent(declaration -> configs.put(TopicConfig.TABLE_COLUMNS, declaration));
+        if (fromSchema) {
+            configs.put(TopicConfig.TABLE_SCHEMA, "true");
+        }
         configure(connection.connect(), topic, configs);
         listing.say("Enabled the table of " + topic + ". The next run copies its records.");
     }
@@ -94,7 +112,7 @@ public final class TablesCommand implements Runnable {
         listing.say("Paused the table of " + topic + ".");
     }
 
-    @Command(name = "wait", description = "wait until a table has no lag")
+    @Command(name = "wait", description = "wait until a table has the records that its topic has now")
     void await(
             @Parameters(paramLabel = "TOPIC") String topic,
             @Option(
@@ -108,7 +126,8 @@ public final class TablesCommand implements Runnable {
         ApiClient api = connection.connect();
         Instant end = Instant.now().plus(timeout);
         JsonNode table = api.json(ApiCall.get(path(topic)));
-        while (!exists(table) || !table.path("lag").asText().equals("0")) {
+        JsonNode goal = table.path("end_offsets");
+        while (!exists(table) || !hasReached(table, goal)) {
             String state = table.path("state").asText();
             if (!state.equals("ACTIVE")) {
                 throw new CommandFailure(
@@ -120,15 +139,26 @@ public final class TablesCommand implements Runnable {
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
             table = api.json(ApiCall.get(path(topic)));
+            goal = goal.isEmpty() ? table.path("end_offsets") : goal;
         }
         if (!error(table).isEmpty()) {
-            throw new CommandFailure("The table has no lag, but its last run has failed: " + error(table));
+            throw new CommandFailure("The table has caught up, but its last run has failed: " + error(table));
         }
         long missed = table.path("missed_offsets").asLong();
         String content = missed == 0
                 ? "The table has all records. "
-                : "The table has no lag. Offsets that were deleted before a run copied them: " + missed + ". ";
+                : "The table has caught up. Offsets that were deleted before a run copied them: " + missed + ". ";
         listing.say(content + howToOpen(table));
+    }
+
+    /** There are no offsets if a partition cannot be read, or if the server is of an earlier release. */
+    private static boolean hasReached(JsonNode table, JsonNode goal) {
+        JsonNode next = table.path("next_offsets");
+        return table.path("lag").asText().equals("0")
+                || (!goal.isEmpty()
+                        && IntStream.range(0, goal.size())
+                                .allMatch(partition -> next.path(partition).asLong(-1)
+                                        >= goal.path(partition).asLong()));
     }
 
     @Command(description = "delete a table with all its rows; the topic stays")

@@ -20,14 +20,14 @@ import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /** Writes files into a directory, and reads them as {@code load} does on a machine in the given zone. */
-record Samples(Path directory, ZoneId machineZone) {
+public record Samples(Path directory, ZoneId machineZone) {
     static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
 
     private static final String VALUE = "'[^']+'|\"[^\"]+\"|[A-Z][a-z]+/[\\w/]+";
 
     /** What both passes over a file have found. */
-    record Loaded(InputSummary summary, List<InputRecord> records) {
-        List<Instant> times() {
+    public record Loaded(InputSummary summary, List<InputRecord> records) {
+        public List<Instant> times() {
             return records.stream()
                     .map(input -> Instant.ofEpochMilli(input.record().timestampMs()))
                     .toList();
@@ -40,7 +40,7 @@ record Samples(Path directory, ZoneId machineZone) {
         }
     }
 
-    Loaded load(String name, String content, String... arguments) {
+    public Loaded load(String name, String content, String... arguments) {
         return load(name, content.getBytes(UTF_8), List.of(arguments), NOW);
     }
 

@@ -1,10 +1,8 @@
-package io.tidemark.functions.invocation;
+package io.tidemark.api.invocation;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.tidemark.api.invocation.FunctionInvocation;
-import io.tidemark.api.invocation.InvocationMetric;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -44,7 +42,7 @@ public record MetricLogLine(String namespace, String functionName, Map<String, S
                         .anyMatch(metric -> metric.fieldName().equals(name));
     }
 
-    String of(FunctionInvocation invocation, Duration elapsed, Instant now) {
+    public String of(FunctionInvocation invocation, Duration elapsed, Instant now) {
         ObjectNode line = JsonNodeFactory.instance.objectNode();
         ObjectNode aws = line.putObject("_aws").put("Timestamp", now.toEpochMilli());
         ObjectNode directive = aws.putArray("CloudWatchMetrics").addObject().put("Namespace", namespace);
@@ -70,7 +68,7 @@ public record MetricLogLine(String namespace, String functionName, Map<String, S
             }
         }
         new TreeMap<>(invocation.errors()).forEach((error, count) -> line.put(ERRORS_OF + error, count));
-        JsonLogFormatter.putSubject(line, invocation);
+        JsonLogLine.putSubject(line, invocation);
         return line.toString();
     }
 }

@@ -1,14 +1,13 @@
-package io.tidemark.functions;
+package io.tidemark.api;
 
-import io.tidemark.api.EnvironmentVariables;
-import io.tidemark.functions.invocation.MetricLogLine;
+import io.tidemark.api.invocation.MetricLogLine;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Reads from environment variables how metrics are sent to CloudWatch. */
-final class MetricSettings {
+public final class MetricSettings {
     static final String FUNCTION_NAME = "AWS_LAMBDA_FUNCTION_NAME";
     static final String NAMESPACE = "TIDEMARK_METRICS_NAMESPACE";
     static final String DIMENSIONS = "TIDEMARK_METRICS_DIMENSIONS";
@@ -37,7 +36,7 @@ final class MetricSettings {
      *
      * @throws IllegalArgumentException if a variable is wrong; the message names the variable and the allowed values
      */
-    static Optional<MetricLogLine> of(EnvironmentVariables variables) {
+    public static Optional<MetricLogLine> of(EnvironmentVariables variables) {
         if (variables.text(NAMESPACE).isEmpty()) {
             return Optional.empty();
         }

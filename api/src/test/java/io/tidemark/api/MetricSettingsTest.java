@@ -1,10 +1,9 @@
-package io.tidemark.functions;
+package io.tidemark.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.tidemark.api.EnvironmentVariables;
-import io.tidemark.functions.invocation.MetricLogLine;
+import io.tidemark.api.invocation.MetricLogLine;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

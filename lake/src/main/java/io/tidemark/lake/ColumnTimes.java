@@ -1,0 +1,82 @@
+package io.tidemark.lake;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the times of timestamp columns. Digits after the microseconds are cut off. */
+final class ColumnTimes {
+    private static final long FIRST_MS = Instant.parse("0001-01-01T00:00:00Z").toEpochMilli();
+    private static final long LAST_MS =
+            Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
+
+    /** Java's formatter takes several times as long. */
+    private static final Pattern TIME = Pattern.compile("\\d{4}[-/]\\d\\d[-/]\\d\\d(?:[Tt ](\\d\\d):(\\d\\d)"
+            + "(?::(\\d\\d)(?:[.,](\\d{1,6}+)\\d*+)?+)?+(?: ?+([Zz]|UTC|GMT|[+-]\\d\\d(?::?+\\d\\d)?+))?+)?+");
+
+    private static final int HOUR = 1;
+    private static final int MINUTE = 2;
+    private static final int SECOND = 3;
+    private static final int FRACTION = 4;
+    private static final int ZONE = 5;
+
+    private ColumnTimes() {}
+
+    /**
+     * Returns microseconds since 1970, or empty unless the text is exactly one moment.
+     *
+     * @param zone for a time that names none
+     */
+    static Optional<Long> parse(String text, Optional<ZoneId> zone) {
+        Matcher time = TIME.matcher(text);
+        if (!time.matches()) {
+            return Optional.empty();
+        }
+        try {
+            LocalDateTime local = LocalDateTime.of(
+                    digits(text, 0, 4),
+                    digits(text, 5, 7),
+                    digits(text, 8, 10),
+                    number(text, time, HOUR),
+                    number(text, time, MINUTE),
+                    number(text, time, SECOND));
+            int fraction = time.start(FRACTION) < 0 ? 0 : digits(time.group(FRACTION) + "00000", 0, 6);
+            Optional<ZoneOffset> offset = time.start(ZONE) < 0
+                    ? zone.flatMap(id -> onlyOffset(local, id))
+                    : Optional.of(offsetOf(time.group(ZONE)));
+            return offset.flatMap(found -> ofMillis(local.toEpochSecond(found) * 1000))
+                    .map(micros -> micros + fraction);
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns microseconds, or empty outside the years 1 to 9999. */
+    static Optional<Long> ofMillis(long ms) {
+        return ms >= FIRST_MS && ms <= LAST_MS ? Optional.of(ms * 1000) : Optional.empty();
+    }
+
+    /** A time that the clocks skipped has no offset, and one that they repeated has two. */
+    private static Optional<ZoneOffset> onlyOffset(LocalDateTime local, ZoneId zone) {
+        List<ZoneOffset> offsets = zone.getRules().getValidOffsets(local);
+        return offsets.size() == 1 ? Optional.of(offsets.get(0)) : Optional.empty();
+    }
+
+    private static ZoneOffset offsetOf(String name) {
+        return Character.isLetter(name.charAt(0)) ? ZoneOffset.UTC : ZoneOffset.of(name);
+    }
+
+    private static int number(String text, Matcher time, int group) {
+        return time.start(group) < 0 ? 0 : digits(text, time.start(group), time.end(group));
+    }
+
+    private static int digits(String text, int from, int to) {
+        return Integer.parseInt(text, from, to, 10);
+    }
+}

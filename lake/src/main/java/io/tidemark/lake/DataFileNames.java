@@ -1,0 +1,34 @@
+package io.tidemark.lake;
+
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.iceberg.DataFile;
+
+/** A data file is named by a UUID and the time from which its rows without a timestamp age. 7f21046a wrote no time. */
+final class DataFileNames {
+    private static final Pattern NAME =
+            Pattern.compile("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}(?:-at-([0-9]{1,18}))?\\.parquet");
+
+    private DataFileNames() {}
+
+    static String create(long copiedMs) {
+        return UUID.randomUUID() + "-at-" + copiedMs + ".parquet";
+    }
+
+    static boolean isOurs(DataFile file) {
+        return matcherOf(file).matches();
+    }
+
+    static Optional<Long> copiedMs(DataFile file) {
+        return Optional.of(matcherOf(file))
+                .filter(Matcher::matches)
+                .map(name -> name.group(1))
+                .map(Long::valueOf);
+    }
+
+    private static Matcher matcherOf(DataFile file) {
+        return NAME.matcher(OrphanSweep.nameOf(file.location()));
+    }
+}
