@@ -18,7 +18,7 @@ from decimal import Decimal
 import duckdb
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic
-from pyiceberg.catalog import load_catalog
+from pyiceberg.catalog import Catalog, load_catalog
 from pyiceberg.table import StaticTable
 
 MODE, URL, KAFKA, *COMMAND = sys.argv[1:]
@@ -125,14 +125,19 @@ def open_duckdb(table):
         return duckdb.connect(config={"autoinstall_known_extensions": False}).execute(sql.read())
 
 
+def glue() -> Catalog:
+    endpoint = os.environ["TIDEMARK_ENDPOINT"]
+    # Without a region, pyiceberg would ask the real S3 for the region of the bucket.
+    place = {"glue.endpoint": endpoint, "s3.endpoint": endpoint, "s3.region": os.environ["AWS_REGION"]}
+    # Arrow, the default, takes the emulator's answer to an upload for an error.
+    place["py-io-impl"] = "pyiceberg.io.fsspec.FsspecFileIO"
+    return load_catalog("glue", type="glue", **place)
+
+
 def readers(table):
     """Returns the rows of the table by reader."""
     if MODE == "glue":
-        endpoint = os.environ["TIDEMARK_ENDPOINT"]
-        # Without a region, pyiceberg would ask the real S3 for the region of the bucket.
-        place = {"glue.endpoint": endpoint, "s3.endpoint": endpoint, "s3.region": os.environ["AWS_REGION"]}
-        glue = load_catalog("glue", type="glue", **place)
-        loaded = glue.load_table((os.environ["TIDEMARK_GLUE_DATABASE"], table["table_name"]))
+        loaded = glue().load_table((os.environ["TIDEMARK_GLUE_DATABASE"], table["table_name"]))
         return {"pyiceberg with Glue": loaded.scan().to_arrow().to_pylist()}
     location = table["metadata_location"]
     result = open_duckdb(table).execute(f"FROM {table['table_name']}")
@@ -142,6 +147,15 @@ def readers(table):
         "pyiceberg with the folder": StaticTable.from_metadata(location.split("/metadata/")[0]).scan().to_arrow().to_pylist(),
         "DuckDB": [dict(zip(names, row, strict=True)) for row in result.fetchall()],
     }
+
+
+def roll_back_and_change_database(name: str) -> None:
+    """The next run must find the table without an entry, and copy the removed rows again."""
+    table = glue().load_table((os.environ["TIDEMARK_GLUE_DATABASE"], name))
+    table.manage_snapshots().rollback_to_snapshot(table.history()[0].snapshot_id).commit()
+    assert len(table.scan().to_arrow()) == 360
+    os.environ["TIDEMARK_GLUE_DATABASE"] += "_new"
+    glue().create_namespace(os.environ["TIDEMARK_GLUE_DATABASE"])
 
 
 def check_rows():
@@ -163,6 +177,8 @@ def check_rows():
     transact(transactional, topic, 1000, commits=True)
     write(plain, topic, 1100, 300)
     transact(transactional, topic, 1400, commits=False)
+    if MODE == "glue":
+        roll_back_and_change_database(updated(topic)["table_name"])
 
     table = updated(topic)
     expected = sorted(expected_row(record, lambda price: price > 1000) for record in consumed(topic))
