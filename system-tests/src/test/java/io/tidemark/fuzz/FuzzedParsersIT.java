@@ -109,10 +109,11 @@ final class FuzzedParsersIT {
         return corpus;
     }
 
-    /** Leaves out the lines that only show progress. A failure has the stack trace and the input. */
+    /** Leaves out progress, and the warnings of Avro. A failure has the stack trace and the input. */
     private static String reportOf(Path log) throws IOException {
         return Files.readAllLines(log, ISO_8859_1).stream()
                 .filter(line -> !line.matches("#.*|INFO: .*|\\s+NEW_FUNC.*|\".*# Uses: \\d+"))
+                .filter(line -> !line.matches(".* org.apache.avro.\\w+ \\w+|WARNING: .*"))
                 .limit(SHOWN_LINES)
                 .collect(Collectors.joining("\n"));
     }
