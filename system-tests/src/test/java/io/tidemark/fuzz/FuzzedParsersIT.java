@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.cli.input.FuzzedInputFile;
 import io.tidemark.cli.input.FuzzedTypedTimes;
 import io.tidemark.lake.FuzzedTableRow;
-import io.tidemark.schemas.record.FuzzedRecordData;
+import io.tidemark.schemas.record.FuzzedRecordValues;
 import io.tidemark.server.http.FuzzedHttpApi;
 import io.tidemark.server.kafka.network.FuzzedProduceOutline;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class FuzzedParsersIT {
                         new FuzzedSubscriberAnswer(),
                         new FuzzedTableRow(),
                         new FuzzedSchemaText(),
-                        new FuzzedRecordData(),
+                        new FuzzedRecordValues(),
                         new FuzzedInputFile(),
                         new FuzzedTypedTimes())
                 .map(parser -> Named.of(parser.getClass().getSimpleName(), parser))

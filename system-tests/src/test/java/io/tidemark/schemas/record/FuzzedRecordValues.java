@@ -16,7 +16,7 @@ import java.util.Optional;
  * Decodes or encodes a value of Avro or Protobuf, as two bits of the first byte say. What is decoded must be JSON, and
  * what is encoded must pass the validation.
  */
-public final class FuzzedRecordData implements FuzzedParser {
+public final class FuzzedRecordValues implements FuzzedParser {
     private static final int PROTOBUF = 1;
     private static final int ENCODE = 2;
     private static final ObjectMapper JSON = new ObjectMapper();
