@@ -348,7 +348,7 @@ final class FlushScheduleTest {
     /** Five batches in an interval are too few for this client. So it is bulk at times, and a probe can find a gain. */
     @Test
     void streamThatJustOverfillsItsWindowCostsLessThanTwiceAsMuch() {
-        assertCostsAtMost(2, streams(JAVA, 1, 1, 4_000, poisson(100)), SeededTestRunner.size(2, 10));
+        assertCostsAtMost(2, streams(JAVA, 1, 1, 4_000, poisson(100)), 10);
     }
 
     @Test
