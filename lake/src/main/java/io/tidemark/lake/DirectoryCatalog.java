@@ -123,7 +123,7 @@ public final class DirectoryCatalog implements TableCatalog, AutoCloseable {
 
         @Override
         protected void doRefresh() {
-            Optional<String> current = files.read(pointerOf(name));
+            Optional<String> current = files.read(pointerOf(name)).flatMap(DirectoryFiles::targetOf);
             if (current.isPresent()) {
                 refreshFromMetadataLocation(folderOf(name) + "/metadata/" + current.get(), 0);
             } else if (currentMetadataLocation() != null) {

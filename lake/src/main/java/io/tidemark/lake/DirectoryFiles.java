@@ -121,6 +121,11 @@ class DirectoryFiles implements SupportsPrefixOperations {
         return textOf(file);
     }
 
+    /** Returns the name in the text of a pointer. A user who repairs a table may add a line end. */
+    static Optional<String> targetOf(String pointerText) {
+        return Optional.of(pointerText.strip()).filter(name -> !name.isEmpty());
+    }
+
     private static Optional<String> textOf(Path file) {
         try {
             return Optional.of(new String(Files.readAllBytes(file), UTF_8));
@@ -147,7 +152,7 @@ class DirectoryFiles implements SupportsPrefixOperations {
             Optional.ofNullable(folderOf(table).getParent()).ifPresent(this::sync);
         }
         synchronized (REPLACING) {
-            if (!textOf(pointer).equals(expected)) {
+            if (!textOf(pointer).flatMap(DirectoryFiles::targetOf).equals(expected)) {
                 return false;
             }
             write(pointer, text);

@@ -55,6 +55,18 @@ class LostEntryTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"NAME\n", " NAME\r\n", "", "\n"})
+    void entryThatIsEmptyOrHasALineEndKeepsAllRows(String text) throws IOException {
+        Path entry = lake.root.resolve("orders/current");
+        Files.writeString(entry, text.replace("NAME", Files.readString(entry)));
+        lake.append(0, "c");
+
+        assertThat(lake.run().failedTables()).isEmpty();
+
+        lake.assertExact("after the edit");
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void pausedTableAndTableOfADeletedTopicAreRegisteredAgain(boolean isDeleted) throws IOException {
         lake.set(TopicConfig.TABLE_ENABLE, "false");
