@@ -2,13 +2,12 @@ package io.tidemark.lake;
 
 import io.tidemark.schemas.record.Shape;
 import io.tidemark.topic.TableColumns;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.types.Type;
@@ -29,8 +28,8 @@ final class DerivedColumns {
     private static final int MAX_PRECISION = 38;
     private static final Type JSON_TEXT = Types.StringType.get();
 
-    /** The sources of the shapes around the current one. */
-    private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The shapes around the current one. */
+    private final Deque<Shape.Nested> path = new ArrayDeque<>();
 
     private int fieldsLeft;
     private int lastId;
@@ -46,7 +45,7 @@ final class DerivedColumns {
                 .size();
         DerivedColumns columns = new DerivedColumns(MAX_FIELDS - used, table.highestFieldId());
         if (shape instanceof Shape.Struct struct) {
-            columns.path.add(struct.source());
+            columns.path.push(struct);
         }
         return new Schema(columns.withFields(table.asStruct(), topFields(shape, declared), 1)
                 .fields());
@@ -114,7 +113,7 @@ final class DerivedColumns {
 
     private Type newType(Shape shape, int depth) {
         if (shape instanceof Shape.Nested nested) {
-            return depth >= MAX_DEPTH || path.contains(nested.source())
+            return depth >= MAX_DEPTH || path.stream().anyMatch(nested::repeats)
                     ? JSON_TEXT
                     : inside(nested, () -> newNested(nested, depth + 1));
         }
@@ -152,11 +151,9 @@ final class DerivedColumns {
     }
 
     private Type inside(Shape.Nested shape, Supplier<Type> build) {
-        boolean isNew = path.add(shape.source());
+        path.push(shape);
         Type type = build.get();
-        if (isNew) {
-            path.remove(shape.source());
-        }
+        path.pop();
         return type;
     }
 }

@@ -168,6 +168,23 @@ class SchemaColumnsTest {
     }
 
     @Test
+    void jsonObjectsWithACommonBaseAreNotTakenForRecursion() {
+        copy(encode(SchemaType.JSON, """
+                {'allOf':[{'$ref':'#/definitions/base'},{'$ref':'#/definitions/order'}],'definitions':{
+                  'base':{'properties':{'id':{'type':'integer'}}},
+                  'person':{'properties':{'name':{'type':'string'}}},
+                  'order':{'properties':{
+                    'buyer':{'allOf':[{'$ref':'#/definitions/base'},{'$ref':'#/definitions/person'}]},
+                    'shop':{'$ref':'#/definitions/base'},
+                    'previous':{'$ref':'#'}}}}}
+                """, "{'id':1,'buyer':{'id':2,'name':'a'},'shop':{'id':3},'previous':{}}"));
+
+        assertThat(columns())
+                .isEqualTo("id long, buyer struct<id long, name string>, shop struct<id long>, previous string");
+        assertThat(rows()).containsExactly("null|1|2|a|3|{}");
+    }
+
+    @Test
     void newFieldsBecomeColumnsInStructsListsAndMapsAndSurviveAMerge() {
         String fields = "{'name':'s','type':['null',{'type':'record','name':'N','fields':[%s]}]},"
                 + "{'name':'l','type':{'type':'array','items':'N'}},{'name':'m','type':{'type':'map','values':'N'}}";

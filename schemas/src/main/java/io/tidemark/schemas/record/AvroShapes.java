@@ -22,9 +22,9 @@ final class AvroShapes {
                         ? new Shape.Decimal(decimal.getScale())
                         : Shape.Scalar.LATIN1_BYTES;
             case UNION -> ofUnion(schema);
-            case ARRAY -> new Shape.ListOf(schema, () -> of(schema.getElementType()));
-            case MAP -> new Shape.MapOf(schema, () -> of(schema.getValueType()));
-            case RECORD -> new Shape.Struct(schema, () -> fieldsOf(schema));
+            case ARRAY -> new Shape.ListOf(List.of(schema), () -> of(schema.getElementType()));
+            case MAP -> new Shape.MapOf(List.of(schema), () -> of(schema.getValueType()));
+            case RECORD -> new Shape.Struct(List.of(schema), () -> fieldsOf(schema));
         };
     }
 

@@ -93,7 +93,7 @@ final class JsonShapes {
     private Shape ofArray(List<JsonNode> parts) {
         JsonNode items = first(parts, "items");
         return items.isObject() && first(parts, "prefixItems").isEmpty()
-                ? new Shape.ListOf(items, () -> of(List.of(items)))
+                ? new Shape.ListOf(List.of(items), () -> of(List.of(items)))
                 : Shape.Scalar.JSON;
     }
 
@@ -103,11 +103,11 @@ final class JsonShapes {
                 .filter(found -> !found.isEmpty())
                 .toList();
         if (!properties.isEmpty()) {
-            return new Shape.Struct(properties.get(0), () -> fieldsOf(properties));
+            return new Shape.Struct(properties, () -> fieldsOf(properties));
         }
         JsonNode values = first(parts, "additionalProperties");
         return values.isObject() && first(parts, "patternProperties").isEmpty()
-                ? new Shape.MapOf(values, () -> of(List.of(values)))
+                ? new Shape.MapOf(List.of(values), () -> of(List.of(values)))
                 : Shape.Scalar.JSON;
     }
 

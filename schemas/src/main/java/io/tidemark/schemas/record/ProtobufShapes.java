@@ -3,6 +3,7 @@ package io.tidemark.schemas.record;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Describes the JSON that {@link ProtobufJsonWriter} writes. */
@@ -15,7 +16,7 @@ final class ProtobufShapes {
 
     Shape of(Descriptor type) {
         return switch (types.of(type).form()) {
-            case OBJECT -> new Shape.Struct(type, () -> fieldsOf(type));
+            case OBJECT -> new Shape.Struct(List.of(type), () -> fieldsOf(type));
             case FIRST_FIELD ->
                 type.findFieldByNumber(1).isRepeated() ? Shape.Scalar.JSON : ofValue(type.findFieldByNumber(1));
             case VALUE, ANY -> Shape.Scalar.JSON;
@@ -32,9 +33,10 @@ final class ProtobufShapes {
 
     private Shape ofField(FieldDescriptor field) {
         if (field.isMapField()) {
-            return new Shape.MapOf(field, () -> ofValue(field.getMessageType().findFieldByNumber(2)));
+            return new Shape.MapOf(
+                    List.of(field), () -> ofValue(field.getMessageType().findFieldByNumber(2)));
         }
-        return field.isRepeated() ? new Shape.ListOf(field, () -> ofValue(field)) : ofValue(field);
+        return field.isRepeated() ? new Shape.ListOf(List.of(field), () -> ofValue(field)) : ofValue(field);
     }
 
     private Shape ofValue(FieldDescriptor field) {

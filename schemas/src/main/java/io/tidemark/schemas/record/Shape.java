@@ -1,6 +1,10 @@
 package io.tidemark.schemas.record;
 
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -29,14 +33,21 @@ public sealed interface Shape {
 
     /** A shape with other shapes in it. */
     sealed interface Nested extends Shape {
-        /** Returns the part of the parsed schema that this describes. A recursive schema has the same object again. */
-        Object source();
+        /** Returns the parts of the parsed schema that this describes. JSON Schema's allOf can join several. */
+        List<?> sources();
+
+        /** Returns whether this has each source of a shape around it again, so that the nesting would never end. */
+        default boolean repeats(Nested outer) {
+            Set<Object> own = Collections.newSetFromMap(new IdentityHashMap<>());
+            own.addAll(sources());
+            return own.containsAll(outer.sources());
+        }
     }
 
     /** @param fields by name, in the order of the schema */
-    record Struct(Object source, Supplier<Map<String, Shape>> fields) implements Nested {}
+    record Struct(List<?> sources, Supplier<Map<String, Shape>> fields) implements Nested {}
 
-    record ListOf(Object source, Supplier<Shape> element) implements Nested {}
+    record ListOf(List<?> sources, Supplier<Shape> element) implements Nested {}
 
-    record MapOf(Object source, Supplier<Shape> value) implements Nested {}
+    record MapOf(List<?> sources, Supplier<Shape> value) implements Nested {}
 }
