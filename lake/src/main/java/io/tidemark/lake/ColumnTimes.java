@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -17,14 +18,19 @@ final class ColumnTimes {
             Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
     /** Java's formatter takes several times as long. */
-    private static final Pattern TIME = Pattern.compile("\\d{4}[-/]\\d\\d[-/]\\d\\d(?:[Tt ](\\d\\d):(\\d\\d)"
-            + "(?::(\\d\\d)(?:[.,](\\d{1,6}+)\\d*+)?+)?+(?: ?+([Zz]|UTC|GMT|[+-]\\d\\d(?::?+\\d\\d)?+))?+)?+");
+    private static final Pattern TIME = Pattern.compile("\\s*+(\\d{4})[-/.](\\d\\d?+)[-/.](\\d\\d?+)"
+            + "(?:[Tt ](\\d\\d?+):(\\d\\d)(?::(\\d\\d)(?:[.,](\\d{1,6}+)\\d*+)?+)?+(?: ?+([AaPp])[Mm])?+"
+            + "(?: ?+([Zz]|UTC|GMT|[+-]\\d\\d(?::?+\\d\\d)?+))?+)?+\\s*+");
 
-    private static final int HOUR = 1;
-    private static final int MINUTE = 2;
-    private static final int SECOND = 3;
-    private static final int FRACTION = 4;
-    private static final int ZONE = 5;
+    private static final int YEAR = 1;
+    private static final int MONTH = 2;
+    private static final int DAY = 3;
+    private static final int HOUR = 4;
+    private static final int MINUTE = 5;
+    private static final int SECOND = 6;
+    private static final int FRACTION = 7;
+    private static final int AM_OR_PM = 8;
+    private static final int ZONE = 9;
 
     private ColumnTimes() {}
 
@@ -40,10 +46,10 @@ final class ColumnTimes {
         }
         try {
             LocalDateTime local = LocalDateTime.of(
-                    digits(text, 0, 4),
-                    digits(text, 5, 7),
-                    digits(text, 8, 10),
-                    number(text, time, HOUR),
+                    number(text, time, YEAR),
+                    number(text, time, MONTH),
+                    number(text, time, DAY),
+                    hourOfDay(text, time),
                     number(text, time, MINUTE),
                     number(text, time, SECOND));
             int fraction = time.start(FRACTION) < 0 ? 0 : digits(time.group(FRACTION) + "00000", 0, 6);
@@ -60,6 +66,15 @@ final class ColumnTimes {
     /** Returns microseconds, or empty outside the years 1 to 9999. */
     static Optional<Long> ofMillis(long ms) {
         return ms >= FIRST_MS && ms <= LAST_MS ? Optional.of(ms * 1000) : Optional.empty();
+    }
+
+    private static int hourOfDay(String text, Matcher time) {
+        int hour = number(text, time, HOUR);
+        if (time.start(AM_OR_PM) < 0) {
+            return hour;
+        }
+        boolean isPm = time.group(AM_OR_PM).equalsIgnoreCase("p");
+        return ChronoField.CLOCK_HOUR_OF_AMPM.checkValidIntValue(hour) % 12 + (isPm ? 12 : 0);
     }
 
     /** A time that the clocks skipped has no offset, and one that they repeated has two. */

@@ -103,6 +103,7 @@ class RowConverterTest {
             string;       "\\ud83d"
             timestamp;    "2026-02-30T00:00:00Z"
             timestamp;    "2026-01-01T00:00:00+19:00"
+            timestamp;    "2026-01-01 13:00 AM UTC"
             timestamp;    "2026-01-01T24:00:00Z"
             timestamp;    "0000-12-31T00:00:00Z"
             timestamp;    1.5
