@@ -224,7 +224,9 @@ def check_kills(server: Server) -> None:
         nonlocal kills
         kills += server.kill_at(topic, moment, number)
         server.update(topic)
-        assert server.iceberg(topic).current_snapshot().summary.operation.value == operation
+        summaries = [snapshot.summary for snapshot in server.iceberg(topic).snapshots()]
+        changes = [each for each in summaries if each["added-data-files"] or each["deleted-data-files"]]
+        assert changes[-1].operation.value == operation
         server.assert_rows(topic, [each for each in server.consume(topic) if each.timestamp()[1] > oldest_ms], orders.decode)
 
     for version, moment in enumerate(moments):

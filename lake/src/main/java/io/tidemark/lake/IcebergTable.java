@@ -69,10 +69,10 @@ final class IcebergTable {
     /** Where the partitions ended when the table was created. The table has not missed what was compacted before. */
     private static final String FIRST_ENDS = "tidemark.first-ends";
 
-    /** In the summary of a snapshot that has removed expired rows: when it did so, in epoch milliseconds. */
+    /** In the summary of the first snapshot with no trace of some expired rows: its time, in epoch milliseconds. */
     private static final String EXPIRED_AT = "tidemark.rows-expired-at";
 
-    /** A query can go on reading its snapshot for this number of commits. */
+    /** A query can go on reading its snapshot until there are this many newer ones. */
     static final int KEPT_SNAPSHOTS = 20;
 
     /** Expiry reads the manifest lists of all snapshots, so it waits until this many can go. */
@@ -239,11 +239,18 @@ final class IcebergTable {
             OverwriteFiles overwrite = staged.newOverwrite()
                     .validateFromSnapshot(snapshotId)
                     .validateNoConflictingDeletes()
-                    .set(EXPIRED_AT, Long.toString(clock.millis()))
                     .deleteWith(obsolete);
             removed.forEach(overwrite::deleteFile);
             rest.ifPresent(overwrite::addFile);
             commitAtSamePosition(staged, overwrite);
+            // A manifest still lists a removed file with its lowest and highest values, which may be personal data.
+            commitAtSamePosition(
+                    staged,
+                    staged.rewriteManifests()
+                            .rewriteIf(ManifestFile::hasDeletedFiles)
+                            .clusterBy(DataFile::specId)
+                            .set(EXPIRED_AT, Long.toString(clock.millis()))
+                            .deleteWith(obsolete));
         });
     }
 

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.topic.TopicConfig;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +15,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.apache.avro.file.DataFileReader;
+import org.apache.avro.generic.GenericDatumReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,6 +163,38 @@ class RowExpiryTest {
 
         assertThat(lake.files("orders/data")).isEmpty();
         assertThat(runAfter(Duration.ofHours(25)).writes()).isEmpty();
+    }
+
+    /** With 10 files, a merge has removed them before their rows expire. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 8, 10})
+    void valuesOfExpiredRowsLeaveTheStatisticsInManifests(int files) throws IOException {
+        lake.set(TopicConfig.TABLE_COLUMNS, "name string");
+        lake.append(ORDERS, 0, List.of(LakeFixture.record(hoursAgo(0), "{\"name\":\"young\"}")));
+        runAfter(Duration.ZERO);
+        for (int i = 0; i < files; i++) {
+            lake.append(ORDERS, 0, List.of(LakeFixture.record(hoursAgo(90), "{\"name\":\"private\"}")));
+            runAfter(Duration.ZERO);
+        }
+        assertThat(textOfManifests()).contains("private");
+
+        runAfter(Duration.ofHours(11));
+        runAfter(Duration.ofHours(25));
+
+        assertThat(textOfManifests()).contains("young").doesNotContain("private");
+        assertThat(lake.rows()).hasSize(1);
+    }
+
+    private String textOfManifests() throws IOException {
+        StringBuilder text = new StringBuilder();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(lake.root.resolve("orders/metadata"), "*.avro")) {
+            for (Path file : files) {
+                try (DataFileReader<Object> entries = new DataFileReader<>(file.toFile(), new GenericDatumReader<>())) {
+                    entries.forEach(text::append);
+                }
+            }
+        }
+        return text.toString();
     }
 
     @Test
