@@ -76,8 +76,12 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             }
             // The timeout of HttpRequest covers only the wait for the response headers. The timeout of get() also
             // covers the response body.
-            return answer(
+            Answer answer = answer(
                     call.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode(), body.toByteArray(), records);
+            // The error goes into dead letters and the log, whose readers may not see all of the URL.
+            return answer instanceof Answer.Failed failed
+                    ? new Answer.Failed(failed.firstFailed(), UrlSecrets.hideInError(function, failed.error()))
+                    : answer;
         } catch (TimeoutException e) {
             call.cancel(true);
             return failed(function, new HttpTimeoutException("the answer is incomplete"));

@@ -9,11 +9,22 @@ final class UrlSecrets {
 
     private static final Pattern QUERY = Pattern.compile("(/[^?#\\s]*[?#])\\S+");
 
+    /** An error can have megabytes, and the time of {@link #QUERY} can grow with the square of that. */
+    private static final int MAX_ERROR_CHARS = 2_000;
+
     private UrlSecrets() {}
 
     /** @param text a URL, or an error that may quote a URL or its path. An ARN stays as it is. */
     static String hide(String text) {
         return QUERY.matcher(LOGIN.matcher(text).replaceAll("***")).replaceAll("$1***");
+    }
+
+    /** Returns a function's error without the secrets of its URL. If the URL has none, the error stays as it is. */
+    static String hideInError(String function, String error) {
+        if (hide(function).equals(function)) {
+            return error;
+        }
+        return hide(error.length() > MAX_ERROR_CHARS ? error.substring(0, MAX_ERROR_CHARS) + "…" : error);
     }
 
     /** Returns a URL for the log: also without its path, which is the secret of many webhooks. An ARN stays as it is. */

@@ -61,6 +61,10 @@ class HttpSubscriberInvokerIT {
     }
 
     private Answer answer(int status, String body) {
+        return answer(url(), status, body);
+    }
+
+    private Answer answer(String function, int status, String body) {
         server.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
             byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
@@ -68,7 +72,7 @@ class HttpSubscriberInvokerIT {
             exchange.getResponseBody().write(bytes);
             exchange.close();
         });
-        return invoker.call(url(), RECORDS);
+        return invoker.call(function, RECORDS);
     }
 
     @ParameterizedTest
@@ -86,6 +90,16 @@ class HttpSubscriberInvokerIT {
             })
     void httpStatusAndBodyDecideWhetherTheDeliverySucceeded(int status, String body, String expected) {
         assertThat(answer(status, body).getClass().getSimpleName()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            in?sig=secret | 500 | {"errorMessage":"no /in?sig=secret here"} | no /in?*** here
+            in?sig=secret | 200 | got /in?sig=secret                        | the answer is not JSON: got /in?***
+            in            | 500 | {"errorMessage":"no /stock?item=7"}       | no /stock?item=7
+            """)
+    void errorThatQuotesTheUrlLosesItsSecrets(String path, int status, String body, String error) {
+        assertThat(answer(url() + path, status, body)).isEqualTo(new Answer.Failed(Optional.empty(), error));
     }
 
     @Test
