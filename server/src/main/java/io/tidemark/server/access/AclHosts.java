@@ -29,9 +29,10 @@ public final class AclHosts {
         return host.equals(ANY) || spelled(host).equals(Optional.of(host));
     }
 
-    /** Returns an IP address as an ACL must spell it; empty for any other text. Looks up no name. */
+    /** Returns a client's IP address as an ACL must spell it; empty for any other text. Looks up no name. */
     public static Optional<String> spelled(String address) {
         return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address))
+                .filter(parsed -> !parsed.isAnyLocalAddress() && !parsed.isMulticastAddress())
                 .map(InetAddress::getHostAddress);
     }
 }

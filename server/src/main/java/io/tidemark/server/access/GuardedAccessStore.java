@@ -27,7 +27,7 @@ public final class GuardedAccessStore {
     private final boolean acceptsTokens;
     private Set<String> users;
 
-    /** The ACLs that allow or deny ALTER on the cluster. */
+    /** The ACLs that allow or deny ALTER on the cluster, or deny DESCRIBE on it. */
     private List<AclBinding> deciding;
 
     GuardedAccessStore(AccessStore store, AccessStore.Contents stored, boolean acceptsTokens) {
@@ -80,7 +80,7 @@ public final class GuardedAccessStore {
         if (!someoneMayAlter(nextUsers, nextAcls) && someoneMayAlter(users, deciding)) {
             throw new PolicyViolationException(
                     "after this change, nobody could change ACLs. At least one user must keep"
-                            + " ALTER on the cluster, and a DENY rule also applies to admins");
+                            + " ALTER and DESCRIBE on the cluster, and a DENY rule also applies to admins");
         }
         users = nextUsers;
         deciding = nextAcls;
@@ -88,8 +88,11 @@ public final class GuardedAccessStore {
 
     private static boolean decides(AclBinding acl) {
         AclOperation operation = acl.entry().operation();
+        // The commands and the page list the ACLs or users before they change them.
+        boolean hidesAcls =
+                operation == AclOperation.DESCRIBE && acl.entry().permissionType() == AclPermissionType.DENY;
         return acl.pattern().resourceType() == ResourceType.CLUSTER
-                && (operation == AclOperation.ALTER || operation == AclOperation.ALL)
+                && (operation == AclOperation.ALTER || operation == AclOperation.ALL || hidesAcls)
                 && AclHosts.canMatch(acl.entry().host());
     }
 

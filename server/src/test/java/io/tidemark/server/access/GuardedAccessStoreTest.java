@@ -87,7 +87,8 @@ final class GuardedAccessStoreTest {
                         Stream.of("jwt:job", "jwt:other").filter(name -> acceptsTokens))
                 .flatMap(name -> Stream.of("10.0.0.1", "10.0.0.2")
                         .map(host -> rules.of(name, NetUtil.createInetAddressFromIpAddressString(host))))
-                .anyMatch(user -> user.allowsQuietly(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME));
+                .anyMatch(user -> Stream.of(AclOperation.ALTER, AclOperation.DESCRIBE)
+                        .allMatch(needed -> user.allowsQuietly(needed, ResourceType.CLUSTER, Resource.CLUSTER_NAME)));
     }
 
     private static AccessRules newRules(boolean acceptsTokens) {

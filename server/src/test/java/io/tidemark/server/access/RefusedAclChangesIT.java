@@ -82,6 +82,9 @@ final class RefusedAclChangesIT {
     @CsvSource({
         "127.0.0.0/8, one IP address",
         "localhost, one IP address",
+        "0.0.0.0, * for all",
+        "::, * for all",
+        "224.0.0.1, one IP address",
         "10.*, one IP address",
         "'', one IP address",
         "::1, Write it as 0:0:0:0:0:0:0:1",
