@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
@@ -204,13 +205,17 @@ final class MemberAdmission {
             GroupPart wanted,
             Supplier<CompletableFuture<T>> call) {
         CoordinatorPartitionState partition = groups.state(coordinator, groupId);
-        if (!partition.isLoaded()) {
-            // The coordinator answers with an error that the client retries.
-            return call.get();
+        // A request counts during a load too, because the load can end before the coordinator sees it.
+        boolean isLoaded = partition.isLoaded();
+        MemberMemory.Admission admission;
+        try {
+            admission = partition
+                    .memberMemory()
+                    .admit(groupId, replaced, wanted, coordinator.topicUpdater().partitionCounts());
+        } catch (GroupMaxSizeReachedException e) {
+            // The member may have its memory in records that are not loaded yet, or on another server.
+            throw isLoaded ? e : Errors.NOT_COORDINATOR.exception();
         }
-        MemberMemory.Admission admission = partition
-                .memberMemory()
-                .admit(groupId, replaced, wanted, coordinator.topicUpdater().partitionCounts());
         try {
             return call.get().whenComplete((response, failure) -> admission.close());
         } catch (RuntimeException | Error e) {
