@@ -49,6 +49,7 @@
     <version.hadoop>3.5.0</version.hadoop>
     <version.hadoop-thirdparty>1.5.0</version.hadoop-thirdparty>
     <version.hamcrest>3.0</version.hamcrest>
+    <version.httpclient>5.6.4</version.httpclient>
     <version.iceberg>1.12.0</version.iceberg>
     <version.jazzer>0.30.0</version.jazzer>
     <version.jmh>1.37</version.jmh>
@@ -218,6 +219,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-csv</artifactId>
         <version>${version.commons-csv}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.client5</groupId>
+        <artifactId>httpclient5</artifactId>
+        <version>${version.httpclient}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>

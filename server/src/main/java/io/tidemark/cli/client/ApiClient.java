@@ -6,15 +6,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.HttpTransport.Answer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +25,6 @@ public final class ApiClient {
     private static final String CLUSTERS = "/v3/clusters";
     private static final int MAX_ATTEMPTS = 8;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** With these, nothing was stored, or the request was idempotent. */
     private static final Set<Integer> TRY_AGAIN = Set.of(429, 503);
@@ -35,7 +32,7 @@ public final class ApiClient {
     private static final Set<Integer> OUTCOME_UNKNOWN = Set.of(502, 504);
 
     private final ObjectMapper mapper = new ObjectMapper();
-    private final HttpClient http;
+    private final HttpTransport http;
     private final ServerTrust trust;
     private final URI base;
     private final Credentials credentials;
@@ -57,10 +54,7 @@ public final class ApiClient {
 
     /** For a cluster, asks for its id, unless the URL ends with it. */
     ApiClient(URI base, Credentials credentials, ServerTrust trust, Peer peer) {
-        this.http = trust.applyTo(HttpClient.newBuilder())
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofSeconds(10))
-                .build();
+        this.http = new HttpTransport(trust);
         this.trust = trust;
         this.base = base;
         this.credentials = credentials;
@@ -172,9 +166,9 @@ public final class ApiClient {
         for (int attempt = 1; ; attempt++) {
             boolean isLast = attempt == MAX_ATTEMPTS;
             try {
-                HttpResponse<byte[]> answer = http.send(request(prefix, call), HttpResponse.BodyHandlers.ofByteArray());
+                Answer answer = sendOnce(URI.create(prefix + call.path()), call);
                 hasAnswered = true;
-                int status = answer.statusCode();
+                int status = answer.status();
                 if (status / 100 == 2) {
                     return answer.body();
                 }
@@ -188,31 +182,23 @@ public final class ApiClient {
                 if (isLast || !hasAnswered || !call.isRepeatable()) {
                     throw unreachable(e);
                 }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CommandFailure("Interrupted.");
             }
             LockSupport.parkNanos(FIRST_PAUSE.toNanos() << (attempt - 1));
         }
     }
 
-    private HttpRequest request(String prefix, ApiCall call) {
-        URI uri = URI.create(prefix + call.path());
+    private Answer sendOnce(URI uri, ApiCall call) throws IOException {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CommandFailure("Interrupted.");
+        }
         byte[] body = call.body().toByteArray();
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
-                .timeout(TIMEOUT)
-                .method(
-                        call.method(),
-                        body.length == 0
-                                ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofByteArray(body));
-        call.headers().forEach(request::header);
-        credentials.headersFor(call.method(), uri, body).forEach(request::header);
-        return request.build();
+        Map<String, String> headers = new HashMap<>(call.headers());
+        headers.putAll(credentials.headersFor(call.method(), uri, body));
+        return http.send(call.method(), uri, headers, body);
     }
 
-    private ApiRefusal refusal(HttpResponse<byte[]> answer) {
-        int status = answer.statusCode();
+    private ApiRefusal refusal(Answer answer) {
+        int status = answer.status();
         JsonNode error = errorIn(answer.body());
         String message = error.path("message").asText("");
         if (!error.has("error_code")) {
@@ -241,7 +227,7 @@ public final class ApiClient {
     }
 
     private CommandFailure unreachable(IOException problem) {
-        if (problem instanceof ConnectException || problem instanceof HttpConnectTimeoutException) {
+        if (problem instanceof ConnectException) {
             String advice = peer == Peer.OTHER_REGISTRY
                     ? "Check the URL of the other registry."
                     : "Start one with \"tidemark local\" in another terminal, or name one with --url or TIDEMARK_URL.";

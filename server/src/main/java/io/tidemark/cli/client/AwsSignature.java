@@ -53,8 +53,6 @@ final class AwsSignature implements Credentials {
             throw new CommandFailure("No AWS credentials were found. Set AWS_PROFILE or log in with the AWS CLI, or set"
                     + " TIDEMARK_TOKEN. The reasons: " + e.getMessage());
         }
-        // The HTTP client sets this header itself.
-        headers.keySet().removeIf("host"::equalsIgnoreCase);
         return headers;
     }
 

@@ -3,7 +3,6 @@ package io.tidemark.cli.client;
 import io.tidemark.server.access.Pem;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -21,6 +20,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
+import org.apache.hc.core5.ssl.SSLContexts;
 
 /**
  * Which servers a command trusts.
@@ -28,11 +28,11 @@ import javax.net.ssl.TrustManagerFactory;
  * @param authorities a PEM file with the only certificates to trust; absent for those that Java trusts
  */
 record ServerTrust(Optional<Path> authorities) {
-    HttpClient.Builder applyTo(HttpClient.Builder client) {
-        return authorities.map(file -> client.sslContext(context(file))).orElse(client);
+    SSLContext context() {
+        return authorities.map(ServerTrust::contextOf).orElseGet(SSLContexts::createSystemDefault);
     }
 
-    private static SSLContext context(Path file) {
+    private static SSLContext contextOf(Path file) {
         try {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);
@@ -86,7 +86,7 @@ record ServerTrust(Optional<Path> authorities) {
             return certificate + " is not made for the name " + server.getHost()
                     + ". Use one of its names in --url or TIDEMARK_URL.";
         }
-        if (reason.contains("plaintext connection")) {
+        if (reason.contains("unrecognized SSL message")) {
             return server + " does not speak TLS. Begin the URL with http://, or start the server with --tls-cert.";
         }
         return "No secure connection to " + server + " is possible: " + reason;

@@ -1,0 +1,126 @@
+package io.tidemark.cli.client;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.apache.hc.client5.http.classic.HttpClient;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
+import org.apache.hc.client5.http.protocol.HttpClientContext;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
+import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends each HTTP request once, in the caller's thread. Thread-safe.
+ *
+ * <p>Java's own client would double the time of a short command: it sets up TLS for any URL, and its selector thread
+ * delays the exit of the JVM by 300 ms.
+ */
+final class HttpTransport {
+    private static final int CONNECT_SECONDS = 10;
+    private static final int ANSWER_SECONDS = 60;
+
+    /** More than a command has threads, so that no request waits for a connection. */
+    private static final int MAX_CONNECTIONS = 1_000;
+
+    /** An answer of Tidemark has at most 6 MB. Another registry's list of subjects can be longer. */
+    private static final int MAX_ANSWER_BYTES = 64 << 20;
+
+    private final HttpClient client;
+
+    @SuppressWarnings("ArrayRecordComponent") // a page of records is too large to copy
+    record Answer(int status, byte[] body) {}
+
+    HttpTransport(ServerTrust trust) {
+        this.client = HttpClients.custom()
+                .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
+                        .setTlsSocketStrategy(tls(trust))
+                        .setMaxConnTotal(MAX_CONNECTIONS)
+                        .setMaxConnPerRoute(MAX_CONNECTIONS)
+                        .setDefaultConnectionConfig(ConnectionConfig.custom()
+                                .setConnectTimeout(CONNECT_SECONDS, TimeUnit.SECONDS)
+                                .setSocketTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                                .build())
+                        .build())
+                .setRoutePlanner(new SystemDefaultRoutePlanner(null))
+                .setDefaultRequestConfig(RequestConfig.custom()
+                        .setAuthenticationEnabled(false)
+                        .setProtocolUpgradeEnabled(false)
+                        .build())
+                .setUserAgent("tidemark")
+                .setDefaultCookieSpecRegistry(name -> null)
+                .disableCookieManagement()
+                .disableAutomaticRetries()
+                .disableRedirectHandling()
+                .disableContentCompression()
+                .build();
+    }
+
+    /** A wrong file of authorities fails at once. Java's own authorities are loaded only for a connection with TLS. */
+    private static TlsSocketStrategy tls(ServerTrust trust) {
+        return trust.authorities().isPresent()
+                ? strategy(trust)
+                : (socket, host, port, attachment, context) ->
+                        strategy(trust).upgrade(socket, host, port, attachment, context);
+    }
+
+    private static TlsSocketStrategy strategy(ServerTrust trust) {
+        return new DefaultClientTlsStrategy(trust.context(), HostnameVerificationPolicy.BUILTIN, null);
+    }
+
+    /** @throws ConnectException for each reason that there is no connection, unless TLS is the reason */
+    Answer send(String method, URI uri, Map<String, String> headers, byte[] body) throws IOException {
+        HttpUriRequestBase request = new HttpUriRequestBase(method, uri);
+        headers.forEach(request::setHeader);
+        if (body.length > 0) {
+            request.setEntity(new ByteArrayEntity(body, null));
+        }
+        // The timeout of a socket does not end a write to a server that has stopped reading.
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        var unused = answered.orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS).exceptionally(late -> request.cancel());
+        HttpClientContext context = HttpClientContext.create();
+        try {
+            return client.execute(request, context, response -> {
+                answered.complete(true);
+                return new Answer(response.getCode(), read(response.getEntity()));
+            });
+        } catch (IOException e) {
+            if (context.getEndpointDetails() == null && !(e instanceof SSLException)) {
+                throw (ConnectException) new ConnectException(e.getMessage()).initCause(e);
+            }
+            throw request.isCancelled() ? new IOException("no answer in " + ANSWER_SECONDS + " seconds", e) : e;
+        } finally {
+            answered.complete(true);
+        }
+    }
+
+    private static byte[] read(@Nullable HttpEntity entity) throws IOException {
+        if (entity == null) {
+            return new byte[0];
+        }
+        long length = entity.getContentLength();
+        if (length >= 0 && length <= MAX_ANSWER_BYTES) {
+            byte[] body = new byte[(int) length];
+            // The stream throws if the connection ends too early.
+            entity.getContent().readNBytes(body, 0, body.length);
+            return body;
+        }
+        byte[] body = entity.getContent().readNBytes(MAX_ANSWER_BYTES + 1);
+        if (body.length > MAX_ANSWER_BYTES) {
+            throw new IOException("the answer has more than " + (MAX_ANSWER_BYTES >> 20) + " MiB");
+        }
+        return body;
+    }
+}
