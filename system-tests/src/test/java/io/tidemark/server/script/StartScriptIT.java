@@ -7,6 +7,7 @@ import io.tidemark.server.FreePort;
 import io.tidemark.server.ServerProcess;
 import io.tidemark.server.http.RawHttpClient;
 import io.tidemark.store.ConditionWaiter;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ class StartScriptIT {
     /** The classes that the script names to the compiler. */
     private static final List<String> ENTRY_POINTS = List.of(
             "server/src/main/java/io/tidemark/cli/Main.java",
+            "server/src/main/java/io/tidemark/cli/Rehearsal.java",
             "server/src/main/java/io/tidemark/server/AuditCommand.java",
             "server/src/main/java/io/tidemark/testing/TidemarkServer.java");
 
@@ -156,6 +158,38 @@ class StartScriptIT {
         assertThat(run(List.of(script.toString(), "local"), idle).out())
                 .contains("compiling the server", "served")
                 .doesNotContain("waiting");
+    }
+
+    @Test
+    void commandLoadsItsClassesFromAnArchiveAndIgnoresADamagedOne() throws Exception {
+        List<String> command = List.of(
+                "env",
+                "TIDEMARK_JAVA_OPTIONS=-Xlog:class+load:file=classes",
+                builtScript.toString(),
+                "topics",
+                "--help");
+
+        ScriptResult first = run(command, JAVA);
+
+        assertThat(first.out()).startsWith("usage: tidemark topics");
+        assertThat(directory.resolve("classes")).content().contains("TopicsCommand source: shared objects file");
+
+        File[] archives = built.toFile().listFiles((folder, name) -> name.contains(".jsa"));
+        assertThat(archives).hasSize(1);
+        Files.delete(archives[0].toPath());
+        Files.writeString(archives[0].toPath(), "damaged".repeat(1_000));
+        assertThat(run(command, JAVA)).isEqualTo(first);
+    }
+
+    @Test
+    void javaThatCannotWriteAnArchiveIsAskedOnlyOnce() throws Exception {
+        List<String> command = List.of(fakeClone(directory).toString(), "topics");
+        String java = java("17.0.1", "case \"$*\" in *Archive*) echo asked >>asked; exit 1; esac; " + compiler("true"))
+                .toString();
+
+        assertThat(run(command, java).out()).contains("served");
+        assertThat(run(command, java)).isEqualTo(new ScriptResult(0, "served\n"));
+        assertThat(directory.resolve("asked")).hasContent("asked");
     }
 
     @Test
@@ -298,15 +332,15 @@ class StartScriptIT {
     }
 
     /**
-     * Creates a fake JDK, and returns its JAVA_HOME. {@code java -version} prints {@code version}. Any other
+     * Creates a fake JDK, and returns its JAVA_HOME. {@code java -fullversion} prints {@code version}. Any other
      * {@code java} command runs the shell code {@code otherwise}.
      */
     private Path java(String version, String otherwise) throws IOException {
         Path home = Files.createTempDirectory(directory.toRealPath(), "java");
         Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
         executable(java, """
-            if [ "$*" = -version ]; then
-                echo 'openjdk version "%s" 2020-01-01' >&2
+            if [ "$*" = -fullversion ]; then
+                echo 'openjdk full version "%s+9"' >&2
             else
                 %s
             fi
