@@ -514,7 +514,15 @@ paths:
       operationId: readRecords
       tags: [fetch]
       summary: Read the records between two times, with the parameters in the body
-      description: Works like `GET …/records`, for any number of partitions. It changes nothing.
+      description: |
+        Works like `GET …/records`, for any number of partitions. It changes nothing.
+
+        With `Accept: application/octet-stream`, keys and values come as they are stored, which is faster. Numbers are
+        big-endian. A *field* is a length of 4 bytes, which is -1 for null, and so many bytes. The answer begins with a
+        field that has a JSON object with `next_page_token`, `caught_up` and `lost`. Each record follows with its
+        partition (4 bytes), offset (8), timestamp (8), flags (1), key and value (a field each), number of headers (4),
+        and two fields for each header. The flags are 1 for LogAppendTime, 2 for `aborted`, and 4 for `too_large`.
+        A text above 4.3 MB may be too large only in this form. A token works in both forms.
       requestBody:
         required: true
         content:
@@ -528,6 +536,8 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/RecordPage"
+            application/octet-stream:
+              schema: {type: string, format: binary}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}

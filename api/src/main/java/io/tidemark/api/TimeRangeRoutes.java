@@ -20,10 +20,12 @@ import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.range.Histogram;
+import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.time.Instant;
 import java.util.Map;
@@ -84,11 +86,19 @@ final class TimeRangeRoutes {
                             .filter(id -> !id.isEmpty())
                             .or(() -> token));
         }
+        RequestDeadline deadline = request.invocation().deadline();
+        if (request.answerType() == MediaType.OCTETS) {
+            RangePage page = readPage(request, query, token, BinaryRangePage.limits(limit, deadline));
+            return ApiReply.binary(BinaryRangePage.of(page).encode());
+        }
         RangePageJson json = new RangePageJson(form, schemas);
-        RangePage page = HttpErrorConverter.valueOf(tidemark.readRange(
-                query, token, json.limits(limit, request.invocation().deadline())));
+        return ApiReply.json(200, json.page(readPage(request, query, token, json.limits(limit, deadline))));
+    }
+
+    private RangePage readPage(ApiRequest request, RangeQuery query, Optional<String> token, PageLimits limits) {
+        RangePage page = HttpErrorConverter.valueOf(tidemark.readRange(query, token, limits));
         request.invocation().add(InvocationMetric.RECORDS, page.records().size());
-        return ApiReply.json(200, json.page(page));
+        return page;
     }
 
     private static Optional<Bytes> searchText(QueryParameters parameters) {

@@ -15,8 +15,10 @@ import java.io.IOException;
 
 /** Writes one page of a time range as JSON, and says how much of it a record needs. Thread-safe. */
 public final class RangePageJson {
-    /** The room for records. The rest is for the token and the lost offsets of 1,000 partitions. */
-    static final int MAX_RECORDS_BYTES = HttpLimits.MAX_CARRIED_BYTES - 130_000;
+    /** The room for the token and the lost offsets of 1,000 partitions. */
+    public static final int MAX_PROGRESS_BYTES = 130_000;
+
+    static final int MAX_RECORDS_BYTES = HttpLimits.MAX_CARRIED_BYTES - MAX_PROGRESS_BYTES;
 
     private final RecordJson wanted;
 

@@ -3,7 +3,7 @@ package io.tidemark.api.route;
 /** The media types that requests and responses can have. */
 public enum MediaType {
     JSON("application/json"),
-    /** One or more Kafka record batches (version 2), one after the other. */
+    /** One or more Kafka record batches (version 2), one after the other; or a binary page of a time range. */
     OCTETS("application/octet-stream"),
     /** The text of a Protobuf schema. */
     TEXT("text/plain;charset=UTF-8"),

@@ -96,6 +96,7 @@ public final class RouteTable {
                     .with(LARGE),
             onBothHosts("POST", TOPIC + "/records:read", FETCH, "readRecords", READ_TOPIC)
                     .body(JSON)
+                    .answers(JSON, OCTETS)
                     .with(LARGE),
             onBothHosts("GET", TOPIC + "/histogram", FETCH, "getHistogram", READ_TOPIC)
                     .query("from", "to", "buckets", "isolation_level", "partition")

@@ -4,9 +4,11 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.BinaryRangePage;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
@@ -148,6 +150,23 @@ abstract class TimeRangeRoutesTest {
                         "BINARY 2666668 false",
                         "BINARY 0 true",
                         "STRING 4 false");
+    }
+
+    @Test
+    void binaryPageHasTheRecordsAndATokenThatJsonGoesOnWith() {
+        HttpAnswer answer = api.send(
+                "POST",
+                TOPIC + "/records:read",
+                Map.of("content-type", "application/json", "accept", "application/octet-stream"),
+                "{\"limit\":3}");
+
+        BinaryRangePage page = BinaryRangePage.decode(answer.body()).orElseThrow();
+        assertThat(page.records())
+                .extracting(found ->
+                        found.partition() + found.record().value().orElseThrow().utf8())
+                .containsExactly("0a", "1a", "1b");
+        assertThat(timestamps(read(page.progress().utf8().replace("next_page_token", "page_token"))))
+                .isEqualTo("50 30 60");
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.tidemark.cli.client;
 
+import io.tidemark.record.Bytes;
 import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -10,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Standard output. Text is UTF-8, and records can be written as bytes. */
 public final class Output extends PrintWriter {
-    private final OutputStream bytes;
+    private final DataOutputStream bytes;
 
     /** Thrown if nobody reads the output any more, as after {@code | head}. The command then ends quietly. */
     public static final class ClosedException extends RuntimeException {
@@ -19,7 +21,7 @@ public final class Output extends PrintWriter {
 
     public Output(OutputStream target) {
         super(target, true, StandardCharsets.UTF_8);
-        this.bytes = new BufferedOutputStream(target, 1 << 16);
+        this.bytes = new DataOutputStream(new BufferedOutputStream(target, 1 << 16));
     }
 
     public static Output of(CommandSpec command) {
@@ -27,9 +29,9 @@ public final class Output extends PrintWriter {
     }
 
     /** Buffers a line. Call {@link #send} afterwards. */
-    public void line(byte[] content) {
+    public void line(Bytes content) {
         try {
-            bytes.write(content);
+            content.writeTo(bytes);
             bytes.write('\n');
         } catch (IOException e) {
             throw failure(e);
@@ -37,7 +39,7 @@ public final class Output extends PrintWriter {
     }
 
     public void line(String text) {
-        line(text.getBytes(StandardCharsets.UTF_8));
+        line(Bytes.utf8(text));
     }
 
     /** Writes the buffered lines. */

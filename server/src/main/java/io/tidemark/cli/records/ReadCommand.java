@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -130,11 +131,14 @@ public final class ReadCommand implements Runnable {
         }
         Predicate<ReadRecord> selection = filter.isExactInApi() ? record -> true : filter.selection();
         ApiClient api = connection.connect();
+        Function<ApiCall, RecordPage> pages = printer.printsRawValues()
+                ? call -> RecordPage.readRaw(api, call)
+                : call -> RecordPage.parse(api.bytes(call));
         long count = 0;
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
-            Optional<CompletableFuture<byte[]>> next = Optional.of(request(api, query, limit, Duration.ZERO));
+            Optional<CompletableFuture<RecordPage>> next = Optional.of(request(pages, query, limit, Duration.ZERO));
             while (next.isPresent()) {
-                RecordPage page = RecordPage.parse(CommandFailure.await(next.get()));
+                RecordPage page = CommandFailure.await(next.get());
                 List<ReadRecord> records = page.records().stream()
                         .filter(selection)
                         .limit(limit - count)
@@ -144,7 +148,7 @@ public final class ReadCommand implements Runnable {
                 // The next page is on its way while this one is printed.
                 next = Optional.ofNullable(page.fields().path("next_page_token").textValue())
                         .filter(token -> read < limit)
-                        .map(token -> request(api, query.put("page_token", token), limit - read, pause));
+                        .map(token -> request(pages, query.put("page_token", token), limit - read, pause));
                 progress.clear();
                 printer.print(records);
                 reportGaps(page.fields(), records);
@@ -156,12 +160,13 @@ public final class ReadCommand implements Runnable {
         return count;
     }
 
-    private CompletableFuture<byte[]> request(ApiClient api, ObjectNode query, long recordsLeft, Duration pause) {
+    private CompletableFuture<RecordPage> request(
+            Function<ApiCall, RecordPage> pages, ObjectNode query, long recordsLeft, Duration pause) {
         long pageRecords = filter.isExactInApi() ? Math.min(recordsLeft, PAGE_RECORDS) : PAGE_RECORDS;
         ApiCall call = ApiCall.json("POST", range.source.path() + "/records:read", query.put("limit", pageRecords))
                 .repeatable();
         return CompletableFuture.supplyAsync(
-                () -> api.bytes(call), CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS));
+                () -> pages.apply(call), CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     private void reportGaps(JsonNode page, List<ReadRecord> records) {

@@ -1,6 +1,7 @@
 package io.tidemark.cli.records;
 
-import java.nio.charset.StandardCharsets;
+import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.record.Bytes;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -32,28 +33,25 @@ record ReadRecord(
      * A key or a value.
      *
      * @param data empty if the record has none
-     * @param isBinary whether the data is base64, because the bytes are not UTF-8
      * @param decoded present if it has a schema
      */
-    record Payload(Optional<String> data, boolean isBinary, Optional<Decoded> decoded) {
-        static final Payload NONE = new Payload(Optional.empty(), true, Optional.empty());
-
-        byte[] bytes() {
-            return data.map(text -> isBinary ? Base64.getDecoder().decode(text) : text.getBytes(StandardCharsets.UTF_8))
-                    .orElse(new byte[0]);
-        }
-
-        Payload with(Optional<Decoded> newDecoded) {
-            return new Payload(data, isBinary, newDecoded);
+    record Payload(Optional<Bytes> data, Optional<Decoded> decoded) {
+        Bytes bytes() {
+            return data.orElse(Bytes.EMPTY);
         }
 
         /** Returns the text for people: the decoded JSON if there is any. */
         String shown() {
-            return decoded.flatMap(Decoded::data).orElseGet(this::text);
+            return decoded.flatMap(Decoded::data).or(this::text).orElseGet(() -> "base64:" + base64());
         }
 
-        String text() {
-            return data.map(text -> isBinary ? "base64:" + text : text).orElse("");
+        /** Returns empty unless the bytes are UTF-8. */
+        Optional<String> text() {
+            return StrictUtf8Codec.decode(bytes().toByteArray());
+        }
+
+        String base64() {
+            return Base64.getEncoder().encodeToString(bytes().toByteArray());
         }
     }
 }

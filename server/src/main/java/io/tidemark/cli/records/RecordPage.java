@@ -7,10 +7,17 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.BinaryRangePage;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.records.ReadRecord.Payload;
+import io.tidemark.range.RangeRecord;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.StoredRecord;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +33,41 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
     static final Map<String, String> FORMATS = Map.of("key_format", "string", "value_format", "string");
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
+
+    /**
+     * Reads a page of a time range in its binary form, which is much faster. Its records have no headers, no flags and
+     * nothing decoded.
+     */
+    static RecordPage readRaw(ApiClient api, ApiCall call) {
+        byte[] answer = api.bytes(call.withHeader("Accept", "application/octet-stream, application/json;q=0.5"));
+        Optional<BinaryRangePage> page = BinaryRangePage.decode(Bytes.wrap(answer));
+        if (page.isEmpty()) {
+            // An older release answers with JSON.
+            return parse(answer);
+        }
+        List<ReadRecord> records = new ArrayList<>();
+        for (RangeRecord found : page.get().records()) {
+            if (found.isTooLarge()) {
+                // JSON has room for a longer text.
+                return parse(api.bytes(call));
+            }
+            records.add(rawRecord(found));
+        }
+        return new RecordPage(records, api.parse(page.get().progress().toByteArray()));
+    }
+
+    private static ReadRecord rawRecord(RangeRecord found) {
+        StoredRecord record = found.record();
+        return new ReadRecord(
+                found.partition(),
+                record.offset(),
+                record.timestampMs(),
+                found.timestampType().configValue(),
+                "[]",
+                new Payload(record.key(), Optional.empty()),
+                new Payload(record.value(), Optional.empty()),
+                List.of());
+    }
 
     static RecordPage parse(byte[] json) {
         List<ReadRecord> records = new ArrayList<>();
@@ -54,8 +96,8 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
         long timestampMs = 0;
         String timestampType = "";
         String headers = "[]";
-        Payload key = Payload.NONE;
-        Payload value = Payload.NONE;
+        Optional<Bytes> key = Optional.empty();
+        Optional<Bytes> value = Optional.empty();
         Optional<ReadRecord.Decoded> decodedKey = Optional.empty();
         Optional<ReadRecord.Decoded> decodedValue = Optional.empty();
         List<String> flags = new ArrayList<>();
@@ -82,8 +124,8 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
                 timestampMs,
                 timestampType,
                 headers,
-                key.with(decodedKey),
-                value.with(decodedValue),
+                new Payload(key, decodedKey),
+                new Payload(value, decodedValue),
                 flags);
     }
 
@@ -117,7 +159,7 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
         return headers.toString();
     }
 
-    private static Payload payload(JsonParser parser) throws IOException {
+    private static Optional<Bytes> payload(JsonParser parser) throws IOException {
         Optional<String> data = Optional.empty();
         boolean isBinary = false;
         for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
@@ -128,6 +170,6 @@ record RecordPage(List<ReadRecord> records, JsonNode fields) {
                 isBinary = "BINARY".equals(text);
             }
         }
-        return new Payload(data, isBinary, Optional.empty());
+        return isBinary ? data.map(Base64.getDecoder()::decode).map(Bytes::wrap) : data.map(Bytes::utf8);
     }
 }

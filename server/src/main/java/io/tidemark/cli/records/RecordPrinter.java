@@ -15,6 +15,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.commons.csv.CSVFormat;
@@ -60,6 +61,11 @@ final class RecordPrinter {
         this.isTerminal = isTerminal;
         this.localTime = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSxxx", Locale.ROOT)
                 .withZone(zone);
+    }
+
+    /** Returns whether it prints nothing but the bytes of values. */
+    boolean printsRawValues() {
+        return format == Format.VALUE && !isTerminal;
     }
 
     synchronized void print(List<ReadRecord> records) {
@@ -162,14 +168,14 @@ final class RecordPrinter {
     }
 
     private static void append(StringBuilder json, Payload payload) {
-        String data = payload.data().orElse("");
+        Optional<String> text = payload.text();
         if (payload.data().isEmpty()) {
             json.append("{\"type\":\"BINARY\",\"data\":null}");
-        } else if (!payload.isBinary() && isJsonOnOneLine(data)) {
-            json.append("{\"type\":\"JSON\",\"data\":").append(data).append('}');
+        } else if (text.isPresent() && isJsonOnOneLine(text.get())) {
+            json.append("{\"type\":\"JSON\",\"data\":").append(text.get()).append('}');
         } else {
-            json.append(payload.isBinary() ? "{\"type\":\"BINARY\",\"data\":\"" : "{\"type\":\"STRING\",\"data\":\"")
-                    .append(JsonStringEncoder.getInstance().quoteAsString(data))
+            json.append(text.isEmpty() ? "{\"type\":\"BINARY\",\"data\":\"" : "{\"type\":\"STRING\",\"data\":\"")
+                    .append(JsonStringEncoder.getInstance().quoteAsString(text.orElseGet(payload::base64)))
                     .append("\"}");
         }
     }

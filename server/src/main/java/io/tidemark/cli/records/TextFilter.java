@@ -2,7 +2,6 @@ package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.tidemark.cli.records.ReadRecord.Payload;
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -48,7 +47,7 @@ final class TextFilter {
         Predicate<String> escaped =
                 finder(new String(JsonStringEncoder.getInstance().quoteAsString(grep.get())));
         Predicate<Payload> hasText = payload -> {
-            String text = payload.isBinary() ? new String(payload.bytes(), StandardCharsets.UTF_8) : payload.text();
+            String text = payload.bytes().utf8();
             return plain.test(text) || (isJson(text) && escaped.test(text));
         };
         return record -> hasText.test(record.value())

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.Main;
 import io.tidemark.cli.client.Output;
+import io.tidemark.record.Bytes;
 import io.tidemark.testing.TidemarkServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -92,8 +94,28 @@ class RecordCommandsIT {
     }
 
     @Test
+    void valuesOfAnySizeArePrintedWholeOrReported() {
+        List<String> values = Stream.of(1, 3_000_000, 3_000_000, 5_000_000, 7_000_000, 2)
+                .map("x"::repeat)
+                .toList();
+        run("topics", "create", "wide", "--partitions=1", "max.message.bytes=8000000");
+        Map<String, Object> configs =
+                Map.of("bootstrap.servers", SERVER.bootstrapServers(), "max.request.size", 8_000_000);
+        try (var producer = new KafkaProducer<>(configs, new StringSerializer(), new StringSerializer())) {
+            values.forEach(value -> assertThat(producer.send(new ProducerRecord<>("wide", value)))
+                    .succeedsWithin(Duration.ofMinutes(1)));
+        }
+
+        CommandResult read = result("read", "wide", "--format=value");
+
+        assertThat(read.out().lines().map(String::length)).containsExactly(1, 3_000_000, 3_000_000, 5_000_000, 0, 2);
+        assertThat(read.err()).contains("the record at offset 4 is too large");
+        assertThat(read.status()).isEqualTo(1);
+    }
+
+    @Test
     void recordsNeitherActOnATerminalNorBecomeFormulas() {
-        ReadRecord.Payload awkward = new ReadRecord.Payload(Optional.of(AWKWARD), false, Optional.empty());
+        ReadRecord.Payload awkward = new ReadRecord.Payload(Optional.of(Bytes.utf8(AWKWARD)), Optional.empty());
         ReadRecord record = new ReadRecord(0, 0, 0, "CreateTime", "[]", awkward, awkward, List.of());
         for (RecordPrinter.Format format : RecordPrinter.Format.values()) {
             ByteArrayOutputStream terminal = new ByteArrayOutputStream();

@@ -1,0 +1,139 @@
+package io.tidemark.api;
+
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.json.RangePageJson;
+import io.tidemark.range.PageLimits;
+import io.tidemark.range.RangePage;
+import io.tidemark.range.RangeRecord;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.record.TimestampType;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A page of a time range, with keys and values as they are stored. The operation {@code readRecords} in
+ * docs/openapi.yaml describes the format.
+ *
+ * @param progress a JSON object with the fields that say how far the read is
+ */
+public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
+    private static final int LOG_APPEND_TIME = 1;
+    private static final int ABORTED = 2;
+    private static final int TOO_LARGE = 4;
+
+    /** Partition, offset, timestamp, flags, and the number of headers. */
+    private static final int RECORD_FRAME_BYTES = 4 + 8 + 8 + 1 + 4;
+
+    /** What a record or a header counts beside its bytes, so that a page of empty ones stays small in the heap. */
+    private static final int OBJECT_BYTES = 160;
+
+    static PageLimits limits(int maxRecords, RequestDeadline deadline) {
+        return new PageLimits(
+                maxRecords,
+                HttpLimits.MAX_BINARY_BYTES - RangePageJson.MAX_PROGRESS_BYTES,
+                record -> sizeOf(record) + OBJECT_BYTES * (1L + record.headers().size()),
+                deadline);
+    }
+
+    static BinaryRangePage of(RangePage page) {
+        return new BinaryRangePage(RangePageJson.progress(page), page.records());
+    }
+
+    Bytes encode() {
+        long size = sizeOf(Optional.of(progress))
+                + records.stream().mapToLong(found -> sizeOf(found.record())).sum();
+        ByteBuffer page = ByteBuffer.allocate(Math.toIntExact(size));
+        putField(page, Optional.of(progress));
+        records.forEach(found -> putRecord(page, found));
+        return Bytes.wrap(page.array());
+    }
+
+    /** Returns empty unless the bytes are such a page. The records share the bytes. */
+    public static Optional<BinaryRangePage> decode(Bytes page) {
+        ByteBuffer rest = page.asByteBuffer();
+        try {
+            Bytes progress = getField(page, rest).orElse(Bytes.EMPTY);
+            List<RangeRecord> records = new ArrayList<>();
+            while (rest.hasRemaining()) {
+                records.add(getRecord(page, rest));
+            }
+            return Optional.of(new BinaryRangePage(progress, records));
+        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static void putRecord(ByteBuffer page, RangeRecord found) {
+        StoredRecord record = found.record();
+        int flags = (found.timestampType() == TimestampType.LOG_APPEND_TIME ? LOG_APPEND_TIME : 0)
+                | (found.isAborted() ? ABORTED : 0)
+                | (found.isTooLarge() ? TOO_LARGE : 0);
+        page.putInt(found.partition())
+                .putLong(record.offset())
+                .putLong(record.timestampMs())
+                .put((byte) flags);
+        putField(page, record.key());
+        putField(page, record.value());
+        page.putInt(record.headers().size());
+        for (RecordHeader header : record.headers()) {
+            putField(page, Optional.of(Bytes.utf8(header.name())));
+            putField(page, header.value());
+        }
+    }
+
+    private static RangeRecord getRecord(Bytes page, ByteBuffer rest) {
+        int partition = rest.getInt();
+        long offset = rest.getLong();
+        long timestampMs = rest.getLong();
+        int flags = rest.get();
+        Optional<Bytes> key = getField(page, rest);
+        Optional<Bytes> value = getField(page, rest);
+        List<RecordHeader> headers = new ArrayList<>();
+        for (int left = rest.getInt(); left > 0; left--) {
+            headers.add(
+                    new RecordHeader(getField(page, rest).orElse(Bytes.EMPTY).utf8(), getField(page, rest)));
+        }
+        return new RangeRecord(
+                partition,
+                new StoredRecord(offset, timestampMs, key, value, headers),
+                (flags & LOG_APPEND_TIME) != 0 ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
+                (flags & ABORTED) != 0,
+                (flags & TOO_LARGE) != 0);
+    }
+
+    private static void putField(ByteBuffer page, Optional<Bytes> field) {
+        if (field.isPresent()) {
+            page.putInt(field.get().size()).put(field.get().asByteBuffer());
+        } else {
+            page.putInt(-1);
+        }
+    }
+
+    private static Optional<Bytes> getField(Bytes page, ByteBuffer rest) {
+        int length = rest.getInt();
+        if (length == -1) {
+            return Optional.empty();
+        }
+        Bytes field = page.slice(rest.position(), length);
+        rest.position(rest.position() + length);
+        return Optional.of(field);
+    }
+
+    private static long sizeOf(StoredRecord record) {
+        long size = RECORD_FRAME_BYTES + sizeOf(record.key()) + sizeOf(record.value());
+        for (RecordHeader header : record.headers()) {
+            size += sizeOf(Optional.of(Bytes.utf8(header.name()))) + sizeOf(header.value());
+        }
+        return size;
+    }
+
+    private static long sizeOf(Optional<Bytes> field) {
+        return (long) Integer.BYTES + field.orElse(Bytes.EMPTY).size();
+    }
+}
