@@ -1,5 +1,6 @@
 package io.tidemark.lake;
 
+import io.tidemark.topic.IsoTime;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -40,6 +41,10 @@ final class ColumnTimes {
      * @param zone for a time that names none
      */
     static Optional<Long> parse(String text, Optional<ZoneId> zone) {
+        Optional<IsoTime> usual = text.endsWith("Z") ? IsoTime.at(text, 0) : Optional.empty();
+        if (usual.isPresent() && usual.get().end() == text.length() - 1) {
+            return micros(usual.get().local(), ZoneOffset.UTC);
+        }
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {
             return Optional.empty();
@@ -51,16 +56,20 @@ final class ColumnTimes {
                     number(text, time, DAY),
                     hourOfDay(text, time),
                     number(text, time, MINUTE),
-                    number(text, time, SECOND));
-            int fraction = time.start(FRACTION) < 0 ? 0 : digits(time.group(FRACTION) + "00000", 0, 6);
+                    number(text, time, SECOND),
+                    time.start(FRACTION) < 0 ? 0 : digits(time.group(FRACTION) + "00000000", 0, 9));
             Optional<ZoneOffset> offset = time.start(ZONE) < 0
                     ? zone.flatMap(id -> onlyOffset(local, id))
                     : Optional.of(offsetOf(time.group(ZONE)));
-            return offset.flatMap(found -> ofMillis(local.toEpochSecond(found) * 1000))
-                    .map(micros -> micros + fraction);
+            return offset.flatMap(found -> micros(local, found));
         } catch (DateTimeException e) {
             return Optional.empty();
         }
+    }
+
+    private static Optional<Long> micros(LocalDateTime local, ZoneOffset offset) {
+        return ofMillis(local.toEpochSecond(offset) * 1000)
+                .map(micros -> micros + local.get(ChronoField.MICRO_OF_SECOND));
     }
 
     /** Returns microseconds, or empty outside the years 1 to 9999. */

@@ -112,17 +112,7 @@ final class FileText extends Reader {
     @Override
     public int read(char[] target, int offset, int length) throws IOException {
         int count = text.read(target, offset, length);
-        for (int i = offset; i < offset + count; i++) {
-            if (target[i] == '\n') {
-                line++;
-            } else if ((target[i] == UNDECODABLE && !passesUndecodable) || (target[i] == 0 && line == 1)) {
-                // UTF-16 has zero bytes from the first line on. Later ones are data, as in a log after a crash.
-                throw new InputException(
-                        line,
-                        "this is not " + encoding + " text. Name the encoding, such as --encoding "
-                                + (target[i] == 0 ? "UTF-16LE." : "windows-1252."));
-            }
-        }
+        check(new String(target, offset, Math.max(0, count)));
         recordChars += count;
         if (recordChars > MAX_RECORD_CHARS) {
             throw new InputException(recordLine, "the record is longer than 16 MiB. Is a closing quote missing?");
@@ -136,6 +126,28 @@ final class FileText extends Reader {
             }
         }
         return count;
+    }
+
+    /** Counts the lines, and refuses what is not text. A search in a string is much faster than a loop. */
+    private void check(String chunk) {
+        int undecodable = passesUndecodable ? -1 : chunk.indexOf(UNDECODABLE);
+        String good = undecodable < 0 ? chunk : chunk.substring(0, undecodable);
+        // UTF-16 has zero bytes from the first line on. Later ones are data, as in a log after a crash.
+        if (line == 1 && good.split("\n", 2)[0].indexOf(0) >= 0) {
+            throw notText("UTF-16LE");
+        }
+        for (int end = good.indexOf('\n'); end >= 0; end = good.indexOf('\n', end + 1)) {
+            line++;
+        }
+        if (undecodable >= 0) {
+            throw notText("windows-1252");
+        }
+    }
+
+    private InputException notText(String likelyEncoding) {
+        return new InputException(
+                line,
+                "this is not " + encoding + " text. Name the encoding, such as --encoding " + likelyEncoding + ".");
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.tidemark.cli.input.LinePlaces.Found;
 import io.tidemark.cli.input.LinePlaces.Place;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -60,9 +59,10 @@ final class LogParser implements RecordParser {
     @Override
     public void parse(FileText text, Consumer<InputRecord> records) throws IOException {
         requireFields();
-        BufferedReader lines = new BufferedReader(text);
+        TextLines lines = new TextLines(text);
         long number = 0;
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        for (Optional<String> next = lines.next(); next.isPresent(); next = lines.next()) {
+            String line = next.get();
             number++;
             endsInsideTime = starts.endsInsideTime(line);
             if (!line.isBlank()) {

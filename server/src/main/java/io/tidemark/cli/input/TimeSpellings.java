@@ -5,9 +5,12 @@ import io.tidemark.cli.input.WrittenTime.Count;
 import io.tidemark.cli.input.WrittenTime.Form;
 import io.tidemark.cli.input.WrittenTime.Invalid;
 import io.tidemark.cli.input.WrittenTime.Zone;
+import io.tidemark.topic.IsoTime;
 import java.time.DateTimeException;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -215,6 +218,10 @@ final class TimeSpellings {
     }
 
     private Optional<WrittenTime> dateFirst(String text, int start) {
+        Optional<IsoTime> usual = IsoTime.at(text, start);
+        if (usual.isPresent() && endsClearly(text, usual.get().end())) {
+            return Optional.of(withZone(usual.get(), text, start));
+        }
         for (int i = 0; i < DATES.size(); i++) {
             Matcher date = dates.get(i);
             if (isAt(date, text, start)) {
@@ -224,6 +231,28 @@ final class TimeSpellings {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns false if more digits may follow, or a {@link #HALF_OF_DAY}. */
+    private static boolean endsClearly(String text, int end) {
+        if (end + 1 < text.length() && text.charAt(end) == ' ') {
+            char next = text.charAt(end + 1);
+            return next <= '~' && "AaPpvn".indexOf(next) < 0;
+        }
+        return end == text.length() || "Z+-]\"".indexOf(text.charAt(end)) >= 0;
+    }
+
+    private Calendar withZone(IsoTime time, String text, int start) {
+        Optional<Zone> zone = zones.after(text, time.end());
+        LocalDateTime local = time.local();
+        return new Calendar(
+                text.substring(start, time.end() + length(zone)),
+                Form.YEAR_FIRST,
+                local.getYear(),
+                local.getMonthValue(),
+                local.getDayOfMonth(),
+                Optional.of(local.toLocalTime().truncatedTo(ChronoUnit.MILLIS)),
+                zone);
     }
 
     private Optional<WrittenTime> dateAlone(DateSpelling spelling, Matcher date, String text, int start) {

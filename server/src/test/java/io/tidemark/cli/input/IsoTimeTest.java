@@ -1,0 +1,40 @@
+package io.tidemark.cli.input;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.topic.IsoTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class IsoTimeTest {
+    private static final List<String> ENDINGS = List.of(
+            " | | |.|,|:|.5|.250|.123456789012|,250|7|Z|z|+02:00|-0530|]|\"|\t|\u202f|PM|am|p.m.|vorm.|nachm.|下午|오전|UTC|CEST|INFO|٣"
+                    .split("\\|", -1));
+
+    /** With slashes in the date, the patterns read the time. */
+    @Test
+    void timeEqualsThatOfThePatternsWhateverFollowsIt() {
+        TimeSpellings spellings = new TimeSpellings(new InputOptions(), new ZoneSpellings(ZoneId.of("Europe/Berlin")));
+        Random random = new Random(1);
+        int quick = 0;
+        for (int i = 0; i < 50_000; i++) {
+            String date = "%04d-%02d-%02d".formatted(random.nextInt(10_000), random.nextInt(14), random.nextInt(33));
+            String rest = "%c%02d:%02d:%02d"
+                            .formatted("T t".charAt(i % 3), random.nextInt(26), random.nextInt(62), random.nextInt(62))
+                    + random.ints(random.nextInt(4), 0, ENDINGS.size())
+                            .mapToObj(ENDINGS::get)
+                            .collect(Collectors.joining());
+            String withSlashes = date.replace('-', '/');
+
+            assertThat(spellings.at("[" + date + rest, 1))
+                    .as(date + rest)
+                    .hasToString(
+                            spellings.at("[" + withSlashes + rest, 1).toString().replace(withSlashes, date));
+            quick += IsoTime.at(date + rest, 0).isPresent() ? 1 : 0;
+        }
+        assertThat(quick).isGreaterThan(10_000);
+    }
+}
