@@ -90,7 +90,11 @@ final class RowConverter {
         row.set(3, buffer(record.key()));
         row.set(4, text.orElse(null));
         row.set(5, text.isPresent() ? null : buffer(record.value()));
-        row.set(6, record.headers().stream().map(RowConverter::header).toList());
+        row.set(
+                6,
+                record.headers().isEmpty()
+                        ? List.of()
+                        : record.headers().stream().map(RowConverter::header).toList());
         if (record.value().isPresent()) {
             fillTyped(row, record, text);
         }

@@ -15,6 +15,8 @@ public final class BatchWriter {
     private static final ProducerFields NO_PRODUCER =
             new ProducerFields(RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH, RecordBatch.NO_SEQUENCE);
 
+    private static final Header[] NO_HEADERS = {};
+
     private BatchWriter() {}
 
     /** Like {@link #write}, without compression and outside a transaction. */
@@ -62,10 +64,13 @@ public final class BatchWriter {
     }
 
     private static SimpleRecord simple(NewRecord record) {
-        Header[] headers = record.headers().stream()
-                .map(header -> new org.apache.kafka.common.header.internals.RecordHeader(
-                        header.name(), header.value().map(Bytes::toByteArray).orElse(null)))
-                .toArray(Header[]::new);
+        Header[] headers = record.headers().isEmpty()
+                ? NO_HEADERS
+                : record.headers().stream()
+                        .map(header -> new org.apache.kafka.common.header.internals.RecordHeader(
+                                header.name(),
+                                header.value().map(Bytes::toByteArray).orElse(null)))
+                        .toArray(Header[]::new);
         return new SimpleRecord(record.timestampMs(), buffer(record.key()), buffer(record.value()), headers);
     }
 

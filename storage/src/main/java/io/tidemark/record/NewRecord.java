@@ -29,13 +29,14 @@ public record NewRecord(long timestampMs, Optional<Bytes> key, Optional<Bytes> v
 
     /** Returns the total size of the record's key, value and headers, in bytes. */
     public long payloadBytes() {
-        long headerBytes = headers.stream()
-                .mapToLong(header -> Bytes.utf8(header.name()).size() + sizeOf(header.value()))
-                .sum();
-        return sizeOf(key) + sizeOf(value) + headerBytes;
+        long size = sizeOf(key) + sizeOf(value);
+        for (RecordHeader header : headers) {
+            size += Bytes.utf8(header.name()).size() + sizeOf(header.value());
+        }
+        return size;
     }
 
     private static long sizeOf(Optional<Bytes> payload) {
-        return payload.map(Bytes::size).orElse(0);
+        return payload.orElse(Bytes.EMPTY).size();
     }
 }

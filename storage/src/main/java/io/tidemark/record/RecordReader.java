@@ -38,6 +38,9 @@ final class RecordReader implements AutoCloseable {
     /** A longer key is not read into memory by {@link #nextKey}. */
     static final int MAX_KEY_BYTES = 4096;
 
+    /** Up to this size, parsing a whole record is faster than skipping its content. */
+    private static final int SMALL_RECORD_BYTES = 4_000;
+
     private static final int FIRST_BUFFER_SIZE_BYTES = 4096;
 
     /** How many copies of a record its reader makes, such as the text, the JSON or the row of a table. */
@@ -139,18 +142,18 @@ final class RecordReader implements AutoCloseable {
     }
 
     /**
-     * Reads the next record without its key, value and headers. The returned object contains only the offset, the
-     * timestamp and the sizes. So even a very large record needs little memory.
+     * Reads the offset, the timestamp and the sizes of the next record. Skips the key, value and headers, unless the
+     * record is small. So even a very large record needs little memory.
      *
      * @throws CorruptBatchException for the same reasons as {@link #open}
      */
     DefaultRecord nextOutline() {
-        return next(this::parseOutline);
+        return nextUpTo(SMALL_RECORD_BYTES);
     }
 
     /**
      * Reads the next record. If it is larger than {@code maxSizeBytes}, or has more than {@link #MAX_HEADERS} headers,
-     * returns a {@link PartialDefaultRecord} without key, value and headers, like {@link #nextOutline}.
+     * returns a {@link PartialDefaultRecord} without key, value and headers.
      *
      * @throws CorruptBatchException for the same reasons as {@link #open}
      */

@@ -34,12 +34,6 @@ public final class StoredBatch {
     /** Position of the maximum timestamp in the bytes of a batch. The timestamp has 8 bytes. */
     public static final int MAX_TIMESTAMP_POSITION = 35;
 
-    /**
-     * A time lookup needs only the offset and timestamp of a record. So it skips the key, value and headers of records
-     * above this size. For smaller records, parsing everything is faster than skipping.
-     */
-    private static final int SMALL_RECORD_BYTES = 4_000;
-
     private final SerializedBatch batch;
     private final long baseOffset;
 
@@ -126,7 +120,7 @@ public final class StoredBatch {
         long minMs = maxTimestampMs();
         try (RecordReader reader = open()) {
             while (reader.hasNext()) {
-                minMs = Math.min(minMs, reader.nextUpTo(SMALL_RECORD_BYTES).timestamp());
+                minMs = Math.min(minMs, reader.nextOutline().timestamp());
             }
         }
         return Math.max(RecordBatch.NO_TIMESTAMP, minMs);
@@ -261,7 +255,7 @@ public final class StoredBatch {
      * @throws CorruptBatchException for the same reasons as {@link #records}
      */
     public void readTimestamps(Consumer<OffsetAndTimestamp> action) {
-        readWhile(SMALL_RECORD_BYTES, record -> {
+        readWhile(RecordReader::nextOutline, record -> {
             action.accept(new OffsetAndTimestamp(record.offset(), record.timestamp()));
             return true;
         });
@@ -314,7 +308,7 @@ public final class StoredBatch {
         }
         try (RecordReader reader = open()) {
             while (reader.hasNext()) {
-                DefaultRecord record = checked(reader.nextUpTo(SMALL_RECORD_BYTES));
+                DefaultRecord record = checked(reader.nextOutline());
                 if (record.timestamp() >= timestampMs && record.offset() >= fromOffset) {
                     return Optional.of(new OffsetAndTimestamp(record.offset(), record.timestamp()));
                 }
@@ -334,7 +328,7 @@ public final class StoredBatch {
         long maxMs = RecordBatch.NO_TIMESTAMP - 1;
         try (RecordReader reader = open()) {
             while (reader.hasNext()) {
-                DefaultRecord record = checked(reader.nextUpTo(SMALL_RECORD_BYTES));
+                DefaultRecord record = checked(reader.nextOutline());
                 if (record.offset() >= fromOffset && record.timestamp() > maxMs) {
                     maxMs = record.timestamp();
                     maximum = Optional.of(new OffsetAndTimestamp(record.offset(), maxMs));
