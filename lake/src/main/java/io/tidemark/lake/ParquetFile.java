@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
@@ -16,6 +18,7 @@ import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.types.Type.TypeID;
 import org.jspecify.annotations.Nullable;
 
 /** A new data file. It is created with the first row. Rows have Iceberg's internal types, such as micros for a time. */
@@ -37,6 +40,9 @@ final class ParquetFile implements AutoCloseable {
             "false",
             TableProperties.PARQUET_COLUMN_STATS_ENABLED_PREFIX + "kafka_value_bytes",
             "false");
+
+    private static final Set<TypeID> SELDOM_REPEATED =
+            Set.of(TypeID.LONG, TypeID.TIMESTAMP, TypeID.DECIMAL, TypeID.DOUBLE);
 
     private final FileIO files;
     private final String location;
@@ -70,12 +76,22 @@ final class ParquetFile implements AutoCloseable {
                     .schema(schema)
                     .withSpec(PartitionSpec.unpartitioned())
                     .setAll(SETTINGS)
+                    .setAll(withoutDictionaries())
                     .createWriterFunc(InternalWriter::createWriter)
                     .overwrite()
                     .build();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Times and amounts seldom repeat, and to look them up in a dictionary takes longer than to compress them. */
+    private Map<String, String> withoutDictionaries() {
+        return schema.columns().stream()
+                .filter(column -> SELDOM_REPEATED.contains(column.type().typeId()))
+                .collect(Collectors.toMap(
+                        column -> TableProperties.PARQUET_DICT_ENCODING_ENABLED_COLUMN_PREFIX + column.name(),
+                        column -> "false"));
     }
 
     /** Stores the file. Returns empty if it has no rows. */
