@@ -1,10 +1,13 @@
 #!/usr/bin/env bash
 # Times the start of a command. Then times load and read in a heap of 256 MB, beside kcat on the same server.
 #
-# usage: benchmarks/commands.sh [MEGABYTES [BYTES_OF_A_LINE]]     default: 1000 and 1000
+# usage: benchmarks/commands.sh [MEGABYTES [BYTES_OF_A_LINE [PAIRS]]]     default: 1000, 1000 and 5
 set -euo pipefail
 cd "$(dirname "$0")/.."
-lines=$((${1:-1000} * 1000000 / ${2:-1000}))
+# shellcheck source=/dev/null
+. benchmarks/pairs.sh
+megabytes=${1:-1000} pairs=${3:-5}
+lines=$((megabytes * 1000000 / ${2:-1000}))
 
 directory=$(mktemp -d)
 ./tidemark --version >/dev/null # builds
@@ -26,25 +29,51 @@ TIDEMARK_URL=$(sed -n 's/^Tidemark is ready at \([^ ]*\) .*/\1/p' "$directory/lo
 broker=$(sed -n 's/.*for Kafka clients, at \([^ ]*\) .*/\1/p' "$directory/log")
 export TIDEMARK_URL TIDEMARK_JAVA_OPTIONS=-Xmx256m
 
-# Prints the seconds that a command takes. Its output goes to a file.
-seconds() {
-    local TIMEFORMAT=%R
-    { time "$@" >"$directory/output" 2>&3; } 3>&2 2>&1
+# Prints the milliseconds that a command takes. Its output goes to a file.
+milliseconds() {
+    local TIMEFORMAT=%3R
+    rm -f "$directory/output"
+    sync
+    { time "$@" >"$directory/output" 2>&3; } 3>&2 2>&1 | tr -d '.,' | sed 's/^0*//'
 }
 
-compare() {
-    awk -v name="$1" -v ours="$2" -v kcat="$3" \
-        'BEGIN { printf "%s: %.1f s, kcat %.1f s, %.2f of the rate of kcat\n", name, ours, kcat, kcat / ours }'
+rate() {
+    milliseconds "$@" | awk -v megabytes="$megabytes" '{ print 1000 * megabytes / $1 }'
 }
 
-./tidemark topics >/dev/null
-echo "tidemark topics, median of 5: $(for _ in 1 2 3 4 5; do seconds ./tidemark topics; done | sort -n | sed -n 3p) s"
+rate_of_read() {
+    rate "$@" && cmp "$directory/input.log" "$directory/output" >&2
+}
 
-kcat=$(seconds kcat -b "$broker" -P -t kcat -l "$directory/input.log")
-ours=$(seconds ./tidemark load ours "$directory/input.log")
-compare load "$ours" "$kcat"
+# shellcheck disable=SC2016 # The backticks are Markdown.
+measure() {
+    local -A load read
+    for round in $(seq 0 "$pairs"); do
+        for name in $(in_turns "$round" ours kcat); do
+            if [ "$name" = ours ]; then
+                load[ours]=$(rate ./tidemark load "ours$round" "$directory/input.log")
+            else
+                load[kcat]=$(rate kcat -b "$broker" -P -t "kcat$round" -l "$directory/input.log")
+            fi
+        done
+        for name in $(in_turns "$round" time kcat partition); do
+            if [ "$name" = kcat ]; then
+                read[kcat]=$(rate_of_read kcat -b "$broker" -C -t "ours$round" -e -q)
+            else
+                read[$name]=$(rate_of_read ./tidemark read "ours$round" --format value --order "$name")
+            fi
+        done
+        # The first round only warms up.
+        ((round > 0)) || continue
+        pair '`load`, against kcat' MB/s "${load[ours]}" "${load[kcat]}"
+        pair '`read --format value`, against kcat' MB/s "${read[time]}" "${read[kcat]}"
+        pair 'the same with `--order partition`' MB/s "${read[partition]}" "${read[kcat]}"
+    done
+    for _ in $(seq $((3 * pairs))); do
+        ours=$(milliseconds ./tidemark topics)
+        java=$(milliseconds "${JAVA_HOME:+$JAVA_HOME/bin/}java" -version 2>/dev/null)
+        pair '`tidemark topics`, against `java -version` (lower is better)' ms "$ours" "$java"
+    done
+}
 
-kcat=$(seconds kcat -b "$broker" -C -t ours -e -q)
-ours=$(seconds ./tidemark read ours --format value --order partition)
-cmp "$directory/input.log" "$directory/output"
-compare read "$ours" "$kcat"
+measure | table

@@ -1,16 +1,18 @@
 #!/usr/bin/env bash
 # Compares the speed of Tidemark, on disk and in memory, with a Kafka broker on the same machine. Uses Kafka's own
 # performance tools, with records of 1,000 bytes, one partition and default settings. Prints the median of each ratio.
-# With "tls", all servers use TLS, logins and ACLs.
-# usage: benchmarks/kafka-clients.sh [PAIRS] [RECORDS] [tls]
+# With "tls", all servers use TLS, logins and ACLs. With "lookups", it measures time lookups on disk instead.
+# SERVERS=disk leaves out the server in memory, which holds only about two million records.
+# usage: benchmarks/kafka-clients.sh [PAIRS] [RECORDS] [tls|lookups]
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 pairs=${1:-5}
 records=${2:-200000}
-security=${3:-}
-if [ -n "$security" ] && [ "$security" != tls ]; then
-  echo "usage: $0 [PAIRS] [RECORDS] [tls]" >&2
+mode=${3:-}
+read -ra servers <<< "${SERVERS:-disk memory}"
+if [[ ! $mode =~ ^(tls|lookups)?$ ]]; then
+  echo "usage: $0 [PAIRS] [RECORDS] [tls|lookups]" >&2
   exit 2
 fi
 . benchmarks/kafka-tools.sh
@@ -19,7 +21,7 @@ protocol=PLAINTEXT
 server_options=()
 format_options=()
 touch "$work/client.properties" "$work/broker.properties"
-if [ "$security" = tls ]; then
+if [ "$mode" = tls ]; then
   protocol=SASL_SSL
   openssl req -x509 -newkey rsa:2048 -nodes -days 1 -subj /CN=benchmark -addext subjectAltName=IP:127.0.0.1 \
     -keyout "$work/key.pem" -out "$work/certificate.pem" 2> "$work/openssl.log"
@@ -54,8 +56,10 @@ fi
 declare -A ports=([disk]=19292 [memory]=19293 [broker]=19294)
 ./tidemark local --help > /dev/null # builds the server
 start disk ./tidemark local --port 0 --kafka-port "${ports[disk]}" --data "$work/data" "${server_options[@]}"
-TIDEMARK_JAVA_OPTIONS=-Xmx3g start memory ./tidemark local --port 0 --kafka-port "${ports[memory]}" --in-memory \
-  "${server_options[@]}"
+if [[ ${servers[*]} = *memory* ]]; then
+  TIDEMARK_JAVA_OPTIONS=-Xmx6g start memory ./tidemark local --port 0 --kafka-port "${ports[memory]}" --in-memory \
+    "${server_options[@]}"
+fi
 cat >> "$work/broker.properties" << PROPERTIES
 process.roles=broker,controller
 node.id=1
@@ -71,27 +75,29 @@ start broker java -Xmx3g -cp "$KAFKA_CLASSPATH" kafka.Kafka "$work/broker.proper
 is_open() {
   (: < "/dev/tcp/127.0.0.1/$1")
 }
-for port in "${ports[@]}"; do
-  await is_open "$port"
+for name in "${servers[@]}" broker; do
+  await is_open "${ports[$name]}"
 done
 
-# The first round only warms up.
-echo "round  server  produce MB/s  consume MB/s"
+if [ "$mode" = lookups ]; then
+  run benchmarks/src/main/java/io/tidemark/benchmarks/TimeLookupReport.java "$pairs" "$records" \
+    "127.0.0.1:${ports[disk]}" "127.0.0.1:${ports[broker]}" | table
+  exit
+fi
+
+declare -A produced consumed place=([disk]='' [memory]=' in memory')
 for round in $(seq 0 "$pairs"); do
-  for name in disk memory broker; do
+  for name in $(in_turns "$round" "${servers[@]}" broker); do
     arguments=("${ports[$name]}" "t$round" "$records" --command-config "$work/client.properties")
     sync # otherwise the broker's files are written to the disk while the next server is measured
-    echo "$round $name $(produce "${arguments[@]}") $(consume "${arguments[@]}")"
+    produced[$name]=$(produce "${arguments[@]}")
+    consumed[$name]=$(consume "${arguments[@]}")
   done
-done | awk '{printf "%5d  %-6s  %12.1f  %12.1f\n", $1, $2, $3, $4; fflush()}' | tee "$work/results"
-
-# Prints the median ratio of a server to the broker: SERVER COLUMN
-median() {
-  awk -v name="$1" -v column="$2" '
-    $1 > 0 && $2 == name {own[$1] = $column}
-    $1 > 0 && $2 == "broker" {print own[$1] / $column}' "$work/results" |
-    sort -n | awk '{ratio[NR] = $1} END {printf "%.2f", ratio[int((NR + 1) / 2)]}'
-}
-for name in disk memory; do
-  echo "$name to broker: produce $(median $name 3), consume $(median $name 4)"
-done
+  # The first round only warms up.
+  ((round > 0)) || continue
+  for name in "${servers[@]}"; do
+    what="${records/%000/,000} records${place[$name]}${mode:+ with TLS}, against a broker"
+    pair "produce $what" MB/s "${produced[$name]}" "${produced[broker]}"
+    pair "consume $what" MB/s "${consumed[$name]}" "${consumed[broker]}"
+  done
+done | table

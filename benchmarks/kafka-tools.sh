@@ -1,12 +1,13 @@
 # To be sourced. Defines functions that start servers and run Kafka's performance tools. The servers stop when the shell
 # exits.
+. benchmarks/pairs.sh
 work=$(mktemp -d)
 pids=()
 trap 'kill "${pids[@]}" 2> /dev/null || true; wait; rm -rf "$work"' EXIT
 
 # The libraries of the system tests contain the broker and the tools. KAFKA_CLASSPATH can name them without a build.
 if [ -z "${KAFKA_CLASSPATH:-}" ]; then
-  ./mvnw -q -B test-compile dependency:build-classpath -Psystem-tests -pl system-tests -am -Dmdep.outputFile="$work/classpath"
+  ./mvnw -q -B test-compile dependency:build-classpath -Psystem-tests -pl system-tests -am -Dmdep.outputFile="$work/classpath" >&2
   KAFKA_CLASSPATH=$(< "$work/classpath")
 fi
 printf '.level=SEVERE\n' > "$work/logging"

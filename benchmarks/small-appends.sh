@@ -4,11 +4,12 @@
 # usage: benchmarks/small-appends.sh [ROUNDS]
 set -euo pipefail
 cd "$(dirname "$0")/.."
+. benchmarks/pairs.sh
 
 rounds=${1:-5}
 port=${PORT:-8099}
 data=$(mktemp -d)
-./tidemark local --port "$port" --data "$data/log" > "$data/out" 2> "$data/err" &
+./tidemark local --port "$port" --kafka-port 0 --data "$data/log" > "$data/out" 2> "$data/err" &
 server=$!
 trap 'kill "$server"; wait "$server" || true; rm -rf "$data"' EXIT
 until grep -q "ready" "$data/out"; do
@@ -33,9 +34,8 @@ rate() {
 rate -n 50000 "$clusters" > /dev/null
 rate -n "${WARMUP:-200000}" -T application/json -p "$data/record.json" "$topics/t/records" > /dev/null
 
-echo "round  empty/s  append/s  ratio"
-for round in $(seq "$rounds"); do
+for _ in $(seq "$rounds"); do
   empty=$(rate -n 80000 "$clusters")
   append=$(rate -n 50000 -T application/json -p "$data/record.json" "$topics/t/records")
-  awk -v r="$round" -v e="$empty" -v a="$append" 'BEGIN {printf "%5d %8d %9d %6.2f\n", r, e, a, a / e}'
-done
+  pair 'small HTTP appends, against empty requests' 'a second' "$append" "$empty"
+done | table

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 /**
  * Prints how fast a topic of JSON records is copied into a table, in MB of the log per second and core. It divides by
  * the CPU time of the whole process, so the garbage collector and the JIT compiler count. The log is in memory, and the
- * table is in a temporary directory.
+ * table is in a temporary directory. It prints pairs for benchmarks/pairs.sh, and the argument says how many.
  */
 public final class TableCopyReport {
     private static final String COLUMNS = "id long, at timestamp, price decimal(18,2), weight double, paid boolean,"
@@ -38,7 +38,7 @@ public final class TableCopyReport {
     private static final int RECORDS = 400_000;
     private static final int RECORDS_PER_BATCH = 200;
     private static final int PARTITIONS = 4;
-    private static final int ROUNDS = 5;
+    private static final int WARM_UP_PAIRS = 4;
     private static final long START_MS = 1_790_000_000_000L;
     private static final List<String> COUNTRIES = List.of("DE", "FR", "JP", "BR", "US", "IN", "NG", "NO");
     private static final List<String> STATES = List.of("new", "packed", "shipped", "returned");
@@ -46,35 +46,30 @@ public final class TableCopyReport {
     private TableCopyReport() {}
 
     public static void main(String[] arguments) {
-        double typed = measure("7 typed columns", COLUMNS);
-        double plain = measure("no typed columns", "");
-        System.out.printf("7 typed columns take %.1f times the CPU time%n", plain / typed);
+        int pairs = arguments.length == 0 ? 5 : Integer.parseInt(arguments[0]);
+        for (int pair = -WARM_UP_PAIRS; pair < pairs; pair++) {
+            String speeds = measure(COLUMNS) + "\t" + measure("");
+            if (pair >= 0) {
+                System.out.println("copying with seven typed columns, against none\tMB/s\t" + speeds);
+            }
+        }
     }
 
-    /** Returns the speed of the last round. */
-    private static double measure(String title, String columns) {
-        try (EmbeddedStore store = EmbeddedStore.inMemory()) {
+    private static double measure(String columns) {
+        try (EmbeddedStore store = EmbeddedStore.inMemory();
+                DirectoryCatalog catalog = DirectoryCatalog.temporary()) {
             RuntimeEnvironment environment =
                     new RuntimeEnvironment(Clock.systemUTC(), new Random(1), pause -> {}, Runnable::run);
             Tidemark log = new Tidemark(store.objects(), store.items(), environment);
             fill(log, columns);
-            double speed = 0;
-            for (int round = 1; round <= ROUNDS; round++) {
-                try (DirectoryCatalog catalog = DirectoryCatalog.temporary()) {
-                    long startNanos = cpuNanos();
-                    long threadStartNanos = threadCpuNanos();
-                    LakeReport report = new Lake(log, catalog, Clock.systemUTC()).run(() -> true);
-                    speed = report.bytes() * 1e3 / (cpuNanos() - startNanos);
-                    double threadSpeed = report.bytes() * 1e3 / (threadCpuNanos() - threadStartNanos);
-                    if (report.rows() != RECORDS || report.rowsWithError() > 0) {
-                        throw new IllegalStateException("the copy is not complete: " + report);
-                    }
-                    System.out.printf(
-                            "%s, round %d: %d MB at %.1f MB/s, or %.1f by the time of the copying thread%n",
-                            title, round, report.bytes() / 1_000_000, speed, threadSpeed);
-                }
+            // Otherwise the copy would pay for moving the new log to the old generation.
+            System.gc();
+            long startNanos = cpuNanos();
+            LakeReport report = new Lake(log, catalog, Clock.systemUTC()).run(() -> true);
+            if (report.rows() != RECORDS || report.rowsWithError() > 0) {
+                throw new IllegalStateException("the copy is not complete: " + report);
             }
-            return speed;
+            return report.bytes() * 1e3 / (cpuNanos() - startNanos);
         }
     }
 
@@ -107,10 +102,6 @@ public final class TableCopyReport {
                 + "],\"trace\":\"" + new UUID(random.nextLong(), random.nextLong()) + "\"}";
         return new NewRecord(
                 timeMs, Optional.of(Bytes.utf8("customer-" + customer)), Optional.of(Bytes.utf8(json)), List.of());
-    }
-
-    private static long threadCpuNanos() {
-        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
     private static long cpuNanos() {
