@@ -10,7 +10,9 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,11 +58,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             return STOPPING;
         }
         byte[] event = LambdaKafkaEventCodec.event(clusterId, records).toByteArray();
-        HttpRequest request = HttpRequest.newBuilder(URI.create(function))
-                .timeout(timeout)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofByteArray(event))
-                .build();
+        HttpRequest request = request(URI.create(function), event);
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         CompletableFuture<HttpResponse<Void>> call = http().sendAsync(
                         request,
@@ -97,6 +95,19 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         } finally {
             cancellations.remove(cancellation);
         }
+    }
+
+    private HttpRequest request(URI function, byte[] event) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(function)
+                .timeout(timeout)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(event));
+        String login = function.getUserInfo();
+        if (login != null) {
+            byte[] userAndPassword = (login.contains(":") ? login : login + ":").getBytes(StandardCharsets.UTF_8);
+            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(userAndPassword));
+        }
+        return request.build();
     }
 
     private Answer failed(String function, @Nullable Throwable cause) {

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -100,6 +101,20 @@ class HttpSubscriberInvokerIT {
             """)
     void errorThatQuotesTheUrlLosesItsSecrets(String path, int status, String body, String error) {
         assertThat(answer(url() + path, status, body)).isEqualTo(new Answer.Failed(Optional.empty(), error));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bot:p%40ss@, Basic Ym90OnBAc3M=", "key@, Basic a2V5Og==", "'',"})
+    void loginInTheUrlIsSent(String login, String header) {
+        CompletableFuture<String> seen = new CompletableFuture<>();
+        server.createContext("/", exchange -> {
+            seen.complete(exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.close();
+        });
+
+        invoker.call(url().replace("//", "//" + login), RECORDS);
+
+        assertThat(seen).isCompletedWithValue(header);
     }
 
     @Test
