@@ -9,8 +9,8 @@ import { countBetween } from './times.js';
 const MINUTE = 60_000;
 const RATE_MINUTES = 5;
 
-/** Kafka's own topics begin with an underscore. So do those of its tools, such as _schemas. */
-const isInternal = (topic) => topic.topic_name.startsWith('_');
+/** Kafka's own topics begin with an underscore. So do those of its tools, such as _schemas. The command load keeps its notes in a topic. */
+const isInternal = (topic) => topic.topic_name.startsWith('_') || topic.topic_name === 'tidemark-loads';
 
 /** Shows all topics with their size, rate and newest record. */
 export async function showTopics(main, isCurrent) {

@@ -28,6 +28,7 @@ class TopicsPageIT extends PageWithLogins {
     void filterFindsInternalTopicsOnlyOnRequest() throws IOException {
         String ordinary = newTopic("consumer.prices", 1);
         newTopic("x".repeat(240), 1);
+        admin.json("POST", "topics", "{'topic_name':'tidemark-loads'}");
         commit("billing", topic, 0, 0);
         open(ADMIN, "");
         user.looksAt("topics");
@@ -35,7 +36,7 @@ class TopicsPageIT extends PageWithLogins {
         browser.press("/");
         browser.type("CONSUMER");
         assertThat(user.texts("tbody th")).containsExactly(ordinary);
-        user.click("Show 1 internal topic");
+        user.click("Show 2 internal topics");
 
         assertThat(user.texts("tbody th")).containsExactlyInAnyOrder(ordinary, "__consumer_offsets");
     }
