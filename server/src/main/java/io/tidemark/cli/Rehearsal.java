@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.tidemark.cli.client.Output;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,7 +24,8 @@ public final class Rehearsal {
     private Rehearsal() {}
 
     public static void main(String[] arguments) throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), 0);
         server.createContext("/", Rehearsal::answer);
         Path file = Files.writeString(Files.createTempFile("tidemark", ".log"), "2026-01-01T00:00:00Z started\n");
         server.start();
