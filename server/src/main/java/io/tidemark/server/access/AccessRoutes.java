@@ -41,8 +41,8 @@ public final class AccessRoutes {
                 "putUser", this::putUser,
                 "deleteUser", this::deleteUser,
                 "listAcls", request -> list("acls", "KafkaAclList", AclJson.write(rules.acls(AclBindingFilter.ANY))),
-                "createAcls", request -> change(store -> store.addAcls(acls(request))),
-                "deleteAcls", request -> change(store -> store.removeAcls(acls(request))));
+                "createAcls", request -> change(request, store -> store.addAcls(acls(request))),
+                "deleteAcls", request -> change(request, store -> store.removeAcls(acls(request))));
     }
 
     private ApiReply listUsers() {
@@ -59,7 +59,7 @@ public final class AccessRoutes {
     private ApiReply putUser(ApiRequest request) {
         JsonFieldReader body = JsonFieldReader.of("The body", secretJson(request), List.of("password"));
         String password = body.required("password", body.text("password"));
-        return change(store -> {
+        return change(request, store -> {
             AccessValidation.checkPassword(password);
             store.putUser(request.variable("user_name"), Scram.credentialOf(password));
         });
@@ -76,7 +76,7 @@ public final class AccessRoutes {
 
     private ApiReply deleteUser(ApiRequest request) {
         AtomicBoolean existed = new AtomicBoolean();
-        ApiReply reply = change(store -> existed.set(store.removeUserWithAcls(request.variable("user_name"))));
+        ApiReply reply = change(request, store -> existed.set(store.removeUserWithAcls(request.variable("user_name"))));
         if (!existed.get()) {
             throw new HttpErrorException(new HttpError(40404, "There is no such user."));
         }
@@ -95,9 +95,9 @@ public final class AccessRoutes {
         return acls;
     }
 
-    private ApiReply change(Consumer<GuardedAccessStore> change) {
+    private ApiReply change(ApiRequest request, Consumer<GuardedAccessStore> change) {
         try {
-            rules.changeGuarded(change);
+            rules.changeGuarded(request.invocation().context().caller().address(), change);
             return ApiReply.noContent();
         } catch (ApiException e) {
             throw HttpErrorException.badRequest("Nothing was changed: " + e.getMessage() + ".");

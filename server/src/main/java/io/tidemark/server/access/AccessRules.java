@@ -118,20 +118,21 @@ public final class AccessRules {
         load();
     }
 
-    /** Works like {@link #change}, but refuses a change after which nobody could change ACLs. */
-    public synchronized void changeGuarded(Consumer<GuardedAccessStore> change) {
+    /** Works like {@link #change}, but refuses a change after which nobody could change ACLs from this address. */
+    public synchronized void changeGuarded(String address, Consumer<GuardedAccessStore> change) {
         load();
-        change(stored -> change.accept(new GuardedAccessStore(stored, contents, acceptsTokens)));
+        change(stored -> change.accept(new GuardedAccessStore(stored, contents, acceptsTokens, address)));
     }
 
     /**
      * Removes the ACLs that match, including those that another server has just stored.
      *
+     * @param address see {@link #changeGuarded}
      * @return the removed ACLs for each filter
      */
-    public synchronized List<List<AclBinding>> removeAcls(List<AclBindingFilter> filters) {
+    public synchronized List<List<AclBinding>> removeAcls(String address, List<AclBindingFilter> filters) {
         List<List<AclBinding>> matches = new ArrayList<>();
-        changeGuarded(stored -> {
+        changeGuarded(address, stored -> {
             filters.forEach(filter -> matches.add(acls(filter)));
             stored.removeAcls(matches.stream().flatMap(List::stream).distinct().toList());
         });

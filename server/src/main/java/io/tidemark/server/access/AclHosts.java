@@ -20,19 +20,27 @@ public final class AclHosts {
             throw new InvalidRequestException(
                     "the host \"" + ErrorTextShortener.text(host) + "\" of an ACL would never match. "
                             + spelled(host)
+                                    .filter(AclHosts::canMatch)
                                     .map(right -> "Write it as " + right)
                                     .orElse("Give one IP address, or * for all. Names and ranges are not possible"));
         }
     }
 
-    static boolean canMatch(String host) {
-        return host.equals(ANY) || spelled(host).equals(Optional.of(host));
+    private static boolean canMatch(String host) {
+        return host.equals(ANY)
+                || parse(host)
+                        .filter(address -> address.getHostAddress().equals(host)
+                                && !address.isAnyLocalAddress()
+                                && !address.isMulticastAddress())
+                        .isPresent();
     }
 
-    /** Returns a client's IP address as an ACL must spell it; empty for any other text. Looks up no name. */
+    /** Returns an IP address as an ACL must spell it; empty for any other text. Looks up no name. */
     public static Optional<String> spelled(String address) {
-        return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address))
-                .filter(parsed -> !parsed.isAnyLocalAddress() && !parsed.isMulticastAddress())
-                .map(InetAddress::getHostAddress);
+        return parse(address).map(InetAddress::getHostAddress);
+    }
+
+    private static Optional<InetAddress> parse(String address) {
+        return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address));
     }
 }

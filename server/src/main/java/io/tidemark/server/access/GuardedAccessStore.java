@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -18,24 +19,25 @@ import org.apache.kafka.common.security.scram.ScramCredential;
 /**
  * Changes users and ACLs for one request from the network. If nobody could change ACLs after a change, it throws a
  * {@link PolicyViolationException} and writes nothing. It judges by what was stored when it was created, and by its own
- * changes since then.
+ * changes since then. Only the address of the request counts, because no other one is known to reach the server.
  */
 public final class GuardedAccessStore {
     private static final String USER = KafkaPrincipal.USER_TYPE + ":";
 
     private final AccessStore store;
     private final boolean acceptsTokens;
+    private final String address;
     private Set<String> users;
 
-    /** The ACLs that allow or deny ALTER on the cluster, or deny DESCRIBE on it. */
+    /** The ACLs for that address that allow or deny ALTER on the cluster, or deny DESCRIBE on it. */
     private List<AclBinding> deciding;
 
-    GuardedAccessStore(AccessStore store, AccessStore.Contents stored, boolean acceptsTokens) {
+    GuardedAccessStore(AccessStore store, AccessStore.Contents stored, boolean acceptsTokens, String address) {
         this.store = store;
         this.acceptsTokens = acceptsTokens;
+        this.address = address;
         this.users = new HashSet<>(stored.users().keySet());
-        this.deciding =
-                stored.acls().stream().filter(GuardedAccessStore::decides).toList();
+        this.deciding = stored.acls().stream().filter(this::decides).toList();
     }
 
     public void putUser(String name, ScramCredential credential) {
@@ -59,7 +61,7 @@ public final class GuardedAccessStore {
         acls.forEach(AclHosts::check);
         accept(
                 users,
-                Stream.concat(deciding.stream(), acls.stream().filter(GuardedAccessStore::decides))
+                Stream.concat(deciding.stream(), acls.stream().filter(this::decides))
                         .toList());
         store.addAcls(acls);
     }
@@ -79,35 +81,36 @@ public final class GuardedAccessStore {
     private void accept(Set<String> nextUsers, List<AclBinding> nextAcls) {
         if (!someoneMayAlter(nextUsers, nextAcls) && someoneMayAlter(users, deciding)) {
             throw new PolicyViolationException(
-                    "after this change, nobody could change ACLs. At least one user must keep"
+                    "after this change, nobody could change ACLs from your address. At least one user must keep"
                             + " ALTER and DESCRIBE on the cluster, and a DENY rule also applies to admins");
         }
         users = nextUsers;
         deciding = nextAcls;
     }
 
-    private static boolean decides(AclBinding acl) {
+    private boolean decides(AclBinding acl) {
         AclOperation operation = acl.entry().operation();
         // The commands and the page list the ACLs or users before they change them.
         boolean hidesAcls =
                 operation == AclOperation.DESCRIBE && acl.entry().permissionType() == AclPermissionType.DENY;
         return acl.pattern().resourceType() == ResourceType.CLUSTER
                 && (operation == AclOperation.ALTER || operation == AclOperation.ALL || hidesAcls)
-                && AclHosts.canMatch(acl.entry().host());
+                && List.of(AclHosts.ANY, address).contains(acl.entry().host());
     }
 
     private boolean someoneMayAlter(Set<String> names, List<AclBinding> acls) {
-        Set<Client> denied = clients(acls, AclPermissionType.DENY).collect(Collectors.toSet());
-        return clients(acls, AclPermissionType.ALLOW)
-                .anyMatch(allowed -> whoCanLogIn(allowed.principal(), names)
-                        .anyMatch(principal -> !new Client(principal, allowed.host()).isAmong(denied)));
+        Set<String> denied = principals(acls, AclPermissionType.DENY).collect(Collectors.toSet());
+        return !denied.contains(Admins.EVERYBODY)
+                && principals(acls, AclPermissionType.ALLOW)
+                        .flatMap(allowed -> whoCanLogIn(allowed, names))
+                        .anyMatch(principal -> !denied.contains(principal));
     }
 
-    private static Stream<Client> clients(List<AclBinding> acls, AclPermissionType kind) {
+    private static Stream<String> principals(List<AclBinding> acls, AclPermissionType kind) {
         return acls.stream()
                 .map(AclBinding::entry)
                 .filter(entry -> entry.permissionType() == kind)
-                .map(entry -> new Client(entry.principal(), entry.host()));
+                .map(AccessControlEntry::principal);
     }
 
     /** Returns the principals that an ACL is for. The wildcard then stands for the tokens that no rule names. */
@@ -119,13 +122,5 @@ public final class GuardedAccessStore {
                 ? acceptsTokens
                 : principal.startsWith(USER) && names.contains(principal.substring(USER.length()));
         return canLogIn ? Stream.of(principal) : Stream.empty();
-    }
-
-    private record Client(String principal, String host) {
-        boolean isAmong(Set<Client> patterns) {
-            return Stream.of(principal, Admins.EVERYBODY)
-                    .anyMatch(who -> patterns.contains(new Client(who, host))
-                            || patterns.contains(new Client(who, AclHosts.ANY)));
-        }
     }
 }

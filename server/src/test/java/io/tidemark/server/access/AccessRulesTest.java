@@ -82,7 +82,7 @@ final class AccessRulesTest {
     void removalFindsAnAclThatThisServerHasNotLoadedYet() {
         elsewhere.addAcls(List.of(READS_ORDERS));
 
-        assertThat(rules.removeAcls(List.of(AclBindingFilter.ANY))).containsExactly(List.of(READS_ORDERS));
+        assertThat(rules.removeAcls("127.0.0.1", List.of(AclBindingFilter.ANY))).containsExactly(List.of(READS_ORDERS));
         assertThat(elsewhere.load().acls()).isEmpty();
     }
 

@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class GuardedAccessStoreTest {
     private static final ScramCredential PASSWORD = Scram.credentialOf("secret");
     private static final List<String> NAMES = List.of("ann", "bob", "gone", "jwt:job", "*");
-    private static final List<String> HOSTS = List.of("*", "*", "10.0.0.1");
+    private static final String CALLER = "10.0.0.1";
+    private static final List<String> HOSTS = List.of("*", "*", CALLER, "10.0.0.2");
 
     /** Makes each change in two stores: with the guard, and without it, where Kafka's authorizer judges the result. */
     @ParameterizedTest
@@ -42,13 +43,13 @@ final class GuardedAccessStoreTest {
                 List<Object> before = contents(guarded);
                 Consumer<GuardedAccessStore> same = changeAtRandom(free, random);
                 if (!someoneMayAlter(free, acceptsTokens)) {
-                    assertThatThrownBy(() -> guarded.changeGuarded(same), "seed %d", seed)
+                    assertThatThrownBy(() -> guarded.changeGuarded(CALLER, same), "seed %d", seed)
                             .isInstanceOf(PolicyViolationException.class);
                     assertThat(contents(guarded)).isEqualTo(before);
                     refusals++;
                     break;
                 }
-                guarded.changeGuarded(same);
+                guarded.changeGuarded(CALLER, same);
                 assertThat(contents(guarded)).isEqualTo(contents(free));
             }
         }
@@ -85,8 +86,7 @@ final class GuardedAccessStoreTest {
         return Stream.concat(
                         rules.users().keySet().stream(),
                         Stream.of("jwt:job", "jwt:other").filter(name -> acceptsTokens))
-                .flatMap(name -> Stream.of("10.0.0.1", "10.0.0.2")
-                        .map(host -> rules.of(name, NetUtil.createInetAddressFromIpAddressString(host))))
+                .map(name -> rules.of(name, NetUtil.createInetAddressFromIpAddressString(CALLER)))
                 .anyMatch(user -> Stream.of(AclOperation.ALTER, AclOperation.DESCRIBE)
                         .allMatch(needed -> user.allowsQuietly(needed, ResourceType.CLUSTER, Resource.CLUSTER_NAME)));
     }

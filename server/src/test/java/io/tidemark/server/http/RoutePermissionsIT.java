@@ -222,7 +222,9 @@ class RoutePermissionsIT {
     private static SecureHttpClient userWithAcls(List<AclBinding> acls) {
         AccessControlEntryFilter ofUser =
                 new AccessControlEntryFilter("User:" + USER, null, AclOperation.ANY, AclPermissionType.ANY);
-        secure.security().rules().removeAcls(List.of(new AclBindingFilter(ResourcePatternFilter.ANY, ofUser)));
+        secure.security()
+                .rules()
+                .removeAcls("127.0.0.1", List.of(new AclBindingFilter(ResourcePatternFilter.ANY, ofUser)));
         secure.security().rules().change(store -> store.addAcls(acls));
         return stranger.as(USER);
     }

@@ -223,7 +223,7 @@ final class KafkaPermissionsIT {
                     client.send(RawClient.request(fetch(end).setMinBytes(1).setMaxWaitMs(60_000)));
             // This gives the fetch the time to arrive. If it is later, it must be denied too.
             data.succeed(fetch(end).setMinBytes(1).setMaxWaitMs(200));
-            server.security().rules().removeAcls(List.of(ProtectedResources.aclsOf(user)));
+            server.security().rules().removeAcls("127.0.0.1", List.of(ProtectedResources.aclsOf(user)));
             data.succeed(append);
 
             assertThat(client.receive(waiting).errorCounts()).containsKey(Errors.TOPIC_AUTHORIZATION_FAILED);

@@ -58,7 +58,7 @@ public final class AclsApi {
                             .setErrorCode(error.error().code())
                             .setErrorMessage(error.message()));
         }
-        rules.changeGuarded(store -> store.addAcls(valid));
+        rules.changeGuarded(source.address(), store -> store.addAcls(valid));
         return new CreateAclsResponse(response);
     }
 
@@ -80,7 +80,7 @@ public final class AclsApi {
                 .forEach(filter ->
                         source.responseSize().add((long) rules.acls(filter).size() * ACL_BYTES));
         DeleteAclsResponseData response = new DeleteAclsResponseData();
-        for (List<AclBinding> removed : rules.removeAcls(request.filters())) {
+        for (List<AclBinding> removed : rules.removeAcls(source.address(), request.filters())) {
             response.filterResults()
                     .add(new DeleteAclsFilterResult()
                             .setErrorMessage(null)

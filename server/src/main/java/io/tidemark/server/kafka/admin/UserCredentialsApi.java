@@ -84,8 +84,10 @@ public final class UserCredentialsApi {
                 .add(result(
                         user, new ApiError(Errors.DUPLICATE_RESOURCE, "A request can change each user only once."))));
         changes.removeIf(change -> repeated.contains(change.user()));
-        rules.changeGuarded(store ->
-                changes.forEach(change -> response.results().add(result(change.user(), apply(change, store)))));
+        rules.changeGuarded(
+                source.address(),
+                store ->
+                        changes.forEach(change -> response.results().add(result(change.user(), apply(change, store)))));
         return new AlterUserScramCredentialsResponse(response);
     }
 

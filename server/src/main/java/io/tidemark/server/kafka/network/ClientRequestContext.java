@@ -46,7 +46,11 @@ public record ClientRequestContext(
     }
 
     public void logChange(String operation, Change change) {
-        ChangeLog.write(operation, user(), context.clientAddress().getHostAddress(), change);
+        ChangeLog.write(operation, user(), address(), change);
+    }
+
+    public String address() {
+        return context.clientAddress().getHostAddress();
     }
 
     public Optional<String> clientId() {
