@@ -2870,8 +2870,8 @@ components:
         * `BINARY`: a base64 string.
         * `STRING`: a string; the bytes are UTF-8.
         * `JSON`: any JSON value; the bytes are its JSON text.
-      enum: [BINARY, STRING, JSON]
-
+        * `AVRO`, `JSONSCHEMA`, `PROTOBUF`: any JSON value, which is encoded with a schema. A read never returns these.
+      enum: [BINARY, STRING, JSON, AVRO, JSONSCHEMA, PROTOBUF]
     EncodedType:
       description: The data is JSON, and is stored in the format of its schema, with the id of the schema in front.
       enum: [AVRO, JSONSCHEMA, PROTOBUF]
@@ -3454,6 +3454,11 @@ components:
           type: [boolean, "null"]
       additionalProperties: false
     Payload:
+      description: |
+        A key or a value. For a type with a schema, give at most one of `schema`, `schema_id` and `schema_version`.
+        Without them, the latest version of the subject is used. As in Confluent's proxy, a request without `type` is
+        accepted too if it has `subject`, `schema_id` or `schema_version`. Data that does not fit fails the whole request
+        with 400. A schema that is missing, invalid or incompatible fails it with the error code of the registry.
       type: object
       required: [type]
       properties:
@@ -3461,6 +3466,14 @@ components:
           $ref: "#/components/schemas/PayloadType"
         data:
           description: null or absent for a record without a key, or for a tombstone
+        subject:
+          description: by default `<topic>-key` or `<topic>-value`. On AWS Lambda, `schema` allows only these two.
+          type: [string, "null"]
+        schema:
+          description: the text of a schema without references; it is registered under the subject
+          type: [string, "null"]
+        schema_id: {type: [integer, "null"], minimum: 1}
+        schema_version: {type: [integer, "null"], minimum: 1}
       allOf:
         - if:
             properties:
@@ -3470,28 +3483,6 @@ components:
               data:
                 type: [string, "null"]
       additionalProperties: false
-    EncodedPayload:
-      description: |
-        A key or value that is encoded with a schema. Give at most one of `schema`, `schema_id` and `schema_version`.
-        Without them, the latest version of the subject is used. `type` is optional beside `subject`, `schema_id` or
-        `schema_version`. Data that does not fit fails the whole request with 400. A schema that is missing, invalid or
-        incompatible fails it with the error code of the registry.
-      type: object
-      properties:
-        type:
-          $ref: "#/components/schemas/EncodedType"
-        subject:
-          description: by default `<topic>-key` or `<topic>-value`. On AWS Lambda, `schema` allows only these two.
-          type: [string, "null"]
-        schema:
-          description: the text of a schema without references; it is registered under the subject
-          type: [string, "null"]
-        schema_id: {type: [integer, "null"], minimum: 1}
-        schema_version: {type: [integer, "null"], minimum: 1}
-        data:
-          description: null or absent for a record without a key, or for a tombstone
-      additionalProperties: false
-
     Decoded:
       description: |
         A key or value that names a schema of the registry. It has either `data` or `error`. The stored bytes stay in
@@ -3540,12 +3531,10 @@ components:
         key:
           anyOf:
             - $ref: "#/components/schemas/Payload"
-            - $ref: "#/components/schemas/EncodedPayload"
             - type: "null"
         value:
           anyOf:
             - $ref: "#/components/schemas/Payload"
-            - $ref: "#/components/schemas/EncodedPayload"
             - type: "null"
         timestamp:
           description: the current time if it is absent
@@ -3596,7 +3585,7 @@ components:
       required: [type, size]
       properties:
         type:
-          enum: [BINARY, STRING, JSON, AVRO, JSONSCHEMA, PROTOBUF]
+          $ref: "#/components/schemas/PayloadType"
         schema_id: {type: integer}
         subject:
           description: absent if only `schema_id` has chosen the schema; the same holds for `schema_version`
