@@ -56,7 +56,7 @@ class Server:
 
     def log(self):
         self.errors.seek(0)
-        return self.errors.read()
+        return "".join(line for line in self.errors if " INFO io.tidemark.changes " not in line)
 
 
 def free_port():
