@@ -173,7 +173,7 @@ class StartScriptIT {
 
         assertThat(first.out()).startsWith("usage: tidemark topics");
         // Java's default archive lacks this class. Java 17 leaves out the jars of this clone, whose path has a space.
-        assertThat(directory.resolve("classes")).content().contains("AnnotationParser source: shared objects file");
+        assertThat(directory.resolve("classes")).content().contains("java.sql.Time source: shared objects file");
 
         File[] archives = built.toFile().listFiles((folder, name) -> name.contains(".jsa"));
         assertThat(archives).hasSize(1);
