@@ -210,8 +210,8 @@ abstract class SchemaRecordsTest {
         post("{'value':{'type':'AVRO','data':{'id':1}}}");
         faults.fail(SchemaRecordsTest::isForRegistry);
 
-        assertThat(post("{'value':{'schema_id':1,'data':{'id':2}}}{'value':{'type':'STRING','data':'a'}}")
-                        .values())
+        String body = "{'value':{'schema_id':1,'data':{'id':2}}}{'value':{'type':'STRING','data':'a'}}";
+        assertThat(api.postAsTyped(RECORDS, "application/json", quoted(body)).values())
                 .allMatch(report -> report.path("error_code").intValue() == 200);
         append(
                 Optional.of(Bytes.wrap(
