@@ -20,6 +20,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -64,7 +65,19 @@ final class ProtoNormalForm {
         if (file.getSyntax().isEmpty() || file.getSyntax().equals("proto2")) {
             file.clearSyntax();
         }
+        normalizeImports(file);
         return (file.getPackage().isEmpty() ? file.clearPackage() : file).build();
+    }
+
+    /** Keeps only what a text can say: each import is public, weak, or neither. */
+    private static void normalizeImports(FileDescriptorProto.Builder file) {
+        Set<Integer> shared = new TreeSet<>(file.getPublicDependencyList());
+        Set<Integer> weak = new TreeSet<>(file.getWeakDependencyList());
+        weak.removeIf(index -> index < 0 || index >= file.getDependencyCount() || shared.contains(index));
+        file.clearPublicDependency()
+                .addAllPublicDependency(shared)
+                .clearWeakDependency()
+                .addAllWeakDependency(weak);
     }
 
     private void resolve(Message.Builder element, String fullName) {

@@ -56,6 +56,17 @@ public final class ProtoParserPropertyTest {
     }
 
     @Test
+    void descriptorWithStrayMarksOfImportsEqualsItsText() {
+        ProtobufSchema schema = parse(FileDescriptorProto.newBuilder()
+                .addDependency("google/protobuf/empty.proto")
+                .addAllPublicDependency(List.of(0, 0))
+                .addAllWeakDependency(List.of(20, 0, -1))
+                .build());
+
+        assertThat(ProtobufSchema.parse(schema.text(), List.of()).normalForm()).isEqualTo(schema.normalForm());
+    }
+
+    @Test
     void damagedDescriptorIsRefusedOrCanBePrinted() throws InterruptedException {
         SeededTestRunner.forEach(20, 3_000, seed -> {
             Random random = new Random(seed);
