@@ -88,6 +88,11 @@ final class CommitIntervalIT {
             KafkaProducer<String, String> producer =
                     server.producer(Map.of("compression.type", codec, "linger.ms", 10_000));
             try {
+                // An idle server answers at once. If the window were half full then, that answer would ask for a pause
+                // until the end of the interval.
+                var first = producer.send(new ProducerRecord<>(TOPIC, "begins the interval"));
+                producer.flush();
+                first.get();
                 for (int i = 0; i < 10_000; i++) {
                     var unused = producer.send(
                             new ProducerRecord<>(TOPIC, "GET /index.html 200 ".repeat(5) + i),
