@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,6 +48,9 @@ final class FlushQueue implements FlushSchedule.Queue {
     /** The same while a whole object waits. It could not grow by waiting. */
     private static final int MAX_FULL_UPLOADS = 8;
 
+    /** On a local disk, the time to store such a batch is that of the sync. */
+    private static final int SMALL_BATCH_BYTES = 4 << 10;
+
     /** The order of the partitions in an object. A merge reads neighbouring partitions with one request. */
     private static final Comparator<PartitionId> OBJECT_ORDER =
             Comparator.comparing((PartitionId id) -> id.topic().value()).thenComparingInt(PartitionId::partition);
@@ -66,6 +70,9 @@ final class FlushQueue implements FlushSchedule.Queue {
     private final Deque<Caller> callers = new ArrayDeque<>();
     private long waitingBytes;
     private int uploads;
+
+    /** Partitions that join no flush until their current one has ended; see {@link #gathersBehind}. */
+    private final Set<PartitionId> gathering = new HashSet<>();
 
     /** Whether a thread was chosen for the next flush, but has not taken its batches yet. */
     private boolean isStarting;
@@ -211,7 +218,7 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     /** If this returns true, some thread must call {@link #flush}. */
     private synchronized boolean reserveUpload() {
-        if (isStarting || uploads >= maxUploads() || (due.isEmpty() && waitingBytes < MAX_WAITING_BYTES)) {
+        if (isStarting || uploads >= maxUploads() || (gathering.containsAll(due) && waitingBytes < MAX_WAITING_BYTES)) {
             return false;
         }
         isStarting = true;
@@ -244,10 +251,14 @@ final class FlushQueue implements FlushSchedule.Queue {
     private synchronized List<List<Entry>> take() {
         if (waitingBytes >= MAX_WAITING_BYTES) {
             makeAllDueExcept(Set.of());
+            gathering.clear();
         }
         Map<PartitionId, List<Entry>> taken = new TreeMap<>(OBJECT_ORDER);
         long sizeBytes = 0;
         for (PartitionId partition : List.copyOf(due)) {
+            if (gathering.contains(partition)) {
+                continue;
+            }
             Deque<Entry> entries =
                     Optional.ofNullable(waiting.remove(partition)).orElseThrow();
             due.remove(partition);
@@ -267,8 +278,28 @@ final class FlushQueue implements FlushSchedule.Queue {
         }
         waitingBytes -= sizeBytes;
         callers.removeIf(caller -> !caller.request().isWaiting());
+        taken.forEach((partition, entries) -> {
+            if (gathersBehind(entries)) {
+                gathering.add(partition);
+            }
+        });
         isStarting = false;
         return List.copyOf(taken.values());
+    }
+
+    /**
+     * Returns whether the partition's next batches should wait for the head update of these, and then share one upload.
+     * Their own update would wait for it anyway. Ordered batches are excluded, because they can wait for other batches.
+     */
+    private boolean gathersBehind(List<Entry> entries) {
+        return isLocal
+                && entries.stream()
+                        .map(Entry::batch)
+                        .allMatch(batch -> batch.queuePosition().isEmpty() && batch.sizeBytes() <= SMALL_BATCH_BYTES);
+    }
+
+    private synchronized boolean endGathering(PartitionId partition) {
+        return gathering.remove(partition);
     }
 
     private void store(List<List<Entry>> partitions) {
@@ -295,11 +326,15 @@ final class FlushQueue implements FlushSchedule.Queue {
     }
 
     private void finish(List<Entry> entries, Optional<Throwable> thrown) {
+        PartitionId partition = entries.get(0).batch().partition();
+        boolean wasGathering = endGathering(partition);
         for (Entry entry : entries) {
             entry.batch().queuePosition().ifPresent(ProducerBatchOrderEnforcer.QueuePosition::leave);
             entry.request().batchFinished(entry.batch().answer().isPresent() ? Optional.empty() : thrown);
         }
-        PartitionId partition = entries.get(0).batch().partition();
+        if (wasGathering) {
+            startFlushIfDue();
+        }
         if (mustRefuseWaitingBatch(partition)) {
             // The client sends its failed batch again soon. If the batches behind it still waited then, the retry would
             // queue behind them and fail too, again and again.
