@@ -163,13 +163,18 @@ final class SmallPoolsIT {
         GroupRequests groups = new GroupRequests(connect());
         JoinGroupResponse joined = (JoinGroupResponse) groups.call(classicJoin("a"));
         assertThat(joined.error()).isEqualTo(Errors.NONE);
+        // Unlike the join, this waits until the new group is stored. That record has no members.
+        groups.call(classicLeave("a", "unknown"));
 
         assertThat(groups.errorOf(classicJoin("b"))).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
-        groups.call(new LeaveGroupRequestData()
-                .setGroupId("a")
-                .setMembers(
-                        List.of(new MemberIdentity().setMemberId(joined.data().memberId()))));
+        groups.call(classicLeave("a", joined.data().memberId()));
         assertThat(groups.errorOf(classicJoin("b"))).isEqualTo(Errors.NONE);
+    }
+
+    private static LeaveGroupRequestData classicLeave(String group, String memberId) {
+        return new LeaveGroupRequestData()
+                .setGroupId(group)
+                .setMembers(List.of(new MemberIdentity().setMemberId(memberId)));
     }
 
     private static JoinGroupRequestData classicJoin(String group) {

@@ -23,6 +23,7 @@ final class GroupSize {
     private long subscribedBytes;
     private boolean isCounted;
     private long topicsVersion = -1;
+    private int generation;
 
     long sizeBytes() {
         return parts.isEmpty() ? 0 : GROUP_BYTES + bytes + Math.max(assignmentBytes, subscribedBytes);
@@ -31,6 +32,15 @@ final class GroupSize {
     /** Returns the stored members, if the group has one of the new protocols. */
     Set<GroupMember> members() {
         return members;
+    }
+
+    /** Returns the generation of the last answered join, if the group is classic. */
+    int generation() {
+        return generation;
+    }
+
+    void setGeneration(int joined) {
+        generation = joined;
     }
 
     Set<Object> keys() {

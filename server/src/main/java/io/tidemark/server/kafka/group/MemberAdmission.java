@@ -142,7 +142,8 @@ final class MemberAdmission {
                     } else if (response.errorCode() == Errors.NONE.code()) {
                         Optional.ofNullable(promised.get(response.memberId())).ifPresent(timer -> timer.complete(true));
                         if (!memory.hasNewProtocol(groupId)) {
-                            memory.put(groupId, new ClassicMember(response.memberId()), part);
+                            memory.joined(
+                                    groupId, new ClassicMember(response.memberId()), response.generationId(), part);
                         }
                     }
                     return response;

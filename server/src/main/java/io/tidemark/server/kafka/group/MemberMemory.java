@@ -169,6 +169,14 @@ final class MemberMemory {
         change(groupId, group -> group.put(key, part));
     }
 
+    /** Counts a classic member until a record of this generation, or of a later one, lacks it. */
+    synchronized void joined(String groupId, ClassicMember member, int generation, GroupPart part) {
+        change(groupId, group -> {
+            group.put(member, part);
+            group.setGeneration(generation);
+        });
+    }
+
     synchronized void remove(String groupId, Object key) {
         change(groupId, group -> group.remove(key));
     }
@@ -188,10 +196,7 @@ final class MemberMemory {
                     } else if (member.isPresent() && key.equals(member.get().metadataKey())) {
                         group.members().remove(member.get());
                     } else if (key instanceof GroupMetadataKey) {
-                        setClassicMembers(
-                                group,
-                                value.map(classic -> ((GroupMetadataValue) classic).members())
-                                        .orElse(List.of()));
+                        applyClassic(group, value.map(GroupMetadataValue.class::cast));
                     }
                 }));
     }
@@ -219,6 +224,16 @@ final class MemberMemory {
             return Optional.of(group.groupId());
         }
         return key instanceof GroupMetadataKey group ? Optional.of(group.group()) : Optional.empty();
+    }
+
+    /** The coordinator answers a join without waiting for its earlier records, which do not have the member yet. */
+    private static void applyClassic(GroupSize group, Optional<GroupMetadataValue> stored) {
+        if (stored.isEmpty()) {
+            group.setGeneration(0);
+            setClassicMembers(group, List.of());
+        } else if (stored.get().generation() >= group.generation()) {
+            setClassicMembers(group, stored.get().members());
+        }
     }
 
     /** A record has only the chosen protocol of a member. So the estimate from its join stays, if there is one. */
