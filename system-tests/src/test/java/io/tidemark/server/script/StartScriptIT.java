@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -191,6 +192,30 @@ class StartScriptIT {
         assertThat(run(command, java).out()).contains("served");
         assertThat(run(command, java)).isEqualTo(new ScriptResult(0, "served\n"));
         assertThat(directory.resolve("asked")).hasContent("asked");
+    }
+
+    @Test
+    void classArchiveIsReplacedAfterAnUpgradeAndAfterAnAttemptThatWasKilled() throws Exception {
+        Path script = fakeClone(directory);
+        Path lib = Files.createDirectory(script.resolveSibling("lib"));
+        Path jar = Files.createFile(lib.resolve("server.jar"));
+        List<String> command = List.of(script.toString(), "topics");
+        String java = java("17.0.1", "[ $1 != -Xshare:dump ] || echo written | tee -a asked >\"${3#*=}\"")
+                .toString();
+        run(command, java);
+        run(command, java);
+        assertThat(directory.resolve("asked")).content().hasLineCount(1);
+
+        // Unpacked files have the time of their release, which is before that of the archive.
+        Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
+        run(command, java);
+        assertThat(directory.resolve("asked")).content().hasLineCount(2);
+        File[] archives = lib.toFile().listFiles((folder, name) -> name.contains(".jsa"));
+        assertThat(archives).hasSize(1);
+
+        Files.setLastModifiedTime(Files.writeString(archives[0].toPath(), ""), FileTime.fromMillis(0));
+        run(command, java);
+        assertThat(archives[0]).hasContent("written");
     }
 
     @Test
