@@ -136,6 +136,7 @@ public final class ConnectionOptions {
             return Optional.of(
                             new URI((text.contains("://") ? text : usualScheme + "://" + text).replaceAll("/+$", "")))
                     .filter(uri -> uri.getHost() != null
+                            && uri.getPort() <= 65_535
                             && uri.getScheme().matches("https?")
                             && uri.getUserInfo() == null
                             && uri.getQuery() == null);

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * delays the exit of the JVM by 300 ms.
  */
 final class HttpTransport {
+    /** A proxy may have closed an idle connection. The check takes a millisecond, so a busy one goes without it. */
+    static final long CHECK_AFTER_IDLE_MS = 100;
+
     private static final int CONNECT_SECONDS = 10;
     private static final int ANSWER_SECONDS = 60;
 
@@ -52,6 +55,7 @@ final class HttpTransport {
                         .setDefaultConnectionConfig(ConnectionConfig.custom()
                                 .setConnectTimeout(CONNECT_SECONDS, TimeUnit.SECONDS)
                                 .setSocketTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                                .setValidateAfterInactivity(CHECK_AFTER_IDLE_MS, TimeUnit.MILLISECONDS)
                                 .build())
                         .build())
                 .setRoutePlanner(new SystemDefaultRoutePlanner(null))

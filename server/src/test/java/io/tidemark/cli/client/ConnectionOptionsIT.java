@@ -32,6 +32,8 @@ class ConnectionOptionsIT {
     @Test
     void wrongUrlIsExplained() {
         Map<String, String> problems = Map.of(
+                "http://127.0.0.1:80800",
+                "must look like",
                 "ftp://127.0.0.1",
                 "must look like",
                 SERVER.url() + "/other",

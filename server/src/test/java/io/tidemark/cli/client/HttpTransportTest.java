@@ -1,0 +1,32 @@
+package io.tidemark.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.tidemark.server.FreePort;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class HttpTransportTest {
+    @Test
+    void connectionThatThePeerHasClosedDuringAPauseIsNotUsed() throws Exception {
+        HttpTransport transport = new HttpTransport(new ServerTrust(Optional.empty()));
+        int port = FreePort.find();
+        for (int start = 0; start < 2; start++) {
+            HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+            server.createContext("/", exchange -> exchange.sendResponseHeaders(204, -1));
+            server.start();
+            try {
+                Thread.sleep(2 * HttpTransport.CHECK_AFTER_IDLE_MS);
+                URI uri = URI.create("http://127.0.0.1:" + port);
+                assertThat(transport.send("DELETE", uri, Map.of(), new byte[0]).status())
+                        .isEqualTo(204);
+            } finally {
+                server.stop(0);
+            }
+        }
+    }
+}
