@@ -29,6 +29,9 @@ TIDEMARK_URL=$(sed -n 's/^Tidemark is ready at \([^ ]*\) .*/\1/p' "$directory/lo
 broker=$(sed -n 's/.*for Kafka clients, at \([^ ]*\) .*/\1/p' "$directory/log")
 export TIDEMARK_URL TIDEMARK_JAVA_OPTIONS=-Xmx256m
 
+# By default, kcat pauses for up to a second whenever its queue is full, and for half a second at the end.
+without_pauses=(-X queued.max.messages.kbytes=2000000 -X queued.min.messages=10000000 -X fetch.wait.max.ms=10)
+
 # Prints the milliseconds that a command takes. Its output goes to a file.
 milliseconds() {
     local TIMEFORMAT=%3R
@@ -58,7 +61,7 @@ measure() {
         done
         for name in $(in_turns "$round" time kcat partition); do
             if [ "$name" = kcat ]; then
-                read[kcat]=$(rate_of_read kcat -b "$broker" -C -t "ours$round" -e -q)
+                read[kcat]=$(rate_of_read kcat -b "$broker" -C -t "ours$round" -e -q "${without_pauses[@]}")
             else
                 read[$name]=$(rate_of_read ./tidemark read "ours$round" --format value --order "$name")
             fi

@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 . benchmarks/pairs.sh
 
-rounds=${1:-5}
+rounds=${1:-5} warm_up=${WARMUP:-200000} appends=50000
 port=${PORT:-8099}
 data=$(mktemp -d)
 ./tidemark local --port "$port" --kafka-port 0 --data "$data/log" > "$data/out" 2> "$data/err" &
@@ -32,10 +32,14 @@ rate() {
 
 # A long run first, because the JVM needs some 200,000 appends to compile the code well.
 rate -n 50000 "$clusters" > /dev/null
-rate -n "${WARMUP:-200000}" -T application/json -p "$data/record.json" "$topics/t/records" > /dev/null
+rate -n "$warm_up" -T application/json -p "$data/record.json" "$topics/t/records" > /dev/null
 
 for _ in $(seq "$rounds"); do
   empty=$(rate -n 80000 "$clusters")
-  append=$(rate -n 50000 -T application/json -p "$data/record.json" "$topics/t/records")
+  append=$(rate -n "$appends" -T application/json -p "$data/record.json" "$topics/t/records")
   pair 'small HTTP appends, against empty requests' 'a second' "$append" "$empty"
 done | table
+
+# An answer with status 200 can still refuse its record.
+curl -sSf "$topics/t/partitions/0" | grep -q "\"high_watermark\":$((warm_up + rounds * appends))," ||
+  { echo 'The partition does not have each record once.' >&2; exit 1; }
