@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.server.FreePort;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Map;
@@ -16,7 +17,7 @@ final class HttpTransportTest {
         HttpTransport transport = new HttpTransport(new ServerTrust(Optional.empty()));
         int port = FreePort.find();
         for (int start = 0; start < 2; start++) {
-            HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+            HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
             server.createContext("/", exchange -> exchange.sendResponseHeaders(204, -1));
             server.start();
             try {
