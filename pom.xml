@@ -21,6 +21,7 @@
     <module>api</module>
     <module>functions</module>
     <module>lake</module>
+    <module>cli</module>
     <module>server</module>
     <module>benchmarks</module>
   </modules>
@@ -164,6 +165,17 @@
       <dependency>
         <groupId>io.tidemark</groupId>
         <artifactId>tidemark-api</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>tidemark-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>tidemark-cli</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

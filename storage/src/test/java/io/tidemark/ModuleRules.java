@@ -19,13 +19,20 @@ final class ModuleRules {
     private static final String QUARKUS = "io.quarkus jakarta";
     private static final String VERTX = "io.vertx io.netty";
     private static final String COMMAND_LINE = "picocli io.tidemark.cli";
+    private static final String LOG_ITSELF =
+            "io.tidemark.Tidemark io.tidemark.store io.tidemark.server io.tidemark.testing io.tidemark.lake"
+                    + " software.amazon.awssdk.services";
+    private static final String BEYOND_INPUT = "io.tidemark.cli.client io.tidemark.cli.load io.tidemark.cli.manage"
+            + " io.tidemark.cli.records io.tidemark.cli.schemas";
 
-    /** The packages that the files below a folder must not use. */
+    /** The packages and types that the files below a folder must not use. */
     private static final Map<String, List<String>> FORBIDDEN = Map.of(
             "storage/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE),
             "schemas/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE, "software.amazon"),
             "api/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE, "software.amazon"),
             "functions/src/main/", packages(VERTX, COMMAND_LINE, "io.tidemark.server"),
+            "cli/src/main/", packages(LAMBDA, QUARKUS, VERTX, LOG_ITSELF),
+            "cli/src/main/java/io/tidemark/cli/input/", packages(BEYOND_INPUT),
             "server/src/main/", packages(LAMBDA, QUARKUS),
             "server/src/main/java/io/tidemark/server/", packages(COMMAND_LINE),
             "benchmarks/src/main/", packages(LAMBDA, QUARKUS));
@@ -42,7 +49,7 @@ final class ModuleRules {
         sources.forEach((path, source) -> FORBIDDEN.forEach((folder, packages) -> {
             if (path.startsWith(folder)) {
                 typesIn(source).stream()
-                        .filter(type -> packages.stream().anyMatch(name -> type.startsWith(name + ".")))
+                        .filter(type -> packages.stream().anyMatch(name -> (type + ".").startsWith(name + ".")))
                         .forEach(type -> violations.add(path + " uses " + type));
             }
         }));

@@ -45,11 +45,11 @@ final class ServerArchitectureTest {
                     "server",
                     "cli.input",
                     "cli.client",
-                    "cli.storage",
                     "cli.records",
                     "cli.load",
                     "cli.manage",
                     "cli.schemas",
+                    "cli.storage",
                     "cli.access",
                     "cli")
             .map(name -> "io.tidemark." + name)

@@ -1,5 +1,6 @@
 package io.tidemark.server.access;
 
+import io.tidemark.api.Pem;
 import io.vertx.core.net.impl.pkcs1.PrivateKeyParser;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

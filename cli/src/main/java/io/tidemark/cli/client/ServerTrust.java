@@ -1,6 +1,6 @@
 package io.tidemark.cli.client;
 
-import io.tidemark.server.access.Pem;
+import io.tidemark.api.Pem;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

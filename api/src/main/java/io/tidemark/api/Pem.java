@@ -1,4 +1,4 @@
-package io.tidemark.server.access;
+package io.tidemark.api;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -42,7 +42,8 @@ public final class Pem {
         return List.copyOf(certificates);
     }
 
-    static List<byte[]> blocks(String text, String label) {
+    /** Returns the content of each block that has this label, such as {@code PRIVATE KEY}. */
+    public static List<byte[]> blocks(String text, String label) {
         return Pattern.compile("-----BEGIN " + label + "-----([^-]*)-----END " + label + "-----")
                 .matcher(text)
                 .results()

@@ -3,7 +3,6 @@ package io.tidemark.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.tidemark.server.FreePort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -15,11 +14,12 @@ final class HttpTransportTest {
     @Test
     void connectionThatThePeerHasClosedDuringAPauseIsNotUsed() throws Exception {
         HttpTransport transport = new HttpTransport(new ServerTrust(Optional.empty()));
-        int port = FreePort.find();
+        int port = 0;
         for (int start = 0; start < 2; start++) {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
             server.createContext("/", exchange -> exchange.sendResponseHeaders(204, -1));
             server.start();
+            port = server.getAddress().getPort();
             try {
                 Thread.sleep(2 * HttpTransport.CHECK_AFTER_IDLE_MS);
                 URI uri = URI.create("http://127.0.0.1:" + port);
