@@ -27,6 +27,7 @@ import io.tidemark.log.UserIdempotencyKeys;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.pacing.Timing;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.RecentObjectCache;
@@ -144,7 +145,7 @@ public final class Tidemark {
         this.intervalWriters = scheduler -> new IntervalWriter(
                 append,
                 transactions,
-                new IntervalWriter.Timing(settings.commitInterval(), settings.promptWindow()),
+                new Timing(settings.commitInterval(), settings.promptWindow()),
                 scheduler,
                 environment.clock());
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);

@@ -41,6 +41,7 @@ class ArchitectureTest {
                     "layout",
                     "partition",
                     "transaction",
+                    "pacing",
                     "produce",
                     "log",
                     "range",

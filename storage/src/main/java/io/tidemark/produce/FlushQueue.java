@@ -1,6 +1,7 @@
 package io.tidemark.produce;
 
 import io.tidemark.concurrent.HeapShare;
+import io.tidemark.pacing.FlushSchedule;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.record.ResultOrError;

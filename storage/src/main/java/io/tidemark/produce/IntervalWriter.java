@@ -2,6 +2,11 @@ package io.tidemark.produce;
 
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.concurrent.Scheduler;
+import io.tidemark.pacing.ClientPace;
+import io.tidemark.pacing.EarlyFlushCause;
+import io.tidemark.pacing.FlushSchedule;
+import io.tidemark.pacing.Sender;
+import io.tidemark.pacing.Timing;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.transaction.CommitMarkerQueue;
@@ -20,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -44,34 +48,6 @@ public final class IntervalWriter {
     private final Map<String, Connection> busy = new HashMap<>();
     private final LruCache<String, Connection> idle = new LruCache<>(MAX_IDLE_CONNECTIONS);
     private final Set<Received> unanswered = new HashSet<>();
-
-    /**
-     * @param interval the time between two regular flushes; zero if requests do not wait for other clients
-     * @param promptWindow a client that sends again within this time after an answer has waited for that answer
-     */
-    public record Timing(Duration interval, Duration promptWindow) {
-        boolean hasInterval() {
-            return !interval.isZero();
-        }
-    }
-
-    /**
-     * The sender of a request.
-     *
-     * @param wantsAnswer false for {@code acks=0}
-     * @param isOnLane whether the connection is one of many that the client has opened to have more requests in flight
-     * @param onEarlyFlush is told if the request does not wait for the whole interval. It must not block.
-     */
-    public record Sender(
-            String connectionId,
-            Optional<String> transactionalId,
-            boolean wantsAnswer,
-            boolean isOnLane,
-            Consumer<EarlyFlushCause> onEarlyFlush) {
-        public Sender(String connectionId, Optional<String> transactionalId, boolean wantsAnswer) {
-            this(connectionId, transactionalId, wantsAnswer, /* isOnLane= */ false, cause -> {});
-        }
-    }
 
     private record Received(
             Sender sender,

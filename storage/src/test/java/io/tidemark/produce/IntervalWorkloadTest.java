@@ -7,6 +7,8 @@ import static io.tidemark.simulation.RawBatchBuilder.transactional;
 import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pacing.EarlyFlushCause;
+import io.tidemark.pacing.SpeedProbe;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreCall.CallType;

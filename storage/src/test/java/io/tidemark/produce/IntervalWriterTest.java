@@ -13,6 +13,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.BatchReference;
+import io.tidemark.pacing.ClientPace;
+import io.tidemark.pacing.EarlyFlushCause;
+import io.tidemark.pacing.Sender;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -421,7 +424,7 @@ final class IntervalWriterTest {
 
     @Test
     void requestWithoutAcknowledgementIsNeverPrompt() throws InterruptedException {
-        IntervalWriter.Sender sender = new IntervalWriter.Sender("a", Optional.empty(), /* wantsAnswer= */ false);
+        Sender sender = new Sender("a", Optional.empty(), /* wantsAnswer= */ false);
         server.run(() -> IntStream.range(0, 8)
                 .forEach(i -> server.await(server.writer.produce(sender, 0, () -> toPartitions(plain("v", 1), 0)))));
 
@@ -431,8 +434,7 @@ final class IntervalWriterTest {
 
     @Test
     void requestOnALaneIsNeverPrompt() throws InterruptedException {
-        IntervalWriter.Sender sender = new IntervalWriter.Sender(
-                "a", Optional.empty(), /* wantsAnswer= */ true, /* isOnLane= */ true, cause -> {});
+        Sender sender = new Sender("a", Optional.empty(), /* wantsAnswer= */ true, /* isOnLane= */ true, cause -> {});
         server.run(() -> IntStream.range(0, 8)
                 .forEach(i -> server.await(server.writer.produce(sender, 0, () -> toPartitions(plain("v", 1), 0)))));
 
@@ -572,7 +574,7 @@ final class IntervalWriterTest {
 
     @Test
     void requestThatCannotBeBuiltDoesNotBlockItsConnection() throws InterruptedException {
-        var failed = server.writer.produce(new IntervalWriter.Sender("a", Optional.empty(), true), 0, () -> {
+        var failed = server.writer.produce(new Sender("a", Optional.empty(), true), 0, () -> {
             throw new IllegalStateException("the topic cannot be read");
         });
 

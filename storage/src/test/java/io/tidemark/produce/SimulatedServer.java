@@ -2,6 +2,7 @@ package io.tidemark.produce;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
+import io.tidemark.pacing.Sender;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
@@ -65,7 +66,7 @@ final class SimulatedServer {
                 .mapToInt(batch -> batch.batch().size())
                 .sum();
         return writer.produce(
-                new IntervalWriter.Sender(
+                new Sender(
                         connection,
                         request.transactionalId(),
                         true,

@@ -6,7 +6,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.Tidemark;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.concurrent.MemoryBudget;
-import io.tidemark.produce.EarlyFlushCause;
+import io.tidemark.pacing.EarlyFlushCause;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.access.AccessRules;
 import io.tidemark.server.access.Security;

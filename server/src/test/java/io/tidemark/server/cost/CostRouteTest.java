@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.suite.OpenApiChecker;
 import io.tidemark.cost.SharedUsage;
-import io.tidemark.produce.EarlyFlushCause;
+import io.tidemark.pacing.EarlyFlushCause;
 import io.tidemark.record.Bytes;
 import io.tidemark.server.runtime.VirtualEnvironment;
 import io.tidemark.simulation.FaultInjector;

@@ -7,7 +7,7 @@ import io.tidemark.TidemarkSettings;
 import io.tidemark.access.AccessStore;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.maintenance.MaintenanceSettings;
-import io.tidemark.produce.EarlyFlushCause;
+import io.tidemark.pacing.EarlyFlushCause;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.SystemEnvironment;

@@ -3,6 +3,7 @@ package io.tidemark.simulation.run;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.maintenance.MaintenanceRunner;
+import io.tidemark.pacing.Sender;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.ProduceRequest;
@@ -90,7 +91,7 @@ public final class SimulatedProcess {
             var answers = requests.stream()
                     .map(request -> running.writer()
                             .produce(
-                                    new IntervalWriter.Sender(client, request.transactionalId(), true),
+                                    new Sender(client, request.transactionalId(), true),
                                     /* sizeBytes= */ 0,
                                     () -> request))
                     .toList();

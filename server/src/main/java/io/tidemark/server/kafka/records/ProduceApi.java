@@ -1,8 +1,9 @@
 package io.tidemark.server.kafka.records;
 
 import io.tidemark.Tidemark;
+import io.tidemark.pacing.EarlyFlushCause;
+import io.tidemark.pacing.Sender;
 import io.tidemark.produce.BatchAppendResult;
-import io.tidemark.produce.EarlyFlushCause;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.record.Bytes;
@@ -81,7 +82,7 @@ public final class ProduceApi {
         }
         List<ResultOrError<PartitionBatch>> checked = new ArrayList<>();
         Lanes lanes = Lanes.of(source.clientId());
-        IntervalWriter.Sender sender = new IntervalWriter.Sender(
+        Sender sender = new Sender(
                 source.connectionId(),
                 Optional.ofNullable(request.transactionalId()),
                 request.acks() != ACKS_NONE,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
+import io.tidemark.pacing.Sender;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
@@ -111,9 +112,7 @@ final class ThrottledTableTest {
                 .toList();
         sequence += created.size();
         answers.add(writer.produce(
-                        new IntervalWriter.Sender("a", Optional.empty(), true),
-                        0,
-                        () -> new ProduceRequest(Optional.empty(), batches))
+                        new Sender("a", Optional.empty(), true), 0, () -> new ProduceRequest(Optional.empty(), batches))
                 .thenAccept(results -> {
                     results.forEach(TopicEnvironment::value);
                     created.forEach(at -> waits.add(time.elapsed().minus(at)));

@@ -1,4 +1,4 @@
-package io.tidemark.produce;
+package io.tidemark.pacing;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
-package io.tidemark.produce;
+package io.tidemark.pacing;
 
-import io.tidemark.produce.ModelledProducer.Library;
+import io.tidemark.pacing.ModelledProducer.Library;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,4 +1,4 @@
-package io.tidemark.produce;
+package io.tidemark.pacing;
 
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;

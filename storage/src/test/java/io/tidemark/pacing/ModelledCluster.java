@@ -1,4 +1,4 @@
-package io.tidemark.produce;
+package io.tidemark.pacing;
 
 import io.tidemark.topic.PartitionId;
 import java.time.Duration;
@@ -144,14 +144,14 @@ final class ModelledCluster {
 
     final class Connection {
         private final Server server;
-        private final IntervalWriter.Sender sender;
+        private final Sender sender;
         private final ClientPace pace = new ClientPace(Duration.ofMillis(intervalMs));
         private final Deque<Request> unanswered = new ArrayDeque<>();
         private double sendsUntil;
 
         Connection(Server server, Optional<String> transactionalId, boolean isOnLane) {
             this.server = server;
-            this.sender = new IntervalWriter.Sender("", transactionalId, !holdsEverything, isOnLane, cause -> {});
+            this.sender = new Sender("", transactionalId, !holdsEverything, isOnLane, cause -> {});
         }
 
         /** @param whenAnswered gets the pause that the server asks for */
@@ -187,7 +187,7 @@ final class ModelledCluster {
         Server() {
             double clockErrorMs = storeRandom.nextDouble(-2, 2);
             this.schedule = new FlushSchedule(
-                    new IntervalWriter.Timing(Duration.ofMillis(intervalMs), Duration.ofMillis(20)),
+                    new Timing(Duration.ofMillis(intervalMs), Duration.ofMillis(20)),
                     () -> Instant.EPOCH.plusNanos((long) ((now + clockErrorMs) * 1e6)),
                     this,
                     (delay, step) -> after((double) delay.toMillis() + storeRandom.nextDouble(0.5), () -> {

@@ -1,4 +1,4 @@
-package io.tidemark.produce;
+package io.tidemark.pacing;
 
 /** Why a Produce request does not wait for the whole commit interval. */
 public enum EarlyFlushCause {

@@ -1,6 +1,5 @@
-package io.tidemark.produce;
+package io.tidemark.pacing;
 
-import io.tidemark.produce.IntervalWriter.Sender;
 import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,9 +17,9 @@ import java.util.function.BooleanSupplier;
  * What {@link FlushSchedule} knows about one connection: its unanswered requests, and its habits. Waiting saves nothing
  * if the client cannot send more before it has an answer. Does no I/O. Not thread-safe.
  */
-final class ClientPace {
+public final class ClientPace {
     /** A client with random arrivals is prompt now and then. So only a longer series exempts it. */
-    static final int PROMPT_SERIES = 3;
+    public static final int PROMPT_SERIES = 3;
 
     /** An idempotent producer has at most this many unanswered requests. */
     private static final int FULL_WINDOW_REQUESTS = 5;
@@ -35,13 +34,13 @@ final class ClientPace {
     private static final int FULL_WINDOW_BYTES = 4_500_000;
 
     /** This many bytes for one partition are flushed early, however many requests they have. */
-    static final int BULK_BYTES = 512 << 10;
+    public static final int BULK_BYTES = 512 << 10;
 
     /** For so many ticks after a sign of a backlog, the probe does not take the client for a stream. */
     private static final int BACKLOG_TICKS = 16;
 
     /** This many requests are flushed early, so that the server never stops reading from the connection. */
-    static final int MAX_HELD_REQUESTS = 512;
+    public static final int MAX_HELD_REQUESTS = 512;
 
     /** A narrow client gets enough answers to send a batch for each of its partitions in this time. */
     private static final Duration NARROW_ROUND = Duration.ofMillis(1_250);
@@ -96,9 +95,9 @@ final class ClientPace {
      * @param bytes the size of each batch before compression, because clients close a batch by that size
      * @param isWaiting whether a batch is still in the queue
      */
-    record Batches(Map<PartitionId, Integer> bytes, long records, BooleanSupplier isWaiting) {}
+    public record Batches(Map<PartitionId, Integer> bytes, long records, BooleanSupplier isWaiting) {}
 
-    ClientPace(Duration interval) {
+    public ClientPace(Duration interval) {
         this.interval = interval;
         this.probe = new SpeedProbe(interval);
         this.pauses = new StreamPauses(interval);
@@ -240,7 +239,7 @@ final class ClientPace {
         }
     }
 
-    boolean isIdle() {
+    public boolean isIdle() {
         return unanswered == 0;
     }
 

@@ -1,4 +1,4 @@
-package io.tidemark.produce;
+package io.tidemark.pacing;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +12,7 @@ import java.time.Instant;
  * All servers probe in the first half of a round, and measure in the second half. A caller that uses several servers
  * gains only if all release it. A wrong clock changes only when a request is flushed. Does no I/O. Not thread-safe.
  */
-final class SpeedProbe {
+public final class SpeedProbe {
     private static final int MEASURED_TICKS = 4;
     private static final int ROUND_TICKS = 2 * MEASURED_TICKS;
 
@@ -20,7 +20,7 @@ final class SpeedProbe {
     private static final int TICKS_OF_SLOW_GROWTH = 12;
 
     /** A client that gives no reason for a probe is probed at multiples of this. */
-    static final int LONG_GAP_TICKS = 256;
+    public static final int LONG_GAP_TICKS = 256;
 
     /** A client that stalls in each tick is taken for a timer after so many probes without gain. */
     private static final int MAX_STALL_PROBES = 4;

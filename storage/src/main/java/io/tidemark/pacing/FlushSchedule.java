@@ -1,8 +1,6 @@
-package io.tidemark.produce;
+package io.tidemark.pacing;
 
 import io.tidemark.concurrent.LruCache;
-import io.tidemark.produce.IntervalWriter.Sender;
-import io.tidemark.produce.IntervalWriter.Timing;
 import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +18,7 @@ import java.util.Set;
  * <i>tick</i>, which is a multiple of the commit interval on the wall clock. The partitions of a client that this would
  * slow are due earlier. Does no I/O, and has no thread. Not thread-safe.
  */
-final class FlushSchedule {
+public final class FlushSchedule {
     /** A shorter wait saves no flush, and a timer cannot keep it. */
     private static final long MIN_WAIT_MS = 2;
 
@@ -59,7 +57,7 @@ final class FlushSchedule {
     private boolean hasJustStretched;
 
     /** The batches that wait. */
-    interface Queue {
+    public interface Queue {
         void makeDue(PartitionId partition);
 
         /** Makes all other partitions due. Returns whether any batch waits, also in a skipped partition. */
@@ -70,12 +68,12 @@ final class FlushSchedule {
     }
 
     /** Runs a step of the schedule after a delay, and then flushes what is due. */
-    interface Timer {
+    public interface Timer {
         void after(Duration delay, Runnable step);
     }
 
     /** A request from its arrival to its answer. */
-    static final class Request {
+    public static final class Request {
         private final ClientPace client;
         private final Sender sender;
         private final ClientPace.Arrival arrival;
@@ -90,7 +88,7 @@ final class FlushSchedule {
         }
 
         /** Returns how many requests the client seems to send without waiting for an answer. */
-        int window() {
+        public int window() {
             return arrival.window();
         }
     }
@@ -107,7 +105,7 @@ final class FlushSchedule {
         }
     }
 
-    FlushSchedule(Timing timing, InstantSource clock, Queue queue, Timer timer) {
+    public FlushSchedule(Timing timing, InstantSource clock, Queue queue, Timer timer) {
         this.timing = timing;
         this.clock = clock;
         this.queue = queue;
@@ -115,14 +113,14 @@ final class FlushSchedule {
     }
 
     /** Notes a request before it is validated. Call {@link #answered} for each. */
-    Request arrived(ClientPace client, Sender sender) {
+    public Request arrived(ClientPace client, Sender sender) {
         Optional<Instant> otherAnswer = sender.transactionalId().flatMap(id -> transaction(id).lastAnswer);
         ClientPace.Arrival arrival = client.arrived(clock.instant(), sender, otherAnswer, timing.promptWindow());
         return new Request(client, sender, arrival, timing.hasInterval() && (!arrival.isExempt() || isStretched()));
     }
 
     /** Returns false if the request will be flushed at once, whatever it contains. */
-    boolean mayWait(Request request) {
+    public boolean mayWait(Request request) {
         return request.mayWait;
     }
 
@@ -132,7 +130,7 @@ final class FlushSchedule {
      *
      * @param isUrgent whether its batches must not wait
      */
-    void queued(Request request, ClientPace.Batches batches, boolean isUrgent) {
+    public void queued(Request request, ClientPace.Batches batches, boolean isUrgent) {
         ClientPace client = request.client;
         boolean waits = mayWait(request) && !isUrgent && !isStopping;
         request.records = batches.records();
@@ -161,7 +159,7 @@ final class FlushSchedule {
     }
 
     /** Notes the answer to a request, and returns how long its client should then send nothing. */
-    Duration answered(Request request) {
+    public Duration answered(Request request) {
         request.client.answered(clock.instant(), request.records);
         if (timing.hasInterval() && !isIntervalRunning && !isStopping && queue.takeThrottled()) {
             // Prompt and bulk clients alone begin no interval.
@@ -238,7 +236,7 @@ final class FlushSchedule {
     }
 
     /** Returns the length of an interval that follows another one. Any thread may call this. */
-    Duration nextInterval() {
+    public Duration nextInterval() {
         if (isStretched()) {
             return Duration.ofMillis(stretchedMs());
         }
@@ -273,7 +271,7 @@ final class FlushSchedule {
     }
 
     /** Returns how many times longer than its setting the interval is, because a store throttles. Thread-safe. */
-    double stretch() {
+    public double stretch() {
         return stretch;
     }
 
@@ -289,7 +287,7 @@ final class FlushSchedule {
      * Notes the end of a transaction, and returns whether its markers may wait. They do if one of its batches has waited.
      * If all batches went to other servers, a probe of the commits decides.
      */
-    boolean transactionEnds(String transactionalId) {
+    public boolean transactionEnds(String transactionalId) {
         TransactionPace transaction = transaction(transactionalId);
         transaction.commits.sent(clock.instant(), 1, !transaction.hasBatches, /* isLikeAStream= */ true);
         transaction.commits.answered(clock.instant(), 1);
@@ -300,7 +298,7 @@ final class FlushSchedule {
     }
 
     /** Notes an answer to this transactional id. Its next Produce may then be prompt. */
-    void transactionAnswered(String transactionalId) {
+    public void transactionAnswered(String transactionalId) {
         transaction(transactionalId).lastAnswer = Optional.of(clock.instant());
     }
 
@@ -309,12 +307,12 @@ final class FlushSchedule {
     }
 
     /** Makes all that waits due, and lets no later request wait. */
-    void stop() {
+    public void stop() {
         isStopping = true;
         queue.makeAllDueExcept(Set.of());
     }
 
-    void count(Request request, EarlyFlushCause cause) {
+    public void count(Request request, EarlyFlushCause cause) {
         earlyRequests.merge(cause, 1L, Long::sum);
         if (cause == EarlyFlushCause.IMMEDIATE) {
             request.client.neverPause();
@@ -327,7 +325,7 @@ final class FlushSchedule {
         }
     }
 
-    long earlyRequests(EarlyFlushCause cause) {
+    public long earlyRequests(EarlyFlushCause cause) {
         return earlyRequests.getOrDefault(cause, 0L);
     }
 }
