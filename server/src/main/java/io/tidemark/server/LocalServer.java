@@ -139,8 +139,8 @@ public final class LocalServer implements AutoCloseable {
             Optional<Security> security)
             throws StartupException {
         BrokerSettings settings = SecuritySetup.brokerSettings(options, security);
-        LocalSubscriptionDelivery delivery =
-                new LocalSubscriptionDelivery(options.location(), new EnvironmentVariables(System.getenv()), system);
+        LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(
+                CLUSTER_ID, options.location(), new EnvironmentVariables(System.getenv()), system);
         HandlerDependencies service =
                 new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());
         RecordSchemas.connect(tidemark, service.schemas(), system.clock());

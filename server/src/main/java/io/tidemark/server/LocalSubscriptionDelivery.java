@@ -41,8 +41,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalSubscriptionDelivery.class);
 
     private final boolean isActive;
-    private final HttpSubscriberInvoker invoker =
-            new HttpSubscriberInvoker(LocalServer.CLUSTER_ID, SubscriberInvoker.CALL_TIMEOUT);
+    private final HttpSubscriberInvoker invoker;
     private final SubscriberInvocationConfig access;
     private final ServerEnvironment environment;
     private final ExecutorService threads;
@@ -51,23 +50,25 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     private volatile Optional<ScheduledFunctionInvoker> schedule = Optional.empty();
 
     /** @throws StartupException if a variable for subscribers is wrong */
-    LocalSubscriptionDelivery(StorageBackend location, EnvironmentVariables variables, ServerEnvironment environment)
+    LocalSubscriptionDelivery(
+            String clusterId, StorageBackend location, EnvironmentVariables variables, ServerEnvironment environment)
             throws StartupException {
         this.environment = environment;
+        this.invoker = new HttpSubscriberInvoker(clusterId, SubscriberInvoker.CALL_TIMEOUT);
         this.threads = Executors.newCachedThreadPool(environment.threads("tidemark-delivery"));
         this.isActive = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
         this.access = isActive
                 ? new SubscriberInvocationConfig(
                         SubscriberInvocationConfig::refuseUnlessUrl, MAX_PARTITIONS, invoker, this::deliver)
-                : rulesOfDeployment(variables);
+                : rulesOfDeployment(variables, clusterId);
     }
 
     /** A server that is not told which functions the deployment may call accepts every ARN. */
-    private static SubscriberInvocationConfig rulesOfDeployment(EnvironmentVariables variables)
+    private static SubscriberInvocationConfig rulesOfDeployment(EnvironmentVariables variables, String clusterId)
             throws StartupException {
         try {
             return DeliveryVariables.hasSubscriberRules(variables)
-                    ? SubscriberInvocationConfig.checkingOnly(DeliveryVariables.read(variables, LocalServer.CLUSTER_ID))
+                    ? SubscriberInvocationConfig.checkingOnly(DeliveryVariables.read(variables, clusterId))
                     : SubscriberInvocationConfig.NONE;
         } catch (IllegalArgumentException e) {
             throw new StartupException(String.valueOf(e.getMessage()), e);

@@ -45,6 +45,7 @@ final class LocalSubscriptionDeliveryTest {
 
     private static SubscriberInvocationConfig rules(Map<String, String> variables) throws StartupException {
         try (LocalSubscriptionDelivery delivery = new LocalSubscriptionDelivery(
+                LocalServer.CLUSTER_ID,
                 new StorageBackend.Aws("table", "bucket", Optional.empty()),
                 new EnvironmentVariables(variables),
                 new VirtualEnvironment())) {
