@@ -22,6 +22,7 @@ ENTRANCES = {
 # Methods of Tidemark that only the server uses.
 PLUMBING = (
     "prefetcher()",
+    "memoryPools()",
     "userKeys()",
     "servers()",
     "internalTopicWriter()",

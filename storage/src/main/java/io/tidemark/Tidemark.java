@@ -3,8 +3,11 @@ package io.tidemark;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.cluster.ServerRegistry;
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.concurrent.Scheduler;
+import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.DeliveryPools;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.DeleteRecordsService;
@@ -114,6 +117,7 @@ public final class Tidemark {
     private final ServerRegistry servers;
     private final RegistryStore registryStore;
     private final SubscriptionService subscriptions;
+    private final DeliveryPools deliveryPools = new DeliveryPools();
     private final TableRegistry tables;
     private final TableAdmin tableAdmin;
     private final MaintenanceRunner maintenance;
@@ -175,6 +179,7 @@ public final class Tidemark {
                         listOffsets,
                         this::produce,
                         () -> decoders.get()),
+                deliveryPools,
                 environment);
         this.tables = new TableRegistry(items, topics, environment.clock());
         this.tableAdmin = new TableAdmin(tables, topics, readableRanges, environment.executor());
@@ -407,6 +412,13 @@ public final class Tidemark {
      */
     public List<ResultOrError<Long>> deleteRecords(DeleteRecordsRequest request) {
         return deleteRecords.delete(request);
+    }
+
+    /** Returns the pools that limit the memory of the log, for metrics. It is internal, and may change. */
+    public List<MemoryBudget> memoryPools() {
+        List<MemoryBudget> pools = new ArrayList<>(append.memoryPools());
+        pools.addAll(List.of(deliveryPools.batches(), deliveryPools.records(), WorkMemory.PROCESS.budget()));
+        return pools;
     }
 
     /** Returns the registry that lists the servers of this deployment that accept Kafka clients. */

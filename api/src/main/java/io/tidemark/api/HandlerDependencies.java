@@ -6,6 +6,7 @@ import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.invocation.InvocationObserver;
 import io.tidemark.api.invocation.InvocationRunner;
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.OffsetLookupResult;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The objects and settings that all handlers share.
@@ -101,5 +103,11 @@ public record HandlerDependencies(
      */
     Topic topic(ApiRequest request) {
         return HttpErrorConverter.valueOf(tidemark.topics().describe(request.topic()));
+    }
+
+    /** Returns the pools that limit the memory of the log and of the routes. */
+    public List<MemoryBudget> memoryPools() {
+        return Stream.concat(tidemark.memoryPools().stream(), Stream.of(ProduceEncoder.GROWTH))
+                .toList();
     }
 }

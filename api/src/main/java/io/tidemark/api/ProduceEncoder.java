@@ -41,7 +41,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
     private static final int FREE_GROWTH_BYTES = 16 << 10;
 
     /** Defaults can make a record far larger than its JSON. */
-    private static final MemoryBudget GROWTH = new MemoryBudget("encoded_records", HeapShare.ENCODED_RECORDS.bytes());
+    static final MemoryBudget GROWTH = new MemoryBudget("encoded_records", HeapShare.ENCODED_RECORDS.bytes());
 
     private final HandlerDependencies service;
     private final ApiRequest request;

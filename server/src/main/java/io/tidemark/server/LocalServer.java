@@ -8,7 +8,6 @@ import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
-import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.cost.SharedUsage;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.server.access.AccessRoutes;
@@ -168,7 +167,7 @@ public final class LocalServer implements AutoCloseable {
             security.ifPresent(logins -> logins.addMetricsTo(dispatcher.registry()));
             MemoryMetrics.register(
                     dispatcher.registry(),
-                    Stream.of(kafka.memory(), dispatcher.budgets(), List.of(WorkMemory.PROCESS.budget()))
+                    Stream.of(kafka.memory(), dispatcher.budgets(), service.memoryPools())
                             .flatMap(List::stream)
                             .toList());
             ScheduledFunctionInvoker maintenance = new ScheduledFunctionInvoker(

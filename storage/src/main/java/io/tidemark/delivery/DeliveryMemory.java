@@ -1,5 +1,6 @@
 package io.tidemark.delivery;
 
+import io.tidemark.concurrent.MemoryBudget;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -10,8 +11,12 @@ final class DeliveryMemory {
     private final int limitBytes;
     private final Semaphore freeBytes;
 
-    DeliveryMemory(long limitBytes) {
-        this.limitBytes = (int) Math.min(limitBytes, Integer.MAX_VALUE);
+    /** Only shows the use. The semaphore keeps the limit. */
+    private final MemoryBudget budget;
+
+    DeliveryMemory(MemoryBudget budget) {
+        this.budget = budget;
+        this.limitBytes = (int) Math.min(budget.limitBytes(), Integer.MAX_VALUE);
         this.freeBytes = new Semaphore(this.limitBytes, /* fair= */ true);
     }
 
@@ -24,6 +29,7 @@ final class DeliveryMemory {
             close();
             heldBytes = (int) Math.min(bytes, limitBytes);
             freeBytes.acquireUninterruptibly(heldBytes);
+            budget.add(heldBytes);
         }
 
         /** Works like {@link #renew}, but does not wait. It holds nothing if the bytes are not free. */
@@ -32,6 +38,7 @@ final class DeliveryMemory {
             int wanted = (int) Math.min(bytes, limitBytes);
             boolean isFree = freeBytes.tryAcquire(wanted);
             heldBytes = isFree ? wanted : 0;
+            budget.add(heldBytes);
             return isFree;
         }
 
@@ -39,6 +46,7 @@ final class DeliveryMemory {
         void shrinkTo(long bytes) {
             int spare = (int) Math.max(0, heldBytes - bytes);
             heldBytes -= spare;
+            budget.release(spare);
             freeBytes.release(spare);
         }
 
@@ -50,9 +58,5 @@ final class DeliveryMemory {
 
     Reservation reservation() {
         return new Reservation();
-    }
-
-    int usedBytes() {
-        return limitBytes - freeBytes.availablePermits();
     }
 }

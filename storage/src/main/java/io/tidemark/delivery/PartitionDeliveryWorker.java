@@ -58,8 +58,8 @@ final class PartitionDeliveryWorker {
     private final DeliveryRetryTimerStore retryTimers;
     private final DeadLetterTopics deadLetters;
     private final Reader reader;
-    private final DeliveryMemory memory = new DeliveryMemory(HeapShare.DELIVERED_BATCHES.bytes());
-    private final DeliveryMemory recordMemory = new DeliveryMemory(HeapShare.DELIVERED_RECORDS.bytes());
+    private final DeliveryMemory memory;
+    private final DeliveryMemory recordMemory;
     private final RuntimeEnvironment environment;
 
     record Reader(
@@ -72,11 +72,14 @@ final class PartitionDeliveryWorker {
             DeliveryRetryTimerStore retryTimers,
             DeadLetterTopics deadLetters,
             Reader reader,
+            DeliveryPools pools,
             RuntimeEnvironment environment) {
         this.subscriptions = subscriptions;
         this.retryTimers = retryTimers;
         this.deadLetters = deadLetters;
         this.reader = reader;
+        this.memory = new DeliveryMemory(pools.batches());
+        this.recordMemory = new DeliveryMemory(pools.records());
         this.environment = environment;
     }
 

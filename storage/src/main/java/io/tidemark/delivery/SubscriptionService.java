@@ -94,6 +94,10 @@ public final class SubscriptionService {
     }
 
     public SubscriptionService(ItemStore items, LogAccess log, RuntimeEnvironment environment) {
+        this(items, log, new DeliveryPools(), environment);
+    }
+
+    public SubscriptionService(ItemStore items, LogAccess log, DeliveryPools pools, RuntimeEnvironment environment) {
         DeliveryRetryTimerStore retryTimers = new DeliveryRetryTimerStore(items);
         DeadLetterTopics deadLetters = new DeadLetterTopics(log.topics(), log.produce());
         this.topics = log.topics();
@@ -106,6 +110,7 @@ public final class SubscriptionService {
                 retryTimers,
                 deadLetters,
                 new PartitionDeliveryWorker.Reader(log.partitions(), log.fetch(), log.decoders()),
+                pools,
                 environment);
         this.starter = new SubscriptionDeliveryStarter(store, retryTimers, log.heads(), environment);
         this.reader = log.reader();

@@ -144,6 +144,10 @@ public final class BatchProduceService {
                 batch, topic.config().batchRules(), values, environment.clock().instant());
     }
 
+    public List<MemoryBudget> memoryPools() {
+        return List.of(growth.budget(), recordErrors);
+    }
+
     FlushQueue queue() {
         return queue;
     }

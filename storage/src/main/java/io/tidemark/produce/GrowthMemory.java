@@ -18,6 +18,10 @@ final class GrowthMemory {
         this.budget = new MemoryBudget("grown_batches", limitBytes);
     }
 
+    MemoryBudget budget() {
+        return budget;
+    }
+
     /** Fails while others wait, because {@link #release} gives them all that is free. */
     synchronized boolean tryReserve(long bytes) {
         return budget.tryReserve(bytes);

@@ -2,11 +2,13 @@ package io.tidemark.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.store.ConditionWaiter;
 import org.junit.jupiter.api.Test;
 
 final class DeliveryMemoryTest {
-    private final DeliveryMemory memory = new DeliveryMemory(100);
+    private final MemoryBudget budget = new MemoryBudget("test", 100);
+    private final DeliveryMemory memory = new DeliveryMemory(budget);
 
     @Test
     void deliveryWaitsUntilAnotherGivesUpMemory() throws InterruptedException {
@@ -20,9 +22,17 @@ final class DeliveryMemoryTest {
         first.shrinkTo(10);
         waiting.join();
 
-        assertThat(memory.usedBytes()).isEqualTo(70);
+        assertThat(budget.usedBytes()).isEqualTo(70);
         first.close();
         second.close();
-        assertThat(memory.usedBytes()).isZero();
+        assertThat(budget.usedBytes()).isZero();
+    }
+
+    @Test
+    void onlyTheTryThatSucceedsCountsAsUsed() {
+        assertThat(memory.reservation().tryRenew(60)).isTrue();
+        assertThat(memory.reservation().tryRenew(60)).isFalse();
+
+        assertThat(budget.usedBytes()).isEqualTo(60);
     }
 }
