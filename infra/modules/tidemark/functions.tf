@@ -23,7 +23,7 @@ locals {
       description = "Looks up offsets, for example by timestamp"
       timeout_s   = 25
       concurrency = -1
-      items       = ["dynamodb:GetItem", "dynamodb:Query"]
+      items       = ["dynamodb:GetItem", "dynamodb:BatchGetItem", "dynamodb:Query"]
       objects     = { data = ["s3:GetObject"], segments = ["s3:GetObject"] }
       lists       = true
       extra       = []

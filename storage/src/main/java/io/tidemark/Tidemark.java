@@ -14,6 +14,7 @@ import io.tidemark.log.DeleteRecordsService;
 import io.tidemark.log.FetchPrefetcher;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
+import io.tidemark.log.FetchedFromTime;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.MultiPartitionFetcher;
@@ -34,6 +35,7 @@ import io.tidemark.pacing.Timing;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.RecentObjectCache;
+import io.tidemark.partition.SharedWindows;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicAndPartitionFinder;
@@ -155,14 +157,16 @@ public final class Tidemark {
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);
         this.userKeys = new UserIdempotencyKeys(
                 partitions, partitionReader, tails.offloadedProducers(), environment.executor());
-        this.listOffsets = new ListOffsetsService(partitions, partitionReader, environment.executor());
+        // A local read takes less time than a switch of threads.
+        Executor lookups = objects.isLocal() ? Runnable::run : environment.executor();
+        this.listOffsets = new ListOffsetsService(partitions, partitionReader, lookups, environment.sleeper());
         this.ranges = new TimeRangeService(partitions, partitionReader, environment);
         this.fetch = new PartitionFetcher(partitions, partitionReader, environment);
         this.newRecords = new NewRecordsWatcher(partitions, heads, environment.clock());
         heads.setListener(newRecords::see);
         this.descriptions = new PartitionOffsetsAndSizeReader(partitions, heads, environment.clock());
         this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment, objects.isLocal());
-        this.multiPartitionFetch = new MultiPartitionFetcher(prefetcher, descriptions, environment.executor());
+        this.multiPartitionFetch = new MultiPartitionFetcher(prefetcher, descriptions, partitionReader, environment);
         this.readableRanges = new ReadableRangeReader(partitions, partitionReader, environment.executor());
         this.deleteRecords = new DeleteRecordsService(partitions, tails, environment.executor());
         this.servers = new ServerRegistry(items);
@@ -333,6 +337,16 @@ public final class Tidemark {
     }
 
     /**
+     * Reads from the offset that {@link #findOffsetsOrEnd} finds, with fewer requests than the two calls need. Ignores
+     * the offset and the maximum wait of the request.
+     *
+     * @param timestamp epoch milliseconds, or a special value of {@link ListOffsetsRequest.OffsetQuery}
+     */
+    public ResultOrError<FetchedFromTime> fetchFromTime(long timestamp, FetchRequest request) {
+        return fetch.fetchFromTime(timestamp, request);
+    }
+
+    /**
      * Reads complete batches of several partitions, with one size limit for all of them. Does not wait for new records.
      *
      * @param maxSizeBytes maximum size of all batches together. Only the first partition that has records may exceed
@@ -417,7 +431,8 @@ public final class Tidemark {
     /** Returns the pools that limit the memory of the log, for metrics. It is internal, and may change. */
     public List<MemoryBudget> memoryPools() {
         List<MemoryBudget> pools = new ArrayList<>(append.memoryPools());
-        pools.addAll(List.of(deliveryPools.batches(), deliveryPools.records(), WorkMemory.PROCESS.budget()));
+        pools.addAll(List.of(
+                deliveryPools.batches(), deliveryPools.records(), WorkMemory.PROCESS.budget(), SharedWindows.MEMORY));
         return pools;
     }
 

@@ -20,8 +20,8 @@ import io.tidemark.api.route.MediaType;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.FetchedFromTime;
 import io.tidemark.log.IsolationLevel;
-import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.record.StoredBatch;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -64,24 +64,23 @@ final class FetchRoutes {
         RecordJson form = form(request);
         long limit = request.query().number("limit", 1, Integer.MAX_VALUE).orElse(Long.MAX_VALUE);
         if (request.answerType() == MediaType.EVENTS) {
-            FetchRequest first = fetchRequest(request, Duration.ZERO);
-            return reply(
-                    request, service.tidemark().fetch(first), new RecordEventStream(service, first, form, limit)::send);
+            FirstFetch first = firstFetch(request, Duration.ZERO, limit);
+            return reply(request, first.result(), new RecordEventStream(service, first.request(), form, limit)::send);
         }
         Duration wait = request.invocation()
                 .capToTimeLeft(Duration.ofMillis(request.query()
                         .number("max_wait_ms", 0, HttpLimits.MAX_WAIT.toMillis())
                         .orElse(0L)));
-        FetchRequest fetch = fetchRequest(request, isServer ? Duration.ZERO : wait);
+        Instant end = service.clock().instant().plus(wait);
+        FirstFetch first = firstFetch(request, isServer ? Duration.ZERO : wait, limit);
+        FetchRequest fetch = first.request();
         Function<FetchedBatches, ApiReply> encode = fetched -> request.answerType() == MediaType.OCTETS
                 ? binary(fetch, fetched)
                 : json(
                         fetched,
                         FetchedRecordsJson.of(
                                 fetch, fetched, form, service.schemas().lookup(), limit));
-        Instant end = service.clock().instant().plus(wait);
-        FetchResult result = service.tidemark().fetch(fetch);
-        return isServer ? poll(request, fetch, result, encode, end) : reply(request, result, encode);
+        return isServer ? poll(request, fetch, first.result(), encode, end) : reply(request, first.result(), encode);
     }
 
     /** Returns the reply for a result. If it has no records, reads again when the partition changes, until {@code end}. */
@@ -148,7 +147,29 @@ final class FetchRoutes {
         return ApiReply.json(200, records.toResponse());
     }
 
-    private FetchRequest fetchRequest(ApiRequest request, Duration wait) {
+    /** A fetch, with the offset at which it has begun. */
+    private record FirstFetch(FetchRequest request, FetchResult result) {}
+
+    /** Reads from the offset or the time that the client names. A time after all records means the end of the log. */
+    private FirstFetch firstFetch(ApiRequest request, Duration wait, long limit) {
+        FetchRequest fetch = fetchRequest(request, wait, limit);
+        Optional<Long> resumed = afterLastEvent(request);
+        Optional<Long> time = resumed.isPresent() ? Optional.empty() : startTime(request.query());
+        if (time.isEmpty()) {
+            return fetchAt(fetch.withOffset(resumed.or(() -> request.query().number("offset", 0, Long.MAX_VALUE))
+                    .orElseThrow()));
+        }
+        FetchedFromTime found = HttpErrorConverter.valueOf(service.tidemark().fetchFromTime(time.get(), fetch));
+        FetchRequest begun = fetch.withOffset(found.offset());
+        boolean mustWait = found.batches().nextOffset() == found.offset() && !wait.isZero();
+        return mustWait ? fetchAt(begun) : new FirstFetch(begun, found.batches());
+    }
+
+    private FirstFetch fetchAt(FetchRequest fetch) {
+        return new FirstFetch(fetch, service.tidemark().fetch(fetch));
+    }
+
+    private static FetchRequest fetchRequest(ApiRequest request, Duration wait, long limit) {
         IsolationLevel isolation = request.query()
                 .choice("isolation_level", ListOffsetsJson.ISOLATION_LEVELS)
                 .orElse(IsolationLevel.READ_UNCOMMITTED);
@@ -156,11 +177,12 @@ final class FetchRoutes {
                 request.query().number("max_bytes", 0, Integer.MAX_VALUE).orElse(DEFAULT_MAX_BYTES);
         return new FetchRequest(
                 request.partition(),
-                afterLastEvent(request).orElseGet(() -> startOffset(request, isolation)),
+                0,
                 (int) Math.min(maxBytes, HttpLimits.MAX_BINARY_BYTES),
                 isolation,
                 wait,
-                Optional.empty());
+                Optional.empty(),
+                limit);
     }
 
     /** Returns the offset at which an event stream continues, if its client has connected again. */
@@ -170,27 +192,17 @@ final class FetchRoutes {
                 .map(id -> Long.parseLong(id) + 1);
     }
 
-    /**
-     * Returns the offset at which the fetch begins. Returns the end of the log if the client's start time is later than
-     * all records.
-     */
-    private long startOffset(ApiRequest request, IsolationLevel isolation) {
-        QueryParameters query = request.query();
+    /** Returns the time, or the special timestamp, at which the fetch begins. Returns empty if it names a number. */
+    private static Optional<Long> startTime(QueryParameters query) {
         Optional<String> from = query.text("from");
         Optional<String> offset = query.text("offset");
         if (from.isPresent() == offset.isPresent()) {
             throw HttpErrorException.badRequest(
                     "Give either the query parameter offset (a number, earliest or latest) or from (a time).");
         }
-        Optional<Long> named = offset.flatMap(name -> Words.find(NAMED_OFFSETS, name));
-        if (offset.isPresent() && named.isEmpty()) {
-            return query.number("offset", 0, Long.MAX_VALUE).orElseThrow();
-        }
-        long target = named.orElseGet(() -> TimestampParser.required(query, "from"));
-        var start = new ListOffsetsRequest.OffsetQuery(request.partition(), target, Optional.empty());
-        return HttpErrorConverter.valueOf(service.tidemark()
-                .findOffsetsOrEnd(new ListOffsetsRequest(isolation, false, List.of(start)))
-                .get(0));
+        return from.isPresent()
+                ? Optional.of(TimestampParser.required(query, "from"))
+                : offset.flatMap(name -> Words.find(NAMED_OFFSETS, name));
     }
 
     private static RecordJson form(ApiRequest request) {

@@ -60,7 +60,7 @@ public enum AuditRule {
                     + " and restore the table to a time before it."),
     /**
      * Each time index entry has a correct maximum timestamp: none of its batches has a higher one. Otherwise a lookup
-     * by timestamp could skip a matching batch.
+     * by timestamp could skip a matching batch. If the entry says where its batches are, they are there.
      */
     INDEX_IS_CORRECT(
             "A time-index entry lets lookups skip a batch that may match: they may return wrong offsets.",

@@ -29,7 +29,7 @@ record PartitionAudit(
         TransactionAudit transactions = TransactionAudit.load(items, partition, findings);
         BatchAudit batches = new BatchAudit(objects, partition, index, transactions, findings);
         checkSegments(new SegmentAudit(objects, partition, index, transactions, findings));
-        checkPages(batches);
+        checkPages(batches, index);
         partition.head().tailWithOffsets().forEach(batches::check);
         transactions.checkUnfinished();
         checkSegmentsAhead();
@@ -82,7 +82,7 @@ record PartitionAudit(
         checkEnd(next, end, "segments");
     }
 
-    private void checkPages(BatchAudit batches) {
+    private void checkPages(BatchAudit batches, TimeIndexAudit index) {
         long next = Math.max(partition.offsets().low(), partition.offsets().merged());
         long end = partition.offsets().sealed();
         if (next >= end) {
@@ -97,6 +97,7 @@ record PartitionAudit(
             if (page.isPresent()) {
                 next = checkNext(next, page.get().baseOffset(), page.get().lastOffset(), "page");
                 page.get().referencesWithOffsets().forEach(batches::check);
+                index.checkPlaces(page.get());
             }
         }
         checkEnd(next, end, "pages");

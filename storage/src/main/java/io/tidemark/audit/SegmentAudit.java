@@ -37,16 +37,22 @@ record SegmentAudit(
         if (!blocks.isEmpty() && !hasLength(key, segment.sizeBytes(), where)) {
             return;
         }
+        List<SpanAudit> spans = index.spansOf(segment);
+        boolean isIntact = true;
         for (BlockRange range : blocks) {
             findings.countBatch();
             if (partition.deep()) {
-                checkContent(key, range);
+                isIntact &= checkContent(key, range, spans);
             } else {
                 index.check(
                         range.block().baseOffset(),
                         range.lastOffset(),
                         range.block().maxTimestampMs());
             }
+        }
+        // Damaged batches say nothing about the entries that name them.
+        if (isIntact) {
+            spans.forEach(audit -> audit.fault().ifPresent(fault -> index.reportPlaces(audit.entry(), fault)));
         }
     }
 
@@ -95,23 +101,26 @@ record SegmentAudit(
         return true;
     }
 
-    private void checkContent(String key, BlockRange range) {
+    /** Returns whether all batches of the block could be read. */
+    private boolean checkContent(String key, BlockRange range, List<SpanAudit> spans) {
         Block block = range.block();
         String where = partition.name() + " block " + block.baseOffset();
         int sizeBytes = Math.toIntExact(range.end() - block.position());
         Optional<Bytes> read = objects.get(key, block.position(), sizeBytes);
         if (read.isEmpty() || read.get().size() < sizeBytes) {
             findings.add(AuditRule.OBJECT_IS_COMPLETE, where, "object " + key + " is too short");
-            return;
+            return false;
         }
         try {
-            BlockContent content = readBlock(read.get());
+            BlockContent content = readBlock(read.get(), block.position(), spans);
             if (!matches(content, range)) {
                 findings.add(
                         AuditRule.SEGMENT_MATCHES_ITEM, where, "the item has " + range + ", the object has " + content);
             }
+            return true;
         } catch (CorruptBatchException e) {
             findings.add(AuditRule.BATCH_IS_VALID, where, String.valueOf(e.getMessage()));
+            return false;
         }
     }
 
@@ -153,7 +162,7 @@ record SegmentAudit(
         }
     }
 
-    private BlockContent readBlock(Bytes block) {
+    private BlockContent readBlock(Bytes block, int blockPosition, List<SpanAudit> spans) {
         long firstOffset = batchAt(block, 0).baseOffset();
         BlockContent content = new BlockContent(firstOffset, firstOffset - 1, -1, false, RecordSummary.NONE);
         for (int position = 0; position < block.size(); ) {
@@ -164,6 +173,9 @@ record SegmentAudit(
             RecordSummary records = BatchAudit.checkRecords(batch);
             transactions.check(batch);
             index.check(batch.baseOffset(), batch.baseOffset(), batch.maxTimestampMs());
+            for (SpanAudit audit : spans) {
+                audit.check(batch, blockPosition + position);
+            }
             content = content.with(batch, records);
             position += batch.sizeBytes();
         }

@@ -1,28 +1,37 @@
 package io.tidemark.audit;
 
+import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.BatchReferenceWithOffset;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.Places;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds wrong entries in the time index of a partition. Not thread-safe.
  *
  * <p>An entry lets a time lookup skip data. For example, it says: "offsets 10 to 19 have no timestamp above 500". This
- * entry is wrong if a batch at these offsets has the timestamp 501.
+ * entry is wrong if a batch at these offsets has the timestamp 501. Its {@link Places} are wrong if the log has
+ * other batches there.
  */
 final class TimeIndexAudit {
     /**
      * Maximum number of time-index entries that an audit checks in one partition. This limits the memory that it needs.
      */
-    static final int MAX_ENTRIES = 100_000;
+    static final int MAX_ENTRIES = 500_000;
 
     private static final int ITEMS_PER_QUERY = 500;
 
+    /** The entries without their places, which would need too much memory. */
     private final List<TimeIndexEntry> byOffset;
     /**
      * Element {@code i} is the lowest {@code previousMaxMs} of the entries in {@link #byOffset} from index {@code i}
@@ -31,10 +40,13 @@ final class TimeIndexAudit {
      */
     private final long[] lowestPreviousMax;
 
+    private final ItemStore items;
     private final PartitionUnderAudit partition;
     private final AuditReportBuilder findings;
 
-    private TimeIndexAudit(List<TimeIndexEntry> entries, PartitionUnderAudit partition, AuditReportBuilder findings) {
+    private TimeIndexAudit(
+            List<TimeIndexEntry> entries, ItemStore items, PartitionUnderAudit partition, AuditReportBuilder findings) {
+        this.items = items;
         this.byOffset = new ArrayList<>(entries);
         this.byOffset.sort(Comparator.comparingLong(TimeIndexEntry::offset));
         this.lowestPreviousMax = new long[byOffset.size()];
@@ -61,11 +73,12 @@ final class TimeIndexAudit {
                 ItemQueryResult.ItemWithKey entry = found.next();
                 String where = partition.name() + " " + entry.key().sortKey();
                 findings.decode(where, () -> TimeIndexEntry.decode(entry.key(), entry.item()))
+                        .map(TimeIndexEntry::withoutPlaces)
                         .ifPresent(entries::add);
             }
         }
         findings.countIndexEntries(entries.size());
-        return new TimeIndexAudit(entries, partition, findings);
+        return new TimeIndexAudit(entries, items, partition, findings);
     }
 
     /**
@@ -87,6 +100,57 @@ final class TimeIndexAudit {
                         "a batch with the maximum timestamp " + maxTimestampMs + " contradicts " + entry);
             }
         }
+    }
+
+    /** Checks that the entries which point into a page have the same references as the page. */
+    void checkPlaces(BatchReferencePage page) {
+        for (TimeIndexEntry entry : readEntriesIn(page.baseOffset(), page.lastOffset())) {
+            if (entry.places().orElse(null) instanceof Places.InPage places) {
+                // The entry may come from a seal that has lost against one with fewer references.
+                List<BatchReferenceWithOffset> named = places.withOffsets(entry.offset()).stream()
+                        .filter(batch -> batch.baseOffset() <= page.lastOffset())
+                        .toList();
+                if (!page.referencesWithOffsets().containsAll(named)) {
+                    reportPlaces(entry, "has other references than its page");
+                }
+            }
+        }
+    }
+
+    /** Returns an audit for each entry whose places a lookup in this segment would use. */
+    List<SpanAudit> spansOf(LogSegment segment) {
+        return readEntriesIn(segment.beginOffset(), segment.lastOffset()).stream()
+                .filter(entry -> entry.hasPlacesIn(segment))
+                .map(entry ->
+                        new SpanAudit(entry, (Places.InSegment) entry.places().orElseThrow(), segment))
+                .toList();
+    }
+
+    void reportPlaces(TimeIndexEntry entry, String fault) {
+        findings.add(
+                AuditRule.INDEX_IS_CORRECT,
+                partition.name() + " " + keyOf(entry).sortKey(),
+                "the entry for offset " + entry.offset() + " " + fault);
+    }
+
+    /** Reads the entries that point to these offsets again, with their places. */
+    private List<TimeIndexEntry> readEntriesIn(long firstOffset, long lastOffset) {
+        List<TimeIndexEntry> entries = new ArrayList<>();
+        int end = firstAbove(lastOffset);
+        for (int from = firstAbove(firstOffset - 1); from < end; from += ItemStore.MAX_KEYS) {
+            Set<ItemKey> keys = byOffset.subList(from, Math.min(from + ItemStore.MAX_KEYS, end)).stream()
+                    .map(this::keyOf)
+                    .collect(Collectors.toSet());
+            items.getAll(keys)
+                    .forEach((key, item) -> findings.decode(
+                                    partition.name() + " " + key.sortKey(), () -> TimeIndexEntry.decode(key, item))
+                            .ifPresent(entries::add));
+        }
+        return entries;
+    }
+
+    private ItemKey keyOf(TimeIndexEntry entry) {
+        return TimeIndexEntry.key(partition.id(), partition.head().timeIndex().indexVersion(), entry.timestampMs());
     }
 
     /** Returns the index in {@link #byOffset} of the first entry whose offset is above {@code offset}. */

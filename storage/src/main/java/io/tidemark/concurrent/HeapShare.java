@@ -13,6 +13,8 @@ public enum HeapShare {
     ENCODED_RECORDS(192),
     /** Batches that were read for a fetch that is expected. */
     PREFETCHED_BATCHES(24),
+    /** Parts of objects that the partitions of one request share. Without room, each reads its own part. */
+    SHARED_WINDOWS(192),
     /** Cached heads of partitions. */
     PARTITION_HEADS(48),
     /** What threads unpack for a moment; see {@link WorkMemory}. */

@@ -54,7 +54,8 @@ public final class ItemsByCause implements ItemStore {
 
     @Override
     public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
-        return store(CostCause.POLLS).getAllEventuallyConsistent(keys);
+        boolean areObjects = keys.stream().anyMatch(key -> key.partitionKey().startsWith("D#"));
+        return store(areObjects ? CostCause.TABLE_READS : CostCause.POLLS).getAllEventuallyConsistent(keys);
     }
 
     @Override

@@ -36,7 +36,7 @@ public record LogSegment(
     public static final int MAX_SIZE_BYTES = 128 << 20;
 
     /**
-     * When a block has this size or more, the next batch begins a new block. Blocks are small, because a lookup reads a
+     * When a block has this size or more, the next batch begins a new block. Blocks are small, because a fetch reads a
      * whole block to find one record.
      */
     public static final int BLOCK_SIZE_BYTES = 256 << 10;
@@ -118,12 +118,19 @@ public record LogSegment(
         return ItemCondition.equal(OBJECT, ItemValue.of(object.bytes()));
     }
 
+    /** Returns whether the item of a segment refers to this object. Does not decode the blocks. */
+    public static boolean refersTo(Item item, ObjectId object) {
+        return item.attribute(OBJECT.attribute()).equals(Optional.of(ItemValue.of(object.bytes())));
+    }
+
+    /** Returns the base offset of the first batch. It is above the begin offset if earlier batches were deleted. */
+    public long firstOffset() {
+        return blocks.isEmpty() ? beginOffset : blocks.get(0).baseOffset();
+    }
+
     /** Returns the key of this segment's object. */
     public String objectKey(PartitionId partition) {
-        return objectKey(
-                partition,
-                object,
-                blocks.isEmpty() ? beginOffset : blocks.get(0).baseOffset());
+        return objectKey(partition, object, firstOffset());
     }
 
     /** Returns the key of a segment object. The last part of the key is the file name that Kafka would use. */

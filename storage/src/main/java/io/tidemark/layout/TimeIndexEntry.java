@@ -7,7 +7,9 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An entry of the time index, which tells a timestamp search where to start reading. A page or segment gets an entry
@@ -19,13 +21,16 @@ import java.util.List;
  * <p>The timestamp of a stored record never changes, so this guarantee stays true. A delayed write of an old entry is
  * therefore harmless. A missing entry only makes searches slower.
  *
- * @param timestampMs the largest timestamp of the page or segment that contains {@code offset}; 0 or above. A search
- *     for 501 uses the first entry whose {@code timestampMs} is at least 501.
+ * <p>An entry can also say where its batches are. A segment then has as many entries as these {@link Places} need.
+ *
+ * @param timestampMs the largest timestamp of the page, segment or spans that contain {@code offset}; 0 or above. A
+ *     search for 501 uses the first entry whose {@code timestampMs} is at least 501.
  * @param offset the base offset of the first batch with a timestamp above {@code previousMaxMs}
- * @param previousMaxMs the largest timestamp of the batches before the page or segment that contains {@code offset}
+ * @param previousMaxMs the largest timestamp of the batches before these
  * @param fromOffset the first offset for which the guarantee is valid
  */
-public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, long fromOffset) {
+public record TimeIndexEntry(
+        long timestampMs, long offset, long previousMaxMs, long fromOffset, Optional<Places> places) {
     private static final String PREFIX = "I";
     private static final char SEPARATOR = '#';
     private static final char AFTER_SEPARATOR = SEPARATOR + 1;
@@ -33,6 +38,47 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
     private static final String OFFSET = "offset";
     private static final String PREVIOUS_MAX = "prev";
     private static final String FROM_OFFSET = "since";
+
+    /** Creates an entry without places. */
+    public TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, long fromOffset) {
+        this(timestampMs, offset, previousMaxMs, fromOffset, Optional.empty());
+    }
+
+    /**
+     * Returns the entry for a page or segment. Returns empty if it does not raise the largest timestamp. Only a page gets
+     * places here, because the item of a segment does not know its single batches.
+     */
+    public static Optional<TimeIndexEntry> of(SegmentOrPage part, long previousMaxMs, long fromOffset) {
+        return part.firstOffsetAbove(previousMaxMs).map(offset -> {
+            Optional<Places> places = part instanceof BatchReferencePage page
+                    ? Optional.of(Places.InPage.of(page, offset))
+                    : Optional.empty();
+            return new TimeIndexEntry(part.maxTimestampMs(), offset, previousMaxMs, fromOffset, places);
+        });
+    }
+
+    /**
+     * Returns the entries with places for a segment, lowest first.
+     *
+     * @param spans the spans that raise the largest timestamp within the segment
+     * @param previousMaxMs no batch from {@code fromOffset} up to the segment has a larger timestamp
+     */
+    public static List<TimeIndexEntry> ofSpans(
+            LogSegment segment, List<Span> spans, long previousMaxMs, long fromOffset) {
+        List<Span> left = spans.stream()
+                .filter(span -> span.maxTimestampMs() > previousMaxMs)
+                .toList();
+        List<TimeIndexEntry> entries = new ArrayList<>();
+        for (long maxMs = previousMaxMs; !left.isEmpty(); ) {
+            Places.InSegment places = Places.InSegment.of(segment, left);
+            long timestampMs = places.last().maxTimestampMs();
+            entries.add(
+                    new TimeIndexEntry(timestampMs, left.get(0).baseOffset(), maxMs, fromOffset, Optional.of(places)));
+            maxMs = timestampMs;
+            left = left.subList(places.spans().size(), left.size());
+        }
+        return entries;
+    }
 
     public static ItemKey key(PartitionId partition, long indexVersion, long timestampMs) {
         return new ItemKey(PartitionItemKeys.partitionKey(partition), sortKey(indexVersion, timestampMs));
@@ -103,9 +149,33 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
         return previousMaxMs < timestampMs && fromOffset <= logStartOffset;
     }
 
+    public TimeIndexEntry withoutPlaces() {
+        return new TimeIndexEntry(timestampMs, offset, previousMaxMs, fromOffset);
+    }
+
+    /** Returns whether this entry has places in the current object of the segment. */
+    public boolean hasPlacesIn(LogSegment segment) {
+        return places.filter(known -> known instanceof Places.InSegment spans
+                        && spans.object().equals(segment.object()))
+                .isPresent();
+    }
+
+    /** Returns whether this entry can still help a search: it skips some of the log, or has a place in it. */
+    public boolean isUsefulFrom(long logStartOffset) {
+        return offset > logStartOffset
+                || places.filter(known -> lastOffsetOf(known) >= logStartOffset).isPresent();
+    }
+
+    private long lastOffsetOf(Places known) {
+        return known instanceof Places.InPage page
+                ? offset + BatchReference.offsetCount(page.references()) - 1
+                : ((Places.InSegment) known).last().lastOffset();
+    }
+
     public Item encode() {
-        return new ItemBuilder()
-                .set(OFFSET, ItemValue.of(offset))
+        ItemBuilder item = new ItemBuilder();
+        places.ifPresent(known -> Places.encode(known, item));
+        return item.set(OFFSET, ItemValue.of(offset))
                 .set(PREVIOUS_MAX, ItemValue.of(previousMaxMs))
                 .set(FROM_OFFSET, ItemValue.of(fromOffset))
                 .build();
@@ -119,7 +189,8 @@ public record TimeIndexEntry(long timestampMs, long offset, long previousMaxMs, 
                 timestampMs,
                 attributes.number(OFFSET),
                 attributes.number(PREVIOUS_MAX),
-                attributes.number(FROM_OFFSET));
+                attributes.number(FROM_OFFSET),
+                Places.decode(attributes));
     }
 
     private static String sortKey(long indexVersion, long timestampMs) {

@@ -29,6 +29,7 @@
  * <tr><td>same</td><td>{@code A#<marker offset>}</td><td>{@link io.tidemark.layout.AbortedTransaction}</td></tr>
  * <tr><td>same</td><td>{@code Y#<producer id>}</td><td>{@link io.tidemark.layout.IdleProducerItem}</td></tr>
  * <tr><td>same</td><td>{@code C}</td><td>{@link io.tidemark.layout.CompactionCursor}</td></tr>
+ * <tr><td>same</td><td>{@code J}</td><td>{@link io.tidemark.layout.PlacesCursor}</td></tr>
  * <tr><td>same</td><td>{@code V#<subscription>}</td><td>{@link io.tidemark.layout.SubscriptionCursor}</td></tr>
  * <tr><td>{@code V}</td><td>{@code <topic id>#<subscription>}</td>
  * <td>{@link io.tidemark.layout.Subscription}</td></tr>

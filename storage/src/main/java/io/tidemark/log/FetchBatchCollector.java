@@ -8,14 +8,15 @@ import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.record.StoredBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * Reads whole batches for one fetch request, up to its size limit. The first batch may exceed the limit.
+ * Reads whole batches for one fetch request, up to its size limit or its number of records. The first batch may exceed
+ * the limit.
  *
  * @param buffers allocates a buffer of the given size for the batches. If it returns a smaller one, nothing is read.
  */
@@ -25,42 +26,113 @@ record FetchBatchCollector(
         IntFunction<ByteBuffer> buffers,
         SmallObjectBudget smallObjects) {
 
-    /** Consecutive batches, and the part of a buffer that contains them. */
-    private record SelectedBatches(List<StoredBatch> batches, ByteBuffer bytes, boolean lacksRoom) {
-        static final SelectedBatches NONE = new SelectedBatches(List.of(), ByteBuffer.allocate(0));
+    /** If a read has given too few records, the next one expects to need this many times as much. */
+    private static final int GROWTH = 4;
 
-        /** There are batches, but no memory for them. */
-        static final SelectedBatches NO_ROOM = new SelectedBatches(List.of(), ByteBuffer.allocate(0), true);
-
-        SelectedBatches(List<StoredBatch> batches, ByteBuffer bytes) {
-            this(batches, bytes, false);
+    /**
+     * Consecutive batches, and the part of a buffer that contains them.
+     *
+     * @param next where the next fetch must start
+     * @param mayGoOn whether only the expected number of records has ended them
+     */
+    private record SelectedBatches(List<StoredBatch> batches, ByteBuffer bytes, long next, boolean mayGoOn) {
+        static SelectedBatches none(long next) {
+            return new SelectedBatches(List.of(), ByteBuffer.allocate(0), next, false);
         }
     }
 
     FetchedBatches read() {
-        if (request.isolation() == IsolationLevel.READ_UNCOMMITTED) {
-            return answer(batchesBefore(snapshot.highWatermark()), snapshot.highWatermark(), List.of());
+        if (request.offset() >= PartitionOffsets.of(snapshot.head()).end(request.isolation())) {
+            return answer(SelectedBatches.none(request.offset()), List.of());
         }
-        if (request.offset() >= snapshot.lastStableOffset()) {
-            return answer(SelectedBatches.NONE, request.offset(), List.of());
-        }
-        AbortedTransactionList aborted = snapshot.abortedFrom(request.offset());
-        return answer(batchesBefore(aborted.end()), aborted.end(), aborted.transactions());
+        return read(hiddenFrom(request.offset()), request.wantedRecords());
     }
 
-    private FetchedBatches answer(SelectedBatches selected, long nextIfEmpty, List<AbortedTransaction> aborted) {
-        List<StoredBatch> batches = selected.batches();
-        long next = batches.isEmpty()
-                ? (selected.lacksRoom() ? request.offset() : nextIfEmpty)
-                : batches.get(batches.size() - 1).lastOffset() + 1;
+    /**
+     * Reads from the first record at or after a time, instead of the request's offset. The same batches show where that
+     * record is, so there is no separate lookup. Returns empty if they have no match that the reader may see.
+     */
+    Optional<FetchedFromTime> readFromTime(long timestampMs) {
+        if (timestampMs < 0 || timestampMs > snapshot.head().maxTimestampMs()) {
+            return Optional.empty();
+        }
+        long start = snapshot.searchStart(timestampMs);
+        AbortedTransactionList hidden = hiddenFrom(start);
+        FetchPlan plan = newPlan(hidden.end(), request.wantedRecords()).fromTime(timestampMs, start);
+        ByteBuffer buffer = buffers.apply(BatchLoader.sizeBytes(plan.ranges()));
+        List<StoredBatch> loaded = snapshot.loadAll(plan.ranges(), buffer);
+        return snapshot.firstAtOrAfter(timestampMs, loaded)
+                .filter(match -> match.offset() < hidden.end())
+                .map(match -> {
+                    var fromMatch = new FetchBatchCollector(
+                            request.withOffset(match.offset()), snapshot, buffers, smallObjects);
+                    SelectedBatches selected = fromMatch.select(plan, loaded, buffer, hidden.end());
+                    return new FetchedFromTime(match.offset(), fromMatch.answerOrReadMore(plan, selected, hidden));
+                });
+    }
+
+    /** Returns where the reader must stop, and which records before that it must not see. */
+    private AbortedTransactionList hiddenFrom(long offset) {
+        return request.isolation() == IsolationLevel.READ_COMMITTED
+                ? snapshot.abortedFrom(offset)
+                : new AbortedTransactionList(List.of(), snapshot.highWatermark());
+    }
+
+    /** Returns no batches only if there are none before the end, or if there is no memory for them. */
+    private FetchedBatches read(AbortedTransactionList hidden, long wantedRecords) {
+        for (long from = request.offset(); from < hidden.end(); ) {
+            FetchPlan plan = newPlan(hidden.end(), wantedRecords).fromOffset(from);
+            List<BatchByteRange> ranges = plan.ranges();
+            if (ranges.isEmpty()) {
+                break;
+            }
+            ByteBuffer buffer = buffers.apply(BatchLoader.sizeBytes(ranges));
+            if (buffer.capacity() < BatchLoader.sizeBytes(ranges)) {
+                return answer(SelectedBatches.none(request.offset()), List.of());
+            }
+            SelectedBatches selected = select(plan, snapshot.loadAll(ranges, buffer), buffer, hidden.end());
+            if (!selected.batches().isEmpty()) {
+                return answerOrReadMore(plan, selected, hidden);
+            }
+            // Compaction may have removed the records at this offset. Try the next batch or segment block.
+            from = ranges.get(0).lastOffset() + 1;
+        }
+        return answer(SelectedBatches.none(hidden.end()), hidden.transactions());
+    }
+
+    private FetchPlan newPlan(long end, long wantedRecords) {
+        return new FetchPlan(snapshot, smallObjects, end, maxSizeBytes(), wantedRecords);
+    }
+
+    private long maxSizeBytes() {
+        return Math.min(request.maxSizeBytes(), PartitionFetcher.MAX_SIZE_BYTES);
+    }
+
+    /** A plan only estimates its records. So count them, because the limit must not change which ones a reader gets. */
+    private FetchedBatches answerOrReadMore(FetchPlan plan, SelectedBatches selected, AbortedTransactionList hidden) {
+        FetchedBatches answer = answer(selected, hidden.transactions());
+        return selected.mayGoOn() && certainRecords(answer) < request.wantedRecords()
+                ? read(hidden, GROWTH * plan.expectedRecords())
+                : answer;
+    }
+
+    /** Returns a lower bound for the records that the reader gets, without opening the batches. */
+    private long certainRecords(FetchedBatches answer) {
+        return answer.visibleBatches(request.isolation()).stream()
+                .mapToLong(batch ->
+                        Math.max(0, batch.recordCount() - Math.max(0, request.offset() - batch.baseOffset())))
+                .sum();
+    }
+
+    private FetchedBatches answer(SelectedBatches selected, List<AbortedTransaction> aborted) {
         return new FetchedBatches(
                 snapshot.highWatermark(),
                 snapshot.lastStableOffset(),
                 snapshot.logStartOffset(),
-                next,
-                batches,
+                selected.next(),
+                selected.batches(),
                 selected.bytes(),
-                abortedWithin(batches, next, aborted));
+                abortedWithin(selected.batches(), selected.next(), aborted));
     }
 
     /**
@@ -88,72 +160,12 @@ record FetchBatchCollector(
                 .toList();
     }
 
-    /**
-     * Reads batches from the requested offset to {@code end}, up to the size limit. Returns no batches only if the
-     * range has none.
-     */
-    private SelectedBatches batchesBefore(long end) {
-        long from = request.offset();
-        while (from < end) {
-            List<BatchByteRange> ranges = rangesToRead(from, end);
-            if (ranges.isEmpty()) {
-                return SelectedBatches.NONE;
-            }
-            ByteBuffer buffer = buffers.apply(BatchLoader.sizeBytes(ranges));
-            if (buffer.capacity() < BatchLoader.sizeBytes(ranges)) {
-                return SelectedBatches.NO_ROOM;
-            }
-            SelectedBatches selected = select(snapshot.loadAll(ranges, buffer), buffer, end);
-            if (!selected.batches().isEmpty()) {
-                return selected;
-            }
-            // Compaction may have removed the records at this offset. Try the next batch or segment block.
-            from = ranges.get(0).lastOffset() + 1;
-        }
-        return SelectedBatches.NONE;
-    }
-
-    private long maxSizeBytes() {
-        return Math.min(request.maxSizeBytes(), PartitionFetcher.MAX_SIZE_BYTES);
-    }
-
-    /**
-     * Chooses the byte ranges to read, up to the size limit of the fetch. Each range is a batch, a run or a segment
-     * block. The first range is read in full, even above the limit, because the requested batch may be its last one. A
-     * run that crosses the limit is also read in full, because only a whole run can be checked.
-     */
-    private List<BatchByteRange> rangesToRead(long from, long end) {
-        List<BatchByteRange> chosen = new ArrayList<>();
-        long left = maxSizeBytes();
-        Iterator<BatchByteRange> ranges = snapshot.batchRangesWithReadAhead(from, left);
-        while (ranges.hasNext() && (left > 0 || chosen.isEmpty())) {
-            BatchByteRange range = ranges.next();
-            if (range.baseOffset() >= end) {
-                return chosen;
-            }
-            if (chosen.isEmpty()) {
-                chosen.add(range);
-                // Most of the first block or run may be before the requested offset, and that part is dropped. So do
-                // not count it toward the size limit, or the response could be far too small.
-                boolean isPartlyDropped = range.isBlock() || (range.isRun() && range.baseOffset() < from);
-                left -= isPartlyDropped ? 0 : range.sizeBytes();
-            } else if (snapshot.needsTable(range) && !smallObjects.tryTake()) {
-                return chosen;
-            } else if (range.isBlock() || range.isRun() || range.sizeBytes() <= left) {
-                chosen.add(range.cutTo(left));
-                left -= range.sizeBytes();
-            } else {
-                return chosen;
-            }
-        }
-        return chosen;
-    }
-
     /** Drops the batches that are outside the requested offsets or size limit. The first batch may have any size. */
-    private SelectedBatches select(List<StoredBatch> loaded, ByteBuffer buffer, long end) {
+    private SelectedBatches select(FetchPlan plan, List<StoredBatch> loaded, ByteBuffer buffer, long end) {
         List<StoredBatch> batches = new ArrayList<>();
         int skippedBytes = 0;
         int sizeBytes = 0;
+        long next = request.offset();
         for (StoredBatch batch : loaded) {
             if (batches.isEmpty() && batch.lastOffset() < request.offset()) {
                 skippedBytes += batch.sizeBytes();
@@ -165,7 +177,10 @@ record FetchBatchCollector(
             }
             batches.add(batch);
             sizeBytes += batch.sizeBytes();
+            next = batch.lastOffset() + 1;
         }
-        return new SelectedBatches(batches, buffer.slice(skippedBytes, sizeBytes));
+        boolean hasAllLoaded = skippedBytes + sizeBytes == BatchLoader.sizeBytes(plan.ranges());
+        boolean mayGoOn = plan.endsAtWantedRecords() && hasAllLoaded && next < end;
+        return new SelectedBatches(batches, buffer.slice(skippedBytes, sizeBytes), next, mayGoOn);
     }
 }

@@ -81,28 +81,28 @@ public final class FetchPrefetcher {
 
     /** Starts to read the batches for the partitions of one fetch on the executor. */
     public void start(List<FetchRequest> requests, Executor executor) {
-        SmallObjectBudget smallObjects = new SmallObjectBudget();
-        requests.forEach(request -> start(request, smallObjects, executor));
+        FetchScope scope = fetch.newScope();
+        requests.forEach(request -> start(request, scope, executor));
     }
 
-    private void start(FetchRequest request, SmallObjectBudget smallObjects, Executor executor) {
+    private void start(FetchRequest request, FetchScope scope, Executor executor) {
         Prefetch prefetch = new Prefetch(
                 environment.clock().instant().plus(MAX_AGE), new AtomicBoolean(), new CompletableFuture<>());
         if (request.maxSizeBytes() > MAX_ANSWER_BYTES || !add(request, prefetch)) {
             return;
         }
         try {
-            executor.execute(() -> run(request, prefetch, smallObjects));
+            executor.execute(() -> run(request, prefetch, scope));
         } catch (RejectedExecutionException | OutOfMemoryError e) {
             // The server is stopping, or cannot start a thread. Skip the prefetch: the fetch also works without it.
             remove(request, prefetch);
         }
     }
 
-    private void run(FetchRequest request, Prefetch prefetch, SmallObjectBudget smallObjects) {
+    private void run(FetchRequest request, Prefetch prefetch, FetchScope scope) {
         try {
             if (!prefetch.claimed().getAndSet(true)) {
-                prefetch.result().complete(find(request).flatMap(partition -> read(request, partition, smallObjects)));
+                prefetch.result().complete(find(request).flatMap(partition -> read(request, partition, scope)));
             }
         } catch (RuntimeException e) {
             LOG.debug("prefetch failed, partition={}", request.partition(), e);
@@ -114,11 +114,10 @@ public final class FetchPrefetcher {
         }
     }
 
-    private Optional<Prefetched> read(
-            FetchRequest request, ResolvedPartition partition, SmallObjectBudget smallObjects) {
+    private Optional<Prefetched> read(FetchRequest request, ResolvedPartition partition, FetchScope scope) {
         IntFunction<ByteBuffer> buffers = new FetchBuffers(ByteBuffer::allocate).forFittingBatches(request);
         if (partition.topic().config().isCompacted()
-                || !(fetch.fetch(request, partition, buffers, smallObjects) instanceof FetchedBatches answer)) {
+                || !(fetch.fetch(request, partition, scope, buffers) instanceof FetchedBatches answer)) {
             return Optional.empty();
         }
         // Discard a response that reaches the end of the log, because the next append would make it stale. Also discard
@@ -132,13 +131,12 @@ public final class FetchPrefetcher {
     /**
      * Answers a request like {@link PartitionFetcher}. Uses the prefetched batches if they are still valid.
      */
-    FetchResult fetch(
-            FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers, SmallObjectBudget smallObjects) {
+    FetchResult fetch(FetchRequest request, FetchScope scope, IntFunction<ByteBuffer> buffers) {
         return PartitionErrorConverter.guard(
                 request.partition(),
                 () -> take(request)
-                        .flatMap(prefetch -> answer(request, recent, prefetch))
-                        .orElseGet(() -> fetch.fetch(request, recent, buffers, smallObjects)),
+                        .flatMap(prefetch -> answer(request, scope.recent(), prefetch))
+                        .orElseGet(() -> fetch.fetch(request, scope, buffers)),
                 FetchResult.FailedFetch::new);
     }
 

@@ -1,28 +1,30 @@
 package io.tidemark.log;
 
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
-import io.tidemark.partition.BatchByteRange;
+import io.tidemark.log.OffsetFinder.Answer;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
-import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.KafkaError;
-import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.store.RuntimeEnvironment.Sleeper;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
  * Finds offsets by timestamp, or special offsets such as the earliest and the latest, like Kafka's ListOffsets.
- * Delegates searches by timestamp to {@link TimestampLookup}. Thread-safe.
+ * It finds the partitions, and lets a {@link LookupRound} answer up to 100 of them together. Thread-safe.
  *
  * <p>Kafka's implementation is {@code kafka.server.ReplicaManager.fetchOffset} and
  * {@code UnifiedLog.fetchOffsetByTimestamp}.
@@ -61,11 +63,15 @@ public final class ListOffsetsService {
     private final TopicAndPartitionFinder partitions;
     private final PartitionReader reader;
     private final Executor executor;
+    private final Sleeper sleeper;
 
-    public ListOffsetsService(TopicAndPartitionFinder partitions, PartitionReader reader, Executor executor) {
+    /** @param executor runs the reads of a request in parallel */
+    public ListOffsetsService(
+            TopicAndPartitionFinder partitions, PartitionReader reader, Executor executor, Sleeper sleeper) {
         this.partitions = partitions;
         this.reader = reader;
         this.executor = executor;
+        this.sleeper = sleeper;
     }
 
     /** Returns one result for each requested partition, in request order. */
@@ -75,12 +81,12 @@ public final class ListOffsetsService {
                 DuplicatePartitionInRequestCheck.of(request.partitions().stream()
                         .map(OffsetQuery::partition)
                         .toList()),
-                Query::find);
+                Answer::result);
     }
 
     /** Like {@link #list}, but answers every entry, instead of rejecting a partition that is named twice. */
     public List<ResultOrError<OffsetLookupResult>> listAllowingDuplicates(ListOffsetsRequest request) {
-        return list(request, Set.of(), Query::find);
+        return list(request, Set.of(), Answer::result);
     }
 
     /**
@@ -88,137 +94,71 @@ public final class ListOffsetsService {
      * end of the log. Both come from one snapshot, so a record that is appended meanwhile is never before the answer.
      */
     public List<ResultOrError<Long>> findOffsetsOrEnd(ListOffsetsRequest request) {
-        return list(request, Set.of(), Query::findOrEnd);
+        return list(request, Set.of(), Answer::offsetOrEnd);
     }
 
     private <T> List<ResultOrError<T>> list(
-            ListOffsetsRequest request, Set<TopicPartition> duplicates, BiFunction<Query, Long, T> search) {
-        return ParallelTaskRunner.map(executor, MAX_AT_ONCE, request.partitions(), entry -> {
-            if (duplicates.contains(entry.partition())) {
-                return DuplicatePartitionInRequestCheck.refuse(entry.partition());
-            }
-            return PartitionErrorConverter.guard(entry.partition(), () -> list(request, entry, search));
-        });
+            ListOffsetsRequest request, Set<TopicPartition> duplicates, Function<Answer, T> form) {
+        List<OffsetQuery> all = request.partitions();
+        List<ResultOrError<T>> results = new ArrayList<>(all.size());
+        for (int from = 0; from < all.size(); from += LookupRound.MAX_LOOKUPS) {
+            List<OffsetQuery> entries = all.subList(from, Math.min(from + LookupRound.MAX_LOOKUPS, all.size()));
+            List<ResultOrError<ResolvedPartition>> found = findPartitions(entries, duplicates);
+            List<ResultOrError<Answer>> answers = reader.sharingDownloads(
+                    entries.size(),
+                    sleeper,
+                    shared -> new LookupRound(request, partitions, shared, executor).answer(entries, found));
+            answers.forEach(answer -> results.add(answer.map(form)));
+        }
+        return results;
     }
 
-    private <T> ResultOrError<T> list(
-            ListOffsetsRequest request, OffsetQuery entry, BiFunction<Query, Long, T> search) {
-        if (entry.timestamp() < EARLIEST_PENDING_UPLOAD) {
-            return ResultOrError.failure(
-                    KafkaError.UNSUPPORTED_VERSION,
-                    "The timestamp " + entry.timestamp()
-                            + " is not supported. Use epoch milliseconds of 0 or above, or -1"
-                            + " (latest) to -6 (earliest pending upload).");
+    private List<ResultOrError<ResolvedPartition>> findPartitions(
+            List<OffsetQuery> entries, Set<TopicPartition> duplicates) {
+        Map<TopicName, ResultOrError<Topic>> topics = findTopics(entries);
+        List<ResultOrError<ResolvedPartition>> found = new ArrayList<>(entries.size());
+        for (OffsetQuery entry : entries) {
+            TopicPartition asked = entry.partition();
+            found.add(
+                    duplicates.contains(asked)
+                            ? DuplicatePartitionInRequestCheck.refuse(asked)
+                            : check(entry.timestamp())
+                                    .then(valid -> Objects.requireNonNull(topics.get(asked.topic())))
+                                    .then(topic -> TopicAndPartitionFinder.find(topic, asked.partition()))
+                                    .then(partition -> LeaderEpochValidator.check(entry.currentLeaderEpoch())
+                                            .map(epoch -> partition)));
         }
-        return partitions
-                .find(entry.partition())
-                .then(found -> LeaderEpochValidator.check(entry.currentLeaderEpoch())
-                        .then(epoch -> read(
-                                found, snapshot -> search.apply(new Query(request, snapshot), entry.timestamp()))));
+        return found;
     }
 
-    private <T> ResultOrError<T> read(ResolvedPartition found, Function<PartitionSnapshot, T> search) {
-        return reader.read(found.id(), search)
-                .map(ResultOrError::of)
-                .orElseGet(() -> ResultOrError.failure(partitions.missingHead(found.topic())));
+    /** Finds each topic once, however many of its partitions the entries name. */
+    private Map<TopicName, ResultOrError<Topic>> findTopics(List<OffsetQuery> entries) {
+        Map<TopicName, List<Integer>> numbers = new HashMap<>();
+        for (OffsetQuery entry : entries) {
+            numbers.computeIfAbsent(entry.partition().topic(), name -> new ArrayList<>())
+                    .add(entry.partition().partition());
+        }
+        Map<TopicName, ResultOrError<Topic>> topics = new HashMap<>();
+        ParallelTaskRunner.map(
+                        executor,
+                        List.copyOf(numbers.entrySet()),
+                        asked -> Map.entry(
+                                asked.getKey(),
+                                PartitionErrorConverter.guard(
+                                        asked.getKey(), () -> partitions.topic(asked.getKey(), asked.getValue()))))
+                .forEach(found -> topics.put(found.getKey(), found.getValue()));
+        return topics;
     }
 
-    /** Finds the offset for one entry of the request. Uses one snapshot of the partition. */
-    private record Query(ListOffsetsRequest request, PartitionSnapshot snapshot) {
-
-        long findOrEnd(long timestamp) {
-            return find(timestamp).offset().orElseGet(this::end);
+    /** Refuses a timestamp that is neither a time nor a special value. */
+    static ResultOrError<Long> check(long timestamp) {
+        if (timestamp >= EARLIEST_PENDING_UPLOAD) {
+            return ResultOrError.of(timestamp);
         }
-
-        OffsetLookupResult find(long timestamp) {
-            if (timestamp >= 0) {
-                return visible(checked(new TimestampLookup(snapshot).atOrAfter(timestamp), timestamp));
-            }
-            long low = snapshot.logStartOffset();
-            long merged = snapshot.mergedOffset();
-            return switch ((int) timestamp) {
-                case LATEST -> listed(end(), timestampAt(end() - 1));
-                case EARLIEST -> listed(low, timestampAt(low));
-                case MAX_TIMESTAMP -> {
-                    long maxTimestampMs = snapshot.head().maxTimestampMs();
-                    yield visible(checked(new TimestampLookup(snapshot).maximum(), maxTimestampMs));
-                }
-                case LATEST_TIERED ->
-                    merged <= low ? OffsetLookupResult.NO_MATCH : listed(merged - 1, Optional.empty());
-                case EARLIEST_LOCAL, EARLIEST_PENDING_UPLOAD -> listed(Math.max(low, merged), Optional.empty());
-                default -> throw new IllegalArgumentException("unsupported timestamp " + timestamp);
-            };
-        }
-
-        /**
-         * Returns the end of the log for this reader: the last stable offset for READ_COMMITTED, otherwise the high
-         * watermark.
-         */
-        private long end() {
-            return request.isolation() == IsolationLevel.READ_COMMITTED
-                    ? snapshot.lastStableOffset()
-                    : snapshot.highWatermark();
-        }
-
-        /**
-         * Returns {@code found}, unless the lookup may have missed a record because of a concurrent compaction. In that
-         * case, throws {@code StalePartitionHeadException}, which restarts the lookup.
-         *
-         * <p>Example: a lookup starts when the log ends at offset 10, so it ignores all higher offsets. Offset 5
-         * matches. Then offset 12 is appended with the same key, and compaction deletes offset 5. The lookup finds
-         * neither record.
-         *
-         * <p>Also checks topics that seem not to be compacted, because the cached {@code cleanup.policy} may be stale.
-         */
-        private Optional<OffsetAndTimestamp> checked(Optional<OffsetAndTimestamp> found, long timestampMs) {
-            boolean isCertain = found.filter(match -> match.timestampMs() >= timestampMs && match.offset() < end())
-                    .isPresent();
-            boolean isEmpty = snapshot.logStartOffset() == snapshot.highWatermark();
-            if (!isCertain && !isEmpty && timestampMs <= snapshot.head().maxTimestampMs()) {
-                snapshot.requireNoneCompactedAbove(end());
-            }
-            return found;
-        }
-
-        /**
-         * Returns the search result, or {@code NO_MATCH} if the isolation level hides that record. Kafka does the same.
-         */
-        private OffsetLookupResult visible(Optional<OffsetAndTimestamp> found) {
-            return found.filter(match -> match.offset() < end())
-                    .map(match -> listed(match.offset(), Optional.of(match.timestampMs())))
-                    .orElse(OffsetLookupResult.NO_MATCH);
-        }
-
-        /**
-         * Returns the timestamp of the first record at or after {@code offset}. Returns empty if there is no such
-         * record, or if the reader may not see it. Also returns empty if the request does not ask for timestamps.
-         */
-        private Optional<Long> timestampAt(long offset) {
-            if (!request.includeTimestamps() || offset < snapshot.logStartOffset()) {
-                return Optional.empty();
-            }
-            return firstRecordFrom(offset)
-                    .filter(first -> first.offset() < end())
-                    .map(OffsetAndTimestamp::timestampMs);
-        }
-
-        private Optional<OffsetAndTimestamp> firstRecordFrom(long offset) {
-            Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(offset);
-            while (ranges.hasNext()) {
-                Optional<OffsetAndTimestamp> first = snapshot.read(
-                        List.of(ranges.next()),
-                        batches -> batches.stream()
-                                .flatMap(batch -> batch.firstAtOrAfter(Long.MIN_VALUE, offset).stream())
-                                .findFirst());
-                if (first.isPresent()) {
-                    return first;
-                }
-            }
-            return Optional.empty();
-        }
-
-        private static OffsetLookupResult listed(long offset, Optional<Long> timestampMs) {
-            return new OffsetLookupResult(Optional.of(offset), timestampMs, Optional.of(LeaderEpochValidator.CURRENT));
-        }
+        return ResultOrError.failure(
+                KafkaError.UNSUPPORTED_VERSION,
+                "The timestamp " + timestamp
+                        + " is not supported. Use epoch milliseconds of 0 or above, or -1"
+                        + " (latest) to -6 (earliest pending upload).");
     }
 }

@@ -1,12 +1,13 @@
 package io.tidemark.log;
 
 import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.partition.PartitionReader;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.store.RuntimeEnvironment;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 
 /**
@@ -19,13 +20,18 @@ public final class MultiPartitionFetcher {
 
     private final FetchPrefetcher prefetcher;
     private final PartitionOffsetsAndSizeReader descriptions;
-    private final Executor executor;
+    private final PartitionReader reader;
+    private final RuntimeEnvironment environment;
 
     public MultiPartitionFetcher(
-            FetchPrefetcher prefetcher, PartitionOffsetsAndSizeReader descriptions, Executor executor) {
+            FetchPrefetcher prefetcher,
+            PartitionOffsetsAndSizeReader descriptions,
+            PartitionReader reader,
+            RuntimeEnvironment environment) {
         this.prefetcher = prefetcher;
         this.descriptions = descriptions;
-        this.executor = executor;
+        this.reader = reader;
+        this.environment = environment;
     }
 
     /**
@@ -37,9 +43,16 @@ public final class MultiPartitionFetcher {
      */
     public List<FetchResult> fetch(
             List<FetchRequest> requests, int maxSizeBytes, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
+        return reader.sharingDownloads(
+                requests.size(),
+                environment.sleeper(),
+                shared -> fetch(requests, maxSizeBytes, new FetchScope(shared, recent), buffers));
+    }
+
+    private List<FetchResult> fetch(
+            List<FetchRequest> requests, int maxSizeBytes, FetchScope scope, IntFunction<ByteBuffer> buffers) {
         List<FetchResult> answers = new ArrayList<>(requests.size());
         long left = Math.min(maxSizeBytes, PartitionFetcher.MAX_SIZE_BYTES);
-        SmallObjectBudget smallObjects = new SmallObjectBudget();
         long maxLoadedBytes = 2 * Math.max(0, left) + MAX_DROPPED_BYTES;
         FetchBuffers counted = new FetchBuffers(buffers);
         boolean isFirst = true;
@@ -55,20 +68,17 @@ public final class MultiPartitionFetcher {
                     .toList();
             boolean isAloneFirst = isFirst && group.size() == 1;
             List<FetchResult> read = ParallelTaskRunner.map(
-                    executor,
+                    environment.executor(),
                     group,
                     request -> prefetcher.fetch(
-                            request,
-                            recent,
-                            isAloneFirst ? counted::allocate : counted.forFittingBatches(request),
-                            smallObjects));
+                            request, scope, isAloneFirst ? counted::allocate : counted.forFittingBatches(request)));
             for (int i = 0; i < group.size(); i++) {
                 FetchRequest request = group.get(i);
                 FetchResult answer = read.get(i);
                 if (!isFirst) {
                     answer = withoutLargeBatch(request, answer, Math.min(left, request.maxSizeBytes()));
                 } else if (counted.wasRefused(request)) {
-                    answer = prefetcher.fetch(request, recent, counted::allocate, smallObjects);
+                    answer = prefetcher.fetch(request, scope, counted::allocate);
                 }
                 answers.add(answer);
                 left -= sizeBytes(answer);
@@ -102,7 +112,8 @@ public final class MultiPartitionFetcher {
                 Math.min(request.maxSizeBytes(), maxSizeBytes),
                 request.isolation(),
                 Duration.ZERO,
-                request.currentLeaderEpoch());
+                request.currentLeaderEpoch(),
+                request.wantedRecords());
     }
 
     private List<FetchResult> offsetsOnly(List<FetchRequest> requests) {

@@ -51,7 +51,7 @@ public final class PartitionFetcher {
         long endMs = environment.clock().millis() + wait.toMillis();
         long leftMs = wait.toMillis();
         while (true) {
-            FetchResult answer = fetch(request, RecentHeads.NONE, ByteBuffer::allocate, new SmallObjectBudget());
+            FetchResult answer = fetch(request, newScope(), ByteBuffer::allocate);
             leftMs = Math.min(leftMs, endMs - environment.clock().millis());
             if (leftMs <= 0
                     || !(answer instanceof FetchedBatches fetched)
@@ -68,50 +68,68 @@ public final class PartitionFetcher {
         }
     }
 
-    /** Reads batches into a buffer from {@code buffers}. Does not wait for new records. */
-    FetchResult fetch(
-            FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers, SmallObjectBudget smallObjects) {
+    /** See {@link io.tidemark.Tidemark#fetchFromTime}. */
+    public ResultOrError<FetchedFromTime> fetchFromTime(long timestamp, FetchRequest request) {
         return PartitionErrorConverter.guard(
                 request.partition(),
-                () -> answer(request, recent, buffers, smallObjects),
-                FetchResult.FailedFetch::new);
+                () -> ListOffsetsService.check(timestamp)
+                        .then(valid -> find(request))
+                        .then(found -> reader.read(found.id(), snapshot -> readFromTime(timestamp, request, snapshot))
+                                .map(ResultOrError::of)
+                                .orElseGet(() -> ResultOrError.failure(partitions.missingHead(found.topic())))));
+    }
+
+    private static FetchedFromTime readFromTime(long timestamp, FetchRequest request, PartitionSnapshot snapshot) {
+        Function<FetchRequest, FetchBatchCollector> collector =
+                fetch -> new FetchBatchCollector(fetch, snapshot, ByteBuffer::allocate, new SmallObjectBudget());
+        return collector.apply(request).readFromTime(timestamp).orElseGet(() -> {
+            // Only a lookup can be sure that nothing matches; see decision 015.
+            long offset = new OffsetFinder(snapshot, timestamp, request.isolation(), false)
+                    .answer()
+                    .offsetOrEnd();
+            return new FetchedFromTime(
+                    offset, collector.apply(request.withOffset(offset)).read());
+        });
     }
 
     /** Reads batches from a partition that the caller has already looked up. Does not wait for new records. */
     public FetchResult fetch(FetchRequest request, ResolvedPartition found) {
-        return fetch(request, found, ByteBuffer::allocate, new SmallObjectBudget());
+        return fetch(request, found, newScope(), ByteBuffer::allocate);
     }
 
-    FetchResult fetch(
-            FetchRequest request,
-            ResolvedPartition found,
-            IntFunction<ByteBuffer> buffers,
-            SmallObjectBudget smallObjects) {
-        return PartitionErrorConverter.guard(
-                request.partition(),
-                () -> read(request, found, RecentHeads.NONE, buffers, smallObjects),
-                FetchResult.FailedFetch::new);
+    /** Returns a scope for a fetch that reads current heads. */
+    FetchScope newScope() {
+        return new FetchScope(reader, RecentHeads.NONE);
     }
 
-    private FetchResult answer(
-            FetchRequest request, RecentHeads recent, IntFunction<ByteBuffer> buffers, SmallObjectBudget smallObjects) {
-        ResultOrError<ResolvedPartition> found = LeaderEpochValidator.check(request.currentLeaderEpoch())
-                .then(current -> partitions.find(request.partition()));
+    /** Reads batches into a buffer from {@code buffers}. Does not wait for new records. */
+    FetchResult fetch(FetchRequest request, FetchScope scope, IntFunction<ByteBuffer> buffers) {
+        ResultOrError<ResolvedPartition> found =
+                PartitionErrorConverter.guard(request.partition(), () -> find(request));
         return found instanceof ResultOrError.Success<ResolvedPartition> success
-                ? read(request, success.value(), recent, buffers, smallObjects)
+                ? fetch(request, success.value(), scope, buffers)
                 : new FetchResult.FailedFetch(((ResultOrError.Failure<ResolvedPartition>) found).details());
     }
 
+    FetchResult fetch(
+            FetchRequest request, ResolvedPartition found, FetchScope scope, IntFunction<ByteBuffer> buffers) {
+        return PartitionErrorConverter.guard(
+                request.partition(), () -> read(request, found, scope, buffers), FetchResult.FailedFetch::new);
+    }
+
+    private ResultOrError<ResolvedPartition> find(FetchRequest request) {
+        return LeaderEpochValidator.check(request.currentLeaderEpoch())
+                .then(current -> partitions.find(request.partition()));
+    }
+
     private FetchResult read(
-            FetchRequest request,
-            ResolvedPartition found,
-            RecentHeads recent,
-            IntFunction<ByteBuffer> buffers,
-            SmallObjectBudget smallObjects) {
-        Function<PartitionSnapshot, FetchResult> query = snapshot -> read(request, snapshot, buffers, smallObjects);
-        return recent.find(found.id(), request)
-                .map(cached -> reader.read(found.id(), cached, query))
-                .orElseGet(() -> reader.read(found.id(), query))
+            FetchRequest request, ResolvedPartition found, FetchScope scope, IntFunction<ByteBuffer> buffers) {
+        Function<PartitionSnapshot, FetchResult> query =
+                snapshot -> read(request, snapshot, buffers, scope.smallObjects());
+        return scope.recent()
+                .find(found.id(), request)
+                .map(cached -> scope.reader().read(found.id(), cached, query))
+                .orElseGet(() -> scope.reader().read(found.id(), query))
                 .orElseGet(() -> new FetchResult.FailedFetch(partitions.missingHead(found.topic())));
     }
 

@@ -40,11 +40,7 @@ final class TimestampLookup {
     }
 
     private Optional<OffsetAndTimestamp> firstIn(BatchByteRange range, long timestampMs) {
-        return snapshot.read(
-                List.of(range),
-                batches -> batches.stream()
-                        .flatMap(batch -> batch.firstAtOrAfter(timestampMs, snapshot.logStartOffset()).stream())
-                        .findFirst());
+        return snapshot.read(List.of(range), batches -> snapshot.firstAtOrAfter(timestampMs, batches));
     }
 
     /**

@@ -204,7 +204,12 @@ public final class MaintenanceRunner {
                         List.of(
                                 new CompactLogStep(
                                         new LogCompactor(limited, stores.objects(), environment, mapSizeBytes)),
-                                new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded)))
+                                new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded),
+                                new AddPlacesStep(
+                                        limited,
+                                        stores.objects(),
+                                        time,
+                                        request.steps().contains(MaintenanceStepName.ADD_PLACES))))
                 .only(request.steps());
     }
 }

@@ -13,6 +13,7 @@ public enum MaintenanceStepName {
     MERGE("merge"),
     COMPACT("compact"),
     OFFLOAD_PRODUCERS("offload-producers"),
+    ADD_PLACES("add-places"),
     PURGE("purge"),
     SWEEP("sweep");
 

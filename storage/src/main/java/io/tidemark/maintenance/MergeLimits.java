@@ -3,7 +3,7 @@ package io.tidemark.maintenance;
 /**
  * How much memory and disk space a merge may use.
  *
- * @param memoryBytes for the references, downloads and upload buffers of one group of partitions
+ * @param memoryBytes for the references, spans, downloads and upload buffers of one group of partitions
  * @param parallel number of partitions that write at the same time
  * @param bytesBetweenSweeps a process that is the only user of its stores sweeps after it has copied about this much
  */
@@ -38,6 +38,7 @@ record MergeLimits(long memoryBytes, int parallel, long bytesBetweenSweeps) {
     /** Returns the memory that a partition needs during the whole merge. A local store has no upload buffer. */
     static long needBytes(MergePlan plan, boolean isLocal) {
         return (long) plan.references() * REFERENCE_BYTES
+                + SpanCollector.heapBytes(plan.sizeBytes())
                 + (isLocal ? 0 : Math.min(plan.sizeBytes(), UPLOAD_PART_BYTES));
     }
 }

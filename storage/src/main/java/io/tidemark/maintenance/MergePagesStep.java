@@ -5,6 +5,7 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.Span;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
@@ -36,7 +37,6 @@ final class MergePagesStep {
     private final ItemStore items;
     private final ObjectStore objects;
     private final PartitionHeadStore heads;
-    private final TimeIndexEntryMerger indexMerge;
     private final RuntimeEnvironment environment;
     private final Duration maxAge;
     private final MergeLimits limits;
@@ -48,7 +48,6 @@ final class MergePagesStep {
         this.items = items;
         this.objects = objects;
         this.heads = new PartitionHeadStore(items);
-        this.indexMerge = new TimeIndexEntryMerger(items);
         this.environment = environment;
         this.maxAge = maxAge;
         this.limits = limits;
@@ -149,7 +148,7 @@ final class MergePagesStep {
             }
             Optional<Item> uncommitted = items.get(segmentKey(job));
             if (uncommitted.isPresent()) {
-                end(job, commit(plan, LogSegment.decode(segmentKey(job), uncommitted.get())));
+                end(job, commit(plan, LogSegment.decode(segmentKey(job), uncommitted.get()), Optional.empty()));
                 return Optional.empty();
             }
             Instant now = items.now(environment.clock());
@@ -175,7 +174,8 @@ final class MergePagesStep {
             end(
                     plan.job(),
                     draft.complete()
-                            .map(segment -> commit(plan, store(plan.job(), segment)))
+                            .map(written -> store(plan.job(), written))
+                            .map(segment -> commit(plan, segment, draft.spansOf(segment)))
                             .orElse(MaintenanceStepResult.Unfinished.INSTANCE));
         }
 
@@ -210,7 +210,7 @@ final class MergePagesStep {
         return written;
     }
 
-    private MaintenanceStepResult commit(MergePlan plan, LogSegment segment) {
+    private MaintenanceStepResult commit(MergePlan plan, LogSegment segment, Optional<List<Span>> spans) {
         MaintenanceStepInput job = plan.job();
         ItemUpdate update = ItemUpdate.builder()
                 .when(ItemFormatVersion.currentCondition())
@@ -224,7 +224,11 @@ final class MergePagesStep {
         List<BatchReferencePage> merged = plan.pages().stream()
                 .filter(page -> page.lastOffset() <= segment.lastOffset())
                 .toList();
-        indexMerge.merge(job.partition(), applied.item(), merged);
+        TimeIndexEntryMerger entries =
+                new TimeIndexEntryMerger(items, job.partition(), applied.item(), segment, merged.size());
+        // Each compaction would outdate the places.
+        spans.filter(known -> !job.topic().config().isCompacted())
+                .ifPresentOrElse(entries::mergeWithPlaces, entries::mergeIntoOne);
         // after a crash in this loop, DeleteObsoletePagesAndSegmentsStep deletes the remaining merged pages
         merged.forEach(page -> items.delete(BatchReferencePage.key(job.partition(), page.baseOffset()), List.of()));
         return new MaintenanceStepResult.Done(applied.item(), true);

@@ -87,6 +87,11 @@ final class PacedItemStore extends ForwardingItemStore {
     }
 
     @Override
+    public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
+        return send(budget.reads, (keys.size() + 1) / 2, true, () -> super.getAllEventuallyConsistent(keys));
+    }
+
+    @Override
     public Instant now(Clock processClock) {
         return send(budget.reads, 1, true, () -> super.now(processClock));
     }

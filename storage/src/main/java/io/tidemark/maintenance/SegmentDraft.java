@@ -5,6 +5,7 @@ import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
+import io.tidemark.layout.Span;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.StoredBatch;
@@ -23,6 +24,7 @@ final class SegmentDraft implements AutoCloseable {
     private final MergePlan plan;
     private final ObjectStore objects;
     private final ObjectId object;
+    private final SpanCollector spans = new SpanCollector();
     private List<BatchReferenceWithOffset> references;
     private int copied;
     private Optional<SegmentWriter> writer = Optional.empty();
@@ -51,6 +53,7 @@ final class SegmentDraft implements AutoCloseable {
         try {
             List<StoredBatch> batches = load.apply(ranges);
             writer().addAll(ranges, batches);
+            batches.forEach(spans::add);
             copied += ranges.size();
         } catch (StalePartitionHeadException e) {
             fail(new StoreUnavailableException(Effect.NONE, "a batch is missing, although a page refers to it", e));
@@ -105,6 +108,11 @@ final class SegmentDraft implements AutoCloseable {
                 .orElseThrow();
         return Optional.of(
                 writer().commit(lastOffset, newestObjectMs, plan.job().head().layout()));
+    }
+
+    /** Returns the spans of a stored segment. Returns empty if another merge has written its object. */
+    Optional<List<Span>> spansOf(LogSegment stored) {
+        return stored.object().equals(object) ? Optional.of(spans.finish()) : Optional.empty();
     }
 
     @Override

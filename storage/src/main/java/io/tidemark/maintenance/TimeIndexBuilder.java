@@ -97,8 +97,8 @@ final class TimeIndexBuilder {
     }
 
     private void writeEntry(SegmentOrPage part) {
-        long offset = part.firstOffsetAbove(maxTimestampMs).orElseThrow();
-        TimeIndexEntry entry = new TimeIndexEntry(part.maxTimestampMs(), offset, maxTimestampMs, fromOffset);
+        TimeIndexEntry entry =
+                TimeIndexEntry.of(part, maxTimestampMs, fromOffset).orElseThrow();
         items.put(TimeIndexEntry.key(partition, newVersion, entry.timestampMs()), entry.encode(), List.of());
         maxTimestampMs = part.maxTimestampMs();
     }

@@ -1,7 +1,9 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SegmentOrPage;
+import io.tidemark.layout.Span;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemIterator;
@@ -10,80 +12,140 @@ import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
- * Shrinks the time index after a merge: replaces the index entries of the merged pages with a single entry.
- * Thread-safe.
+ * Replaces the index entries that point into one segment, such as those of the pages that were merged into it.
  *
- * <p>An entry maps a timestamp to the offset at which a lookup starts reading. The new entry gets the largest timestamp
- * and the lowest offset of the old entries. With a higher offset, lookups could skip matching records.
+ * <p>New entries are written before old ones are deleted. Each entry is true by itself, so a crash only leaves some
+ * lookups slower.
  */
 final class TimeIndexEntryMerger {
     private static final int ENTRIES_PER_QUERY = 200;
 
     private final ItemStore items;
+    private final PartitionId partition;
+    private final PartitionHead head;
+    private final LogSegment segment;
 
-    TimeIndexEntryMerger(ItemStore items) {
+    /** The entries that point into the segment, lowest timestamp first. */
+    private final List<TimeIndexEntry> entries;
+
+    /**
+     * Reads the entries that point into the segment.
+     *
+     * @param head a head that includes the segment
+     * @param expectedEntries how many entries the first query asks for
+     */
+    TimeIndexEntryMerger(
+            ItemStore items, PartitionId partition, PartitionHead head, LogSegment segment, int expectedEntries) {
         this.items = items;
+        this.partition = partition;
+        this.head = head;
+        this.segment = segment;
+        this.entries = readEntries(Math.min(expectedEntries + 1, ENTRIES_PER_QUERY));
     }
 
-    void merge(PartitionId partition, PartitionHead head, List<BatchReferencePage> merged) {
-        List<TimeIndexEntry> entries = entries(partition, head, merged);
+    /** Returns whether lookups in the segment would gain from {@link #mergeWithPlaces}. */
+    boolean lacksPlaces() {
+        if (entries.isEmpty()) {
+            return isFirstSegment() && segment.maxTimestampMs() > SegmentOrPage.NO_TIMESTAMP;
+        }
+        return !entries.stream().allMatch(entry -> entry.hasPlacesIn(segment));
+    }
+
+    /**
+     * Replaces the entries with as many as the spans need.
+     *
+     * @param spans the spans of the segment's object that raise its largest timestamp
+     */
+    void mergeWithPlaces(List<Span> spans) {
+        List<TimeIndexEntry> placed;
+        if (isFirstSegment()) {
+            // Nothing lies before it. Its own entry may be gone: earlier releases delete the entry at the log start.
+            placed = TimeIndexEntry.ofSpans(segment, spans, SegmentOrPage.NO_TIMESTAMP, segment.firstOffset());
+        } else if (entries.isEmpty()) {
+            return;
+        } else {
+            TimeIndexEntry lowest = lowest();
+            placed = TimeIndexEntry.ofSpans(segment, spans, lowest.previousMaxMs(), lowest.fromOffset());
+        }
+        Set<Long> replaced = new HashSet<>();
+        for (TimeIndexEntry entry : placed) {
+            items.put(key(entry), entry.encode(), List.of());
+            replaced.add(entry.timestampMs());
+        }
+        entries.stream()
+                .filter(entry -> !replaced.contains(entry.timestampMs()))
+                .forEach(this::delete);
+    }
+
+    /**
+     * Replaces the entries with a single one without places. It gets their largest timestamp and their lowest offset.
+     * With a higher offset, lookups could skip matching records.
+     */
+    void mergeIntoOne() {
         if (entries.size() < 2) {
             return;
         }
-        long version = head.timeIndex().indexVersion();
-        TimeIndexEntry lowest = entries.get(0);
+        TimeIndexEntry lowest = lowest();
         TimeIndexEntry highest = entries.get(entries.size() - 1);
         TimeIndexEntry replacement =
                 new TimeIndexEntry(highest.timestampMs(), lowest.offset(), lowest.previousMaxMs(), lowest.fromOffset());
-        if (items.put(key(partition, version, highest), replacement.encode(), List.of(highest.unchangedCondition()))
+        if (items.put(key(highest), replacement.encode(), List.of(highest.unchangedCondition()))
                 instanceof ConditionalWriteResult.ConditionFailed) {
             // The combined entry was not stored, because another process has changed the entry that it should replace.
             // So keep the other entries: time lookups still need them.
             return;
         }
-        for (TimeIndexEntry entry : entries.subList(0, entries.size() - 1)) {
-            items.delete(key(partition, version, entry), List.of(entry.unchangedCondition()));
-        }
+        entries.subList(0, entries.size() - 1).forEach(this::delete);
+    }
+
+    /** After a merge that has stopped half-way, this need not be the entry with the smallest timestamp. */
+    private TimeIndexEntry lowest() {
+        return Collections.min(entries, Comparator.comparingLong(TimeIndexEntry::offset));
+    }
+
+    private boolean isFirstSegment() {
+        return head.timeIndex().indexVersion() != 0
+                && segment.firstOffset() <= head.offsets().low();
     }
 
     /**
-     * Returns the time index entries that point into the merged pages, lowest timestamp first.
-     *
-     * <p>To save reads, searches backward and stops at the first entry that points before these pages. This can miss
+     * To save reads, searches backward and stops at the first entry that points before the segment. This can miss
      * entries. That is harmless: a missed entry stays in the index and is still valid.
      */
-    private List<TimeIndexEntry> entries(PartitionId partition, PartitionHead head, List<BatchReferencePage> merged) {
+    private List<TimeIndexEntry> readEntries(int perQuery) {
         long version = head.timeIndex().indexVersion();
-        long toMs = merged.stream()
-                .mapToLong(BatchReferencePage::maxTimestampMs)
-                .max()
-                .orElse(-1);
+        long toMs = segment.maxTimestampMs();
         if (version == 0 || toMs < 0) {
             return List.of();
         }
-        long first = merged.get(0).baseOffset();
-        long last = merged.get(merged.size() - 1).lastOffset();
-        Deque<TimeIndexEntry> entries = new ArrayDeque<>();
-        int limit = Math.min(merged.size() + 1, ENTRIES_PER_QUERY);
-        ItemIterator stored = new ItemIterator(items, TimeIndexEntry.atOrBelow(partition, version, toMs, limit));
+        Deque<TimeIndexEntry> found = new ArrayDeque<>();
+        ItemIterator stored = new ItemIterator(items, TimeIndexEntry.atOrBelow(partition, version, toMs, perQuery));
         while (stored.hasNext()) {
-            ItemQueryResult.ItemWithKey found = stored.next();
-            TimeIndexEntry entry = TimeIndexEntry.decode(found.key(), found.item());
-            if (entry.offset() < first) {
+            ItemQueryResult.ItemWithKey item = stored.next();
+            TimeIndexEntry entry = TimeIndexEntry.decode(item.key(), item.item());
+            if (entry.offset() < segment.firstOffset()) {
                 break;
             }
-            if (entry.offset() <= last) {
-                entries.addFirst(entry);
+            if (entry.offset() <= segment.lastOffset()) {
+                found.addFirst(entry);
             }
         }
-        return List.copyOf(entries);
+        return List.copyOf(found);
     }
 
-    private static ItemKey key(PartitionId partition, long version, TimeIndexEntry entry) {
-        return TimeIndexEntry.key(partition, version, entry.timestampMs());
+    private void delete(TimeIndexEntry entry) {
+        items.delete(key(entry), List.of(entry.unchangedCondition()));
+    }
+
+    private ItemKey key(TimeIndexEntry entry) {
+        return TimeIndexEntry.key(partition, head.timeIndex().indexVersion(), entry.timestampMs());
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.RecordSummary;
 import io.tidemark.layout.SegmentOrPage;
+import io.tidemark.layout.Span;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayList;
@@ -96,13 +97,14 @@ public record BatchByteRange(
     private static List<BatchByteRange> of(PartitionId partition, LogSegment segment) {
         List<LogSegment.Block> blocks = segment.blocks();
         List<BatchByteRange> ranges = new ArrayList<>(blocks.size());
+        String objectKey = segment.objectKey(partition);
         for (int i = 0; i < blocks.size(); i++) {
             LogSegment.Block block = blocks.get(i);
             boolean isLast = i + 1 == blocks.size();
             long end = isLast ? segment.sizeBytes() : blocks.get(i + 1).position();
             long lastOffset = isLast ? segment.lastOffset() : blocks.get(i + 1).baseOffset() - 1;
             ranges.add(new BatchByteRange(
-                    new BatchSource.Stored(segment.objectKey(partition), block.position(), ContentKind.BLOCK),
+                    new BatchSource.Stored(objectKey, block.position(), ContentKind.BLOCK),
                     Math.toIntExact(end - block.position()),
                     block.baseOffset(),
                     lastOffset,
@@ -110,6 +112,17 @@ public record BatchByteRange(
                     block.maxTimestampMs()));
         }
         return ranges;
+    }
+
+    /** Returns a span of a segment as a range. It is read like a small block. */
+    static BatchByteRange of(String objectKey, Span span) {
+        return new BatchByteRange(
+                new BatchSource.Stored(objectKey, span.position(), ContentKind.BLOCK),
+                span.sizeBytes(),
+                span.baseOffset(),
+                span.lastOffset(),
+                Optional.empty(),
+                span.maxTimestampMs());
     }
 
     /** Returns a lower bound for the record timestamps; -1 if it is not known. */

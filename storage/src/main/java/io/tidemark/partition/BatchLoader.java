@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Reads batches from their objects, and checks the length, checksum and offsets of each batch. Thread-safe. */
 public final class BatchLoader {
@@ -30,9 +31,16 @@ public final class BatchLoader {
     private static final int BASE_OFFSET_SIZE_BYTES = Long.BYTES;
 
     private final ObjectStore objects;
+    private final Function<List<ObjectRange>, List<Optional<Bytes>>> downloader;
 
     public BatchLoader(ObjectStore objects) {
+        this(objects, objects::getAll);
+    }
+
+    /** @param downloader is used instead of {@link ObjectStore#getAll} */
+    BatchLoader(ObjectStore objects, Function<List<ObjectRange>, List<Optional<Bytes>>> downloader) {
         this.objects = objects;
+        this.downloader = downloader;
     }
 
     /**
@@ -43,22 +51,32 @@ public final class BatchLoader {
      */
     public static List<List<BatchByteRange>> chunks(
             PartitionId partition, List<? extends SegmentOrPage> parts, long from) {
-        List<List<BatchByteRange>> chunks = new ArrayList<>();
+        List<BatchByteRange> ranges = parts.stream()
+                .flatMap(part -> BatchByteRange.of(partition, part).stream())
+                .filter(range -> range.lastOffset() >= from)
+                .toList();
+        return chunks(ranges, Function.identity(), CHUNK_SIZE_BYTES);
+    }
+
+    /** Splits a list into parts whose ranges have at most {@code maxBytes} together, or that have one element. */
+    static <T> List<List<T>> chunks(List<T> elements, Function<T, BatchByteRange> rangeOf, int maxBytes) {
+        List<List<T>> chunks = new ArrayList<>();
         long sizeBytes = 0;
-        for (SegmentOrPage part : parts) {
-            for (BatchByteRange range : BatchByteRange.of(partition, part)) {
-                if (range.lastOffset() < from) {
-                    continue;
-                }
-                sizeBytes += range.sizeBytes();
-                if (chunks.isEmpty() || sizeBytes > CHUNK_SIZE_BYTES) {
-                    chunks.add(new ArrayList<>());
-                    sizeBytes = range.sizeBytes();
-                }
-                chunks.get(chunks.size() - 1).add(range);
+        for (T element : elements) {
+            int added = rangeOf.apply(element).sizeBytes();
+            sizeBytes += added;
+            if (chunks.isEmpty() || sizeBytes > maxBytes) {
+                chunks.add(new ArrayList<>());
+                sizeBytes = added;
             }
+            chunks.get(chunks.size() - 1).add(element);
         }
         return chunks;
+    }
+
+    /** Returns how much is worth loading at once. Local reads share no round trip, and small buffers are faster. */
+    int bytesAtOnce() {
+        return objects.isLocal() ? 0 : CHUNK_SIZE_BYTES;
     }
 
     /**
@@ -108,7 +126,7 @@ public final class BatchLoader {
                 objectRanges.add(new ObjectRange(source.objectKey(), source.position(), sizeBytes(group)));
             }
         }
-        return objects.getAll(objectRanges).iterator();
+        return downloader.apply(objectRanges).iterator();
     }
 
     private void read(BatchSource source, Optional<Iterator<Optional<Bytes>>> downloads, ByteBuffer target) {

@@ -26,10 +26,15 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     private static final int ITEMS_PER_QUERY = 64;
 
     /**
-     * The iterator estimates how many pages hold the bytes that the caller wants. It loads this many extra pages,
-     * because pages differ in size.
+     * The iterator estimates how many pages or segments hold the bytes that the caller wants. It loads this many extra
+     * pages, because pages differ in size.
      */
     private static final int SPARE_PAGES = 4;
+
+    private static final int SPARE_SEGMENTS = 1;
+
+    /** A caller that has passed what it expected gets this many times as much with the next query. */
+    private static final int QUERY_GROWTH = 3;
 
     private final ItemStore items;
     private final PartitionId partition;
@@ -46,11 +51,16 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
 
     private long next;
 
-    /** How many bytes the caller expects to read, or 0 if unknown. Decides how many pages one query loads. */
+    /** How many bytes the caller expects to read, or 0 if unknown. Decides how many items one query loads. */
     private long expectedBytes;
+
+    /** How many records the caller expects to read at most. Decides at which offset a query ends. */
+    private long expectedRecords = Long.MAX_VALUE;
 
     /** Size of the batches in the last page that was read; 0 before the first page. */
     private long lastPageBytes;
+
+    private long lastSegmentBytes;
 
     /** Offset ranges: segments hold [from, merged), pages hold [merged, sealed), and the tail holds [sealed, end). */
     private record Bounds(long from, long merged, long sealed, long end) {}
@@ -80,11 +90,12 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     }
 
     /**
-     * Sets how many bytes of batches the caller expects to read, and returns this iterator. The iterator uses this
-     * size to estimate how many pages it should read with each query.
+     * Sets how many bytes and records the caller expects to read, and returns this iterator. The iterator uses them to
+     * estimate how many items it should read with each query. The caller may still read on.
      */
-    LogIterator<T> expecting(long sizeBytes) {
+    LogIterator<T> expecting(long sizeBytes, long records) {
         expectedBytes = sizeBytes;
+        expectedRecords = records;
         return this;
     }
 
@@ -124,7 +135,9 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
         }
         ItemQueryResult.ItemWithKey entry = entries.next();
         if (isSegment) {
-            return LogSegment.decode(entry.key(), entry.item());
+            LogSegment segment = LogSegment.decode(entry.key(), entry.item());
+            lastSegmentBytes = segment.sizeBytes();
+            return segment;
         }
         BatchReferencePage page = BatchReferencePage.decode(entry.key(), entry.item());
         lastPageBytes = page.sizeBytes();
@@ -135,8 +148,8 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
         if (isFirst()) {
             return LogSegment.atOrBelow(partition, next);
         }
-        entriesEnd = bounds.merged();
-        return LogSegment.between(partition, next, entriesEnd, ITEMS_PER_QUERY);
+        entriesEnd = queryEnd(bounds.merged());
+        return LogSegment.between(partition, next, entriesEnd, itemsPerQuery(lastSegmentBytes, SPARE_SEGMENTS));
     }
 
     private ItemRangeQuery pages() {
@@ -147,15 +160,21 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
         if (isFirst() && !(expectedBytes > 0 && isPageBegin)) {
             return BatchReferencePage.atOrBelow(partition, next);
         }
-        entriesEnd = bounds.sealed();
-        return BatchReferencePage.between(partition, next, entriesEnd, pagesPerQuery());
+        entriesEnd = queryEnd(bounds.sealed());
+        return BatchReferencePage.between(partition, next, entriesEnd, itemsPerQuery(lastPageBytes, SPARE_PAGES));
     }
 
-    private int pagesPerQuery() {
-        if (expectedBytes <= 0 || lastPageBytes == 0) {
+    private long queryEnd(long bound) {
+        long passed = next - bounds.from();
+        long ahead = passed < expectedRecords ? expectedRecords - passed : QUERY_GROWTH * passed;
+        return next + Math.min(ahead, bound - next);
+    }
+
+    private int itemsPerQuery(long lastItemBytes, int spare) {
+        if (expectedBytes <= 0 || lastItemBytes == 0) {
             return ITEMS_PER_QUERY;
         }
-        return (int) Math.min(ITEMS_PER_QUERY, expectedBytes / lastPageBytes + SPARE_PAGES);
+        return (int) Math.min(ITEMS_PER_QUERY, expectedBytes / lastItemBytes + spare);
     }
 
     /** Returns whether the iterator is still at its start offset. */

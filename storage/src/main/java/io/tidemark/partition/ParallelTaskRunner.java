@@ -53,6 +53,14 @@ public final class ParallelTaskRunner {
         return results;
     }
 
+    /** Runs the first task in the calling thread, and the second beside it. */
+    public static void runBoth(Executor executor, Runnable first, Runnable second) {
+        map(executor, List.of(first, second), task -> {
+            task.run();
+            return task;
+        });
+    }
+
     private static void submit(Executor executor, FutureTask<?> task) {
         try {
             executor.execute(task);
@@ -87,7 +95,7 @@ public final class ParallelTaskRunner {
         return results;
     }
 
-    private static RuntimeException unchecked(Throwable failure) {
+    static RuntimeException unchecked(Throwable failure) {
         if (failure instanceof Error error) {
             throw error;
         }

@@ -32,8 +32,13 @@ public final class PartitionErrorConverter {
         try {
             return answer.get();
         } catch (RuntimeException e) {
-            return onError.apply(refusal(partition.topic(), Integer.toString(partition.partition()), e));
+            return onError.apply(errorOf(partition, e));
         }
+    }
+
+    /** Logs a failure, and returns the error for the client. */
+    public static KafkaErrorDetails errorOf(TopicPartition partition, RuntimeException failure) {
+        return refusal(partition.topic(), Integer.toString(partition.partition()), failure);
     }
 
     /** Works like {@link #guard(TopicPartition, Supplier)} for a request that reads a topic as a whole. */

@@ -2,12 +2,19 @@ package io.tidemark.partition;
 
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.OffsetAndTimestamp;
+import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RuntimeEnvironment.Sleeper;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.topic.PartitionId;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,24 +24,69 @@ public final class PartitionReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
 
-    private final BatchLoader loader;
     private final PartitionHeadStore heads;
+    private final ObjectStore objects;
+    private final BatchLoader loader;
 
     public PartitionReader(PartitionHeadStore heads, ObjectStore objects) {
-        this.loader = new BatchLoader(objects);
+        this(heads, objects, new BatchLoader(objects));
+    }
+
+    private PartitionReader(PartitionHeadStore heads, ObjectStore objects, BatchLoader loader) {
         this.heads = heads;
+        this.objects = objects;
+        this.loader = loader;
+    }
+
+    /** Runs a request with a reader whose partitions share their downloads; see {@link SharedWindows}. */
+    public <T> T sharingDownloads(int partitions, Sleeper sleeper, Function<PartitionReader, T> request) {
+        if (partitions < 2 || objects.isLocal()) {
+            return request.apply(this);
+        }
+        try (SharedWindows windows = new SharedWindows(objects, sleeper, SharedWindows.MEMORY)) {
+            return request.apply(new PartitionReader(heads, objects, new BatchLoader(objects, windows::getAll)));
+        }
     }
 
     /**
-     * Works like {@link #read(PartitionId, Function)}, but first tries a head that the caller already has. If that
-     * fails, the current head decides, because the damaged or missing data may have been deleted since.
+     * Reads the heads of up to {@link ItemStore#MAX_KEYS} partitions with one request. A partition may get no snapshot if
+     * its head is missing or damaged; {@link #read} then says which.
+     */
+    public List<Optional<PartitionSnapshot>> snapshots(List<PartitionId> partitions) {
+        if (partitions.size() == 1) {
+            return List.of(read(partitions.get(0), Function.identity()));
+        }
+        Map<PartitionId, PartitionHead> found = heads.readAll(partitions);
+        return partitions.stream()
+                .map(id -> Optional.ofNullable(found.get(id)).map(head -> snapshot(id, head)))
+                .toList();
+    }
+
+    /**
+     * Reads up to {@link ItemStore#MAX_KEYS} places together. Returns for each its first match, or empty if only a search
+     * can find it. Throws if one of them cannot be read.
+     */
+    public List<Optional<OffsetAndTimestamp>> matchesAt(List<Place> places, Executor executor) {
+        return new PlaceReader(heads.items(), loader, executor).matchesAt(places);
+    }
+
+    /**
+     * Works like {@link #read(PartitionId, Function)}, but first tries a head that the caller already has.
      */
     public <T> Optional<T> read(PartitionId partition, PartitionHead cached, Function<PartitionSnapshot, T> query) {
+        return tryOnce(() -> query.apply(snapshot(partition, cached))).or(() -> read(partition, query));
+    }
+
+    /**
+     * Runs a query on a snapshot that the caller already has. Returns empty if its data is missing or damaged. Then the
+     * current head must decide, because that data may have been deleted since.
+     */
+    public static <T> Optional<T> tryOnce(Supplier<T> query) {
         try {
-            return Optional.of(query.apply(new PartitionSnapshot(partition, cached, heads, loader)));
+            return Optional.of(query.get());
         } catch (StalePartitionHeadException | CorruptBatchException e) {
-            LOG.debug("cannot read through the cached head, partition={} reason={}", partition, e.getMessage());
-            return read(partition, query);
+            LOG.debug("cannot read through an earlier head, reason={}", e.getMessage());
+            return Optional.empty();
         }
     }
 
@@ -54,7 +106,7 @@ public final class PartitionReader {
                 return Optional.empty();
             }
             try {
-                return Optional.of(query.apply(new PartitionSnapshot(partition, head.get(), heads, loader)));
+                return Optional.of(query.apply(snapshot(partition, head.get())));
             } catch (StalePartitionHeadException e) {
                 if (attempt == MAX_ATTEMPTS && e.getCause() instanceof CorruptBatchException loss) {
                     throw loss;
@@ -64,5 +116,9 @@ public final class PartitionReader {
             }
         }
         throw new StoreUnavailableException(Effect.NONE, "partition " + partition + " could not be read: " + reason);
+    }
+
+    private PartitionSnapshot snapshot(PartitionId partition, PartitionHead head) {
+        return new PartitionSnapshot(partition, head, heads, loader);
     }
 }

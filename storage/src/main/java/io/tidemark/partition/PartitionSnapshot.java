@@ -4,6 +4,7 @@ import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.TimeIndexEntry;
+import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
@@ -18,7 +19,7 @@ import java.util.Queue;
 import java.util.function.Function;
 
 /**
- * The state of a partition at the moment when its head was read. Used by one thread.
+ * The state of a partition at the moment when its head was read. Used by one thread at a time.
  *
  * <p>Methods throw {@link StalePartitionHeadException} if maintenance has moved data since then.
  * {@link PartitionReader} catches the exception and retries with a new snapshot.
@@ -30,12 +31,21 @@ public final class PartitionSnapshot {
     private final ItemStore items;
     private final BatchLoader loader;
 
+    /** The last query of the time index. A search that follows a useless {@link Place} does not repeat it. */
+    private Optional<IndexQuery> lastIndexQuery = Optional.empty();
+
+    private record IndexQuery(long timestampMs, Optional<TimeIndexEntry> entry) {}
+
     PartitionSnapshot(PartitionId partition, PartitionHead head, PartitionHeadStore heads, BatchLoader loader) {
         this.partition = partition;
         this.head = head;
         this.heads = heads;
         this.items = heads.items();
         this.loader = loader;
+    }
+
+    PartitionId partition() {
+        return partition;
     }
 
     public PartitionHead head() {
@@ -98,12 +108,13 @@ public final class PartitionSnapshot {
     }
 
     /**
-     * Works like {@link #batchRangesFrom}, but uses the expected size to choose how many pages each query loads.
+     * Works like {@link #batchRangesFrom}, but loads only about as many pages and segments as the caller needs.
      *
-     * @param expectedBytes how many bytes of batches the caller expects to read
+     * @param expectedBytes how many bytes of batches the caller expects to read at most; 0 if it does not know
+     * @param expectedRecords how many records the caller expects to read at most
      */
-    public Iterator<BatchByteRange> batchRangesWithReadAhead(long offset, long expectedBytes) {
-        return ranges(LogIterator.of(items, partition, head, offset).expecting(expectedBytes), offset);
+    public Iterator<BatchByteRange> batchRangesWithReadAhead(long offset, long expectedBytes, long expectedRecords) {
+        return ranges(LogIterator.of(items, partition, head, offset).expecting(expectedBytes, expectedRecords), offset);
     }
 
     private Iterator<BatchByteRange> ranges(Iterator<SegmentOrPage> parts, long offset) {
@@ -159,6 +170,17 @@ public final class PartitionSnapshot {
         return loader.load(ranges, target);
     }
 
+    /** Returns the first record of these batches that has at least this timestamp, and is not below the log start. */
+    public Optional<OffsetAndTimestamp> firstAtOrAfter(long timestampMs, List<StoredBatch> batches) {
+        for (StoredBatch batch : batches) {
+            Optional<OffsetAndTimestamp> match = batch.firstAtOrAfter(timestampMs, logStartOffset());
+            if (match.isPresent()) {
+                return match;
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Returns the offset at which a search for this timestamp can start. All records before it have a lower one. */
     public long searchStart(long timestampMs) {
         long low = logStartOffset();
@@ -178,6 +200,14 @@ public final class PartitionSnapshot {
      * must start at the log start.
      */
     public Optional<TimeIndexEntry> indexEntry(long timestampMs) {
+        IndexQuery query = lastIndexQuery
+                .filter(last -> last.timestampMs() == timestampMs)
+                .orElseGet(() -> new IndexQuery(timestampMs, readIndexEntry(timestampMs)));
+        lastIndexQuery = Optional.of(query);
+        return query.entry();
+    }
+
+    private Optional<TimeIndexEntry> readIndexEntry(long timestampMs) {
         long version = head.timeIndex().indexVersion();
         if (version == 0) {
             return Optional.empty();

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
@@ -169,12 +170,22 @@ public final class SizeRoutingObjectStore implements ObjectStore {
             ObjectStore.checkRange(range.position(), range.length());
             keys.put(range, SmallObjectItem.key(range.key()).orElseThrow());
         }
-        Map<ItemKey, Item> found = items.getAll(keys.values().stream().collect(Collectors.toUnmodifiableSet()));
+        Map<ItemKey, Item> found = readItems(Set.copyOf(keys.values()));
         Map<ObjectRange, Optional<Bytes>> read = new HashMap<>();
         keys.forEach((range, key) -> read.put(
                 range,
                 Optional.ofNullable(found.get(key)).map(item -> part(key, item, range.position(), range.length()))));
         return read;
+    }
+
+    /** An object never changes, so the cheaper read can only miss a new one. Those are read again consistently. */
+    private Map<ItemKey, Item> readItems(Set<ItemKey> keys) {
+        Map<ItemKey, Item> found = new HashMap<>(items.getAllEventuallyConsistent(keys));
+        if (found.size() < keys.size()) {
+            found.putAll(items.getAll(
+                    keys.stream().filter(key -> !found.containsKey(key)).collect(Collectors.toUnmodifiableSet())));
+        }
+        return found;
     }
 
     @Override

@@ -86,13 +86,9 @@ public final class TailSealer {
      */
     static Optional<TimeIndexEntry> indexEntry(PartitionHead head, BatchReferencePage page) {
         PartitionHead.TimeIndexState timeIndex = head.timeIndex();
-        long previousMaxMs = timeIndex.maxTimestampMs();
-        if (timeIndex.indexVersion() == 0) {
-            return Optional.empty();
-        }
-        return page.firstOffsetAbove(previousMaxMs)
-                .map(offset ->
-                        new TimeIndexEntry(page.maxTimestampMs(), offset, previousMaxMs, timeIndex.fromOffset()));
+        return timeIndex.indexVersion() == 0
+                ? Optional.empty()
+                : TimeIndexEntry.of(page, timeIndex.maxTimestampMs(), timeIndex.fromOffset());
     }
 
     private static ItemUpdate commit(PartitionHead head, BatchReferencePage page) {

@@ -32,14 +32,18 @@ final class LogStretch {
 
     private final Iterator<BatchByteRange> ranges;
 
-    /** The stretch ends before {@code wantedEnd} if there are too many aborted transactions for one query. */
-    LogStretch(PartitionSnapshot snapshot, long from, long wantedEnd) {
+    /**
+     * The stretch ends before {@code wantedEnd} if there are too many aborted transactions for one query.
+     *
+     * @param expectedRecords how many records the caller will probably look at
+     */
+    LogStretch(PartitionSnapshot snapshot, long from, long wantedEnd, long expectedRecords) {
         AbortedTransactionList aborted = snapshot.abortedFrom(from);
         this.snapshot = snapshot;
         this.from = from;
         this.end = aborted.end() < snapshot.lastStableOffset() ? Math.min(wantedEnd, aborted.end()) : wantedEnd;
         this.aborts = aborted.transactions();
-        this.ranges = snapshot.batchRangesFrom(from);
+        this.ranges = snapshot.batchRangesWithReadAhead(from, 0, expectedRecords);
         for (AbortedTransaction abort : aborts) {
             abortsByProducer
                     .computeIfAbsent(abort.producerId(), id -> new TreeMap<>())

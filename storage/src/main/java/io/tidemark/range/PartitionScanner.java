@@ -29,7 +29,7 @@ final class PartitionScanner {
     private final RangeQuery query;
     private final Predicate<StoredRecord> matcher;
     private final PageLimits limits;
-    private final long shareBytes;
+    private final Share share;
     private final ReadBudget budget;
     private final Supplier<PartitionSnapshot> snapshots;
 
@@ -45,6 +45,9 @@ final class PartitionScanner {
     /** Below this offset, each match is returned or in {@link #found}. */
     private long scanned;
 
+    /** The next step reads ranges until they should have this many records. It doubles with each step. */
+    private long stepRecords;
+
     private long end;
     private long timeMs;
     private long foundBytes;
@@ -54,10 +57,17 @@ final class PartitionScanner {
     record Match(RangeRecord record, long sizeBytes) {}
 
     /**
+     * The part of a page that falls to one partition.
+     *
+     * @param records how many records the scanner reads at first
+     * @param bytes how many bytes of matches it may keep while other partitions are ahead of it
+     */
+    record Share(long records, long bytes) {}
+
+    /**
      * Creates a scanner, without reading anything.
      *
      * @param snapshot the snapshot from which the cursor was just computed, if any
-     * @param shareBytes how many bytes of matches the scanner may keep while other partitions are ahead of it
      */
     PartitionScanner(
             PartitionCursor cursor,
@@ -65,7 +75,7 @@ final class PartitionScanner {
             Supplier<PartitionSnapshot> snapshots,
             RangeQuery query,
             PageLimits limits,
-            long shareBytes,
+            Share share,
             ReadBudget budget) {
         this.partition = cursor.partition();
         this.scanned = cursor.next();
@@ -76,7 +86,8 @@ final class PartitionScanner {
         this.query = query;
         this.matcher = query.matcher();
         this.limits = limits;
-        this.shareBytes = shareBytes;
+        this.share = share;
+        this.stepRecords = share.records();
         this.budget = budget;
     }
 
@@ -156,7 +167,7 @@ final class PartitionScanner {
             scanned = start;
         }
         if (scanned < end) {
-            stretch = Optional.of(new LogStretch(snapshot, scanned, end));
+            stretch = Optional.of(new LogStretch(snapshot, scanned, end, stepRecords));
         }
     }
 
@@ -176,7 +187,12 @@ final class PartitionScanner {
     private void addNeighbours(LogStretch current, BatchByteRange first) {
         candidates.add(first);
         long sizeBytes = first.sizeBytes();
-        while (!first.isBlock() && sizeBytes < LogSegment.BLOCK_SIZE_BYTES && candidates.size() < MAX_RANGES_PER_STEP) {
+        long missingRecords = stepRecords - Math.min(first.maxRecordCount(), first.lastOffset() - scanned + 1);
+        stepRecords = Math.min(2 * stepRecords, Integer.MAX_VALUE);
+        while (!first.isBlock()
+                && missingRecords > 0
+                && sizeBytes < LogSegment.BLOCK_SIZE_BYTES
+                && candidates.size() < MAX_RANGES_PER_STEP) {
             // A range without a match is dropped here. The next search then begins behind it.
             Optional<BatchByteRange> next = current.nextRange().filter(range -> isEmpty(range) || mayMatch(range));
             if (next.isEmpty()) {
@@ -184,6 +200,7 @@ final class PartitionScanner {
             }
             candidates.add(next.get());
             sizeBytes += next.get().sizeBytes();
+            missingRecords -= next.get().maxRecordCount();
         }
     }
 
@@ -269,7 +286,7 @@ final class PartitionScanner {
                 timeMs = timeOf(match);
             }
             isFull = !leavesAtOnce
-                    && (foundBytes + match.sizeBytes() > shareBytes || found.size() == limits.maxRecords());
+                    && (foundBytes + match.sizeBytes() > share.bytes() || found.size() == limits.maxRecords());
             scanned = isFull ? offset : offset + 1;
             if (!isFull) {
                 found.add(match);

@@ -69,9 +69,10 @@ final class RangeReader {
 
     private PartitionScanner scanner(PartitionCursor cursor, Optional<PartitionSnapshot> snapshot) {
         int sharing = query.order() == RangeQuery.Order.TIME ? partitions.size() : 1;
-        long shareBytes = Math.min(limits.maxBytes(), WAITING_BYTES / sharing);
+        PartitionScanner.Share share = new PartitionScanner.Share(
+                (limits.maxRecords() - 1) / sharing + 1, Math.min(limits.maxBytes(), WAITING_BYTES / sharing));
         Supplier<PartitionSnapshot> fresh = () -> snapshots.read(cursor.partition(), Function.identity());
-        return new PartitionScanner(cursor, snapshot, fresh, query, limits, shareBytes, budget);
+        return new PartitionScanner(cursor, snapshot, fresh, query, limits, share, budget);
     }
 
     private RangePage page(List<PartitionScanner> scanners) {

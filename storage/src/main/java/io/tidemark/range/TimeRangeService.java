@@ -55,7 +55,10 @@ public final class TimeRangeService {
                 selection.topic(),
                 () -> topics.topicNow(selection.topic(), selection.partitions()).then(topic -> {
                     try {
-                        return call.apply(new TopicSnapshots(topic, reader, environment.executor()));
+                        return reader.sharingDownloads(
+                                selection.partitionsOf(topic).size(),
+                                environment.sleeper(),
+                                shared -> call.apply(new TopicSnapshots(topic, shared, environment.executor())));
                     } catch (TopicSnapshots.MissingHeadException e) {
                         return ResultOrError.failure(topics.missingHead(topic));
                     }

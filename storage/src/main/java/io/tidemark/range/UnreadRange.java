@@ -20,7 +20,7 @@ record UnreadRange(LogStretch stretch, BatchByteRange range) {
         long end = LogStretch.endOf(snapshot, selection.isolation());
         long next = LogStretch.startOf(snapshot, selection.times());
         while (next < end && !budget.isUsedUp()) {
-            LogStretch stretch = new LogStretch(snapshot, next, end);
+            LogStretch stretch = new LogStretch(snapshot, next, end, Long.MAX_VALUE);
             while (next < stretch.end() && !budget.isUsedUp()) {
                 Optional<BatchByteRange> range = stretch.nextRange();
                 range.filter(found -> found.maxRecordCount() > 0

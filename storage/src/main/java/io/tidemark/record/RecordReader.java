@@ -152,6 +152,19 @@ final class RecordReader implements AutoCloseable {
     }
 
     /**
+     * Reads only the offset and the timestamp of the next record. Unlike {@link #nextOutline}, it does not check the rest.
+     *
+     * @throws CorruptBatchException for the same reasons as {@link #open}
+     */
+    OffsetAndTimestamp nextTimestamp() {
+        return next(size -> {
+            Start start = parseStart(size);
+            transfer(start.end() - input.position(), OutputStream.nullOutputStream());
+            return new OffsetAndTimestamp(baseOffset + start.offsetDelta(), start.timestampMs());
+        });
+    }
+
+    /**
      * Reads the next record. If it is larger than {@code maxSizeBytes}, or has more than {@link #MAX_HEADERS} headers,
      * returns a {@link PartialDefaultRecord} without key, value and headers.
      *

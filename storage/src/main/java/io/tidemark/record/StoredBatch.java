@@ -308,9 +308,10 @@ public final class StoredBatch {
         }
         try (RecordReader reader = open()) {
             while (reader.hasNext()) {
-                DefaultRecord record = checked(reader.nextOutline());
-                if (record.timestamp() >= timestampMs && record.offset() >= fromOffset) {
-                    return Optional.of(new OffsetAndTimestamp(record.offset(), record.timestamp()));
+                OffsetAndTimestamp record = reader.nextTimestamp();
+                checkOffset(record.offset());
+                if (record.timestampMs() >= timestampMs && record.offset() >= fromOffset) {
+                    return Optional.of(record);
                 }
             }
         }

@@ -3,6 +3,7 @@ package io.tidemark.sweep;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.layout.PlacesCursor;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.layout.UnreadableItemException;
@@ -108,7 +109,7 @@ final class MaintenanceQueueRepair {
         restored++;
     }
 
-    private static boolean needsMaintenance(ReferencedObjectFinder.CheckedPartition checked) {
+    private boolean needsMaintenance(ReferencedObjectFinder.CheckedPartition checked) {
         PartitionHead head = checked.head();
         PartitionHead.Offsets offsets = head.offsets();
         TopicConfig config = checked.topic().config();
@@ -121,7 +122,8 @@ final class MaintenanceQueueRepair {
                 || (config.isCompacted() && offsets.cleaned() < offsets.merged())
                 || (hasRetention && offsets.low() < offsets.high())
                 || IdleProducerStore.hasTooManyProducers(head)
-                || head.fencing().offloadedBelow() > 0;
+                || head.fencing().offloadedBelow() > 0
+                || PlacesCursor.firstUnchecked(items, checked.partition(), head, config) < offsets.merged();
     }
 
     /**

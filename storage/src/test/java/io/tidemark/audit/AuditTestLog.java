@@ -94,6 +94,14 @@ abstract class AuditTestLog {
         items.put(TimeIndexEntry.key(partition, 1, entry.timestampMs()), entry.encode(), List.of());
     }
 
+    /** Removes the places of all index entries. Otherwise they would also contradict a changed page or segment. */
+    void dropPlaces() {
+        items.query(TimeIndexEntry.all(partition, 1, ItemStore.MAX_KEYS))
+                .entries()
+                .forEach(found -> putEntry(
+                        TimeIndexEntry.decode(found.key(), found.item()).withoutPlaces()));
+    }
+
     void change(String key, UnaryOperator<byte[]> change) {
         Bytes content = content(key);
         env.objects().delete(List.of(key));

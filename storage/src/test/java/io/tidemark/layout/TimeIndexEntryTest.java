@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemRangeQuery.Direction;
+import io.tidemark.store.ItemSize;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class TimeIndexEntryTest {
@@ -22,6 +25,72 @@ final class TimeIndexEntryTest {
         assertThat(new StoredItemExample(TimeIndexEntry.key(PARTITION, 3, ENTRY.timestampMs()), ENTRY.encode()))
                 .isEqualTo(GOLDEN);
         assertThat(TimeIndexEntry.decode(GOLDEN.key(), GOLDEN.item())).isEqualTo(ENTRY);
+    }
+
+    @Test
+    void entryWithSpansMatchesGoldenFile() {
+        ObjectId object = new ObjectId(StoredItemExample.bytes("018bcfe5687b0102030405060708090a"));
+        List<Span> spans = List.of(
+                new Span(43, 58, 0, 16_214, 1_700_000_005_000L), new Span(75, 90, 32_428, 16_214, ENTRY.timestampMs()));
+
+        assertGolden("index-entry-with-spans.txt", new Places.InSegment(40, 43, object, spans));
+    }
+
+    @Test
+    void entryWithReferencesMatchesGoldenFile() {
+        ObjectId object = new ObjectId(StoredItemExample.bytes("018bcfe569c8f6f7f8f9fafbfcfdfeff"));
+        BatchReference run =
+                new BatchReference.Run(object, true, 300, 20_000, 999, 1_700_000_000_156L, ENTRY.timestampMs());
+
+        assertGolden("index-entry-with-references.txt", new Places.InPage(List.of(run)));
+    }
+
+    private static void assertGolden(String file, Places places) {
+        StoredItemExample golden = StoredItemExample.read(file);
+        TimeIndexEntry entry = new TimeIndexEntry(ENTRY.timestampMs(), 43, -1, 40, Optional.of(places));
+
+        assertThat(entry.encode()).isEqualTo(golden.item());
+        assertThat(TimeIndexEntry.decode(golden.key(), golden.item())).isEqualTo(entry);
+        assertThat(golden.item().attributes())
+                .as("what earlier releases read")
+                .containsAllEntriesOf(GOLDEN.item().attributes());
+    }
+
+    @Test
+    void placesCursorMatchesGoldenFile() {
+        StoredItemExample golden = StoredItemExample.read("places-cursor.txt");
+        PlacesCursor cursor = new PlacesCursor(3, 1_043);
+
+        assertThat(new StoredItemExample(PlacesCursor.key(PARTITION), cursor.encode()))
+                .isEqualTo(golden);
+        assertThat(PlacesCursor.decode(golden.key(), golden.item())).isEqualTo(cursor);
+    }
+
+    @Test
+    void damagedSpansAreUnreadable() {
+        StoredItemExample golden = StoredItemExample.read("index-entry-with-spans.txt");
+
+        for (String hex : List.of("", "2b0f00", "2b0f000005", "2b0fffffffff070205")) {
+            assertThatThrownBy(() -> TimeIndexEntry.decode(
+                            golden.key(), golden.with("spans", ItemValue.of(StoredItemExample.bytes(hex)))))
+                    .as(hex)
+                    .isInstanceOf(UnreadableItemException.class);
+        }
+    }
+
+    @Test
+    void entryOfAFullPageWithTheLargestNumbersCostsOneWriteUnit() {
+        ObjectId object = new ObjectId(StoredItemExample.bytes("018bcfe569c8f6f7f8f9fafbfcfdfeff"));
+        BatchReference run = new BatchReference.Run(object, false, 0, 1, 0, 0, Long.MAX_VALUE);
+        long large = Long.MAX_VALUE / 2;
+        BatchReferencePage page =
+                new BatchReferencePage(large, Collections.nCopies(BatchReferencePage.MAX_REFERENCES, run));
+
+        TimeIndexEntry entry = TimeIndexEntry.of(page, large, large).orElseThrow();
+
+        assertThat(((Places.InPage) entry.places().orElseThrow()).references()).hasSizeGreaterThan(16);
+        assertThat(ItemSize.bytes(TimeIndexEntry.key(PARTITION, large, entry.timestampMs()), entry.encode()))
+                .isLessThanOrEqualTo(1_024);
     }
 
     @Test

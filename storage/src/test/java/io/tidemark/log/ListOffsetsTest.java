@@ -226,14 +226,20 @@ final class ListOffsetsTest {
 
     /** With unlimited parallelism, a request for thousands of partitions could run out of memory. */
     @Test
-    void listOffsetsReadsAtMost32PartitionsInParallel() {
+    void listOffsetsSearchesAtMost32PartitionsInParallel() {
         TopicName many = new TopicName("many");
         int partitions = 2 * ListOffsetsService.MAX_AT_ONCE + 1;
         env.create(many, partitions);
+        for (int partition = 0; partition < partitions; partition++) {
+            // A record without a time has no place, so it takes a search.
+            value(TopicEnvironment.produce(process, new TopicPartition(many, partition), plain("a", -1)));
+        }
         List<Runnable> offered = new ArrayList<>();
         List<Integer> seen = new ArrayList<>();
         StoreInterceptor counting = new FaultInjector().beforeEach((call, number) -> {
-            seen.add(offered.size());
+            if (call.isForObjects()) {
+                seen.add(offered.size());
+            }
         });
         // Use an executor that only collects tasks, so that the test can count the parallel lookups.
         RuntimeEnvironment alone = new RuntimeEnvironment(
@@ -245,8 +251,11 @@ final class ListOffsetsTest {
                                 new OffsetQuery(new TopicPartition(many, partition), MAX_TIMESTAMP, Optional.empty()))
                         .toArray(OffsetQuery[]::new)));
 
-        assertThat(answers).hasSize(partitions).containsOnly(ResultOrError.of(OffsetLookupResult.NO_MATCH));
-        assertThat(seen.get(0)).isEqualTo(ListOffsetsService.MAX_AT_ONCE - 1);
+        assertThat(answers)
+                .hasSize(partitions)
+                .allMatch(answer -> value(answer).offset().isPresent());
+        int forPlaces = partitions - 1;
+        assertThat(seen.get(0)).isEqualTo(forPlaces + ListOffsetsService.MAX_AT_ONCE - 1);
     }
 
     @Test

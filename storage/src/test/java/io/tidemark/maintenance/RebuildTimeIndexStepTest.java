@@ -277,8 +277,7 @@ final class RebuildTimeIndexStepTest {
         log.env.run(new DeleteObsoletePagesAndSegmentsStep(log.items()), log.head());
         assertThat(log.entries(2))
                 .as("entries after the removal")
-                .isEqualTo(
-                        expected(4, PARTS + 1, LogWithStoreCallCounter.begin(4)).subList(1, PARTS - 3));
+                .isEqualTo(expected(4, PARTS + 1, LogWithStoreCallCounter.begin(4)));
     }
 
     /**

@@ -3,6 +3,8 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.simulation.FaultInjector;
@@ -11,8 +13,10 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,7 +32,21 @@ final class TimeIndexEntryMergerTest {
     private final List<TimeIndexEntry> before = log.entries(1);
 
     private void merge(ItemStore items) {
-        new TimeIndexEntryMerger(items).merge(log.env.partition, log.head(), merged());
+        merge(items, log, merged());
+    }
+
+    private static void merge(ItemStore items, LogWithStoreCallCounter log, List<BatchReferencePage> pages) {
+        List<LogSegment.Block> blocks = pages.stream()
+                .map(page -> new LogSegment.Block(page.baseOffset(), 0, page.maxTimestampMs()))
+                .toList();
+        LogSegment segment = new LogSegment(
+                pages.get(0).baseOffset(),
+                pages.get(pages.size() - 1).lastOffset(),
+                ObjectId.create(Instant.EPOCH, new Random(1)),
+                1,
+                0,
+                blocks);
+        new TimeIndexEntryMerger(items, log.env.partition, log.head(), segment, pages.size()).mergeIntoOne();
     }
 
     private List<BatchReferencePage> merged() {
@@ -136,8 +154,7 @@ final class TimeIndexEntryMergerTest {
                 longer.page(LogWithStoreCallCounter.timestampMs(301)),
                 longer.page(LogWithStoreCallCounter.timestampMs(302)));
 
-        long returned = longer.costOf(() ->
-                        new TimeIndexEntryMerger(longer.items()).merge(longer.env.partition, longer.head(), merged))
+        long returned = longer.costOf(() -> merge(longer.items(), longer, merged))
                 .itemReads()
                 .returned();
 

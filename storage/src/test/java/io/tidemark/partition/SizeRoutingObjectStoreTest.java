@@ -8,15 +8,21 @@ import io.tidemark.record.Bytes;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.InterceptedItemStore;
+import io.tidemark.store.ForwardingItemStore;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectRange;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
@@ -66,6 +72,21 @@ class SizeRoutingObjectStoreTest extends SizeRoutingObjectStoreContract {
         }
         assertThat(outage.count()).isEqualTo(3);
         assertThat(denied.count()).isOne();
+    }
+
+    @Test
+    void newObjectThatTheCheaperReadMissesIsReadAgain() {
+        objects().putIfAbsent(KEY, CONTENT);
+        ItemStore lagging = new ForwardingItemStore(items()) {
+            @Override
+            public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
+                return Map.of();
+            }
+        };
+
+        assertThat(SizeRoutingObjectStore.of(bucket(), lagging, PARALLEL)
+                        .getAll(List.of(new ObjectRange(KEY, 0, 1), new ObjectRange(KEY, 0, 9))))
+                .containsExactly(Optional.of(CONTENT), Optional.of(CONTENT));
     }
 
     @Test

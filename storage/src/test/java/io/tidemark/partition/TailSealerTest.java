@@ -44,7 +44,9 @@ final class TailSealerTest {
         assertThat(after.tail()).isEmpty();
         assertThat(after.timeIndex()).isEqualTo(new PartitionHead.TimeIndexState(300, 1, 0));
         assertThat(page(0)).isEqualTo(new BatchReferencePage(0, before.tail()));
-        assertThat(log().entries()).containsExactly(new TimeIndexEntry(300, 0, -1, 0));
+        assertThat(log().entries())
+                .map(TimeIndexEntry::withoutPlaces)
+                .containsExactly(new TimeIndexEntry(300, 0, -1, 0));
     }
 
     @Test
@@ -58,6 +60,7 @@ final class TailSealerTest {
         seal.seal(partition, env.head(0));
 
         assertThat(log().entries())
+                .map(TimeIndexEntry::withoutPlaces)
                 .containsExactly(new TimeIndexEntry(500, 0, -1, 0), new TimeIndexEntry(900, 4, 500, 0));
     }
 
@@ -125,7 +128,7 @@ final class TailSealerTest {
         assertThat(env.head(0).offsets().sealed()).isEqualTo(1);
         assertThat(env.head(0).tail()).hasSize(2);
         assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(300);
-        assertThat(log().entries()).contains(new TimeIndexEntry(300, 0, -1, 0));
+        assertThat(log().entries()).map(TimeIndexEntry::withoutPlaces).contains(new TimeIndexEntry(300, 0, -1, 0));
         assertConsistent();
     }
 
@@ -138,7 +141,7 @@ final class TailSealerTest {
 
         seal.seal(partition, env.head(0));
 
-        assertThat(log().entries()).contains(new TimeIndexEntry(300, 0, -1, 0));
+        assertThat(log().entries()).map(TimeIndexEntry::withoutPlaces).contains(new TimeIndexEntry(300, 0, -1, 0));
         assertThat(env.head(0).timeIndex().maxTimestampMs()).isEqualTo(300);
         assertConsistent();
     }
@@ -199,7 +202,7 @@ final class TailSealerTest {
 
         append(400);
         seal.seal(partition, env.head(0));
-        assertThat(log().entries()).contains(new TimeIndexEntry(500, 1, -1, 2));
+        assertThat(log().entries()).map(TimeIndexEntry::withoutPlaces).contains(new TimeIndexEntry(500, 1, -1, 2));
         assertConsistent();
     }
 

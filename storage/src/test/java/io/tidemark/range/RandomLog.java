@@ -21,6 +21,7 @@ import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.InitProducerIdParameters;
@@ -35,12 +36,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** A topic with random records, transactions, merges, compactions and deletions. A plain scan of it is the model. */
-final class RandomLog extends TestEnvironment {
-    static final int TIME_SPAN_MS = 1_000;
+public final class RandomLog extends TestEnvironment {
+    public static final int TIME_SPAN_MS = 1_000;
 
     private static final String TRANSACTIONAL_ID = "writer";
+    private static final Map<String, String> COMPACTED =
+            Map.of("cleanup.policy", "compact,delete", "segment.ms", "60000", "min.cleanable.dirty.ratio", "0.01");
 
-    final Topic topic;
+    public final Topic topic;
     final Tidemark tidemark;
 
     private final Random random;
@@ -49,7 +52,7 @@ final class RandomLog extends TestEnvironment {
     private ProducerEpoch producer;
     private int written;
 
-    enum Timestamps {
+    public enum Timestamps {
         SORTED,
         NEWEST_FIRST,
         SOME_LATE,
@@ -63,7 +66,7 @@ final class RandomLog extends TestEnvironment {
         }
     }
 
-    RandomLog(long seed, Timestamps timestamps) {
+    public RandomLog(long seed, Timestamps timestamps) {
         super(seed);
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.timestamps = timestamps;
@@ -72,8 +75,7 @@ final class RandomLog extends TestEnvironment {
         }
         Map<String, String> configs = new HashMap<>(Map.of("retention.ms", "-1"));
         if (random.nextInt(3) == 0) {
-            configs.putAll(Map.of(
-                    "cleanup.policy", "compact,delete", "segment.ms", "60000", "min.cleanable.dirty.ratio", "0.01"));
+            configs.putAll(COMPACTED);
         }
         this.topic = create("events", 1 + random.nextInt(4), configs);
         this.tidemark = process();
@@ -88,7 +90,7 @@ final class RandomLog extends TestEnvironment {
         return value(answer instanceof ResultOrError.Success ? answer : tidemark.initProducer(request));
     }
 
-    void change(int steps) {
+    public void change(int steps) {
         for (int i = 0; i < steps; i++) {
             int choice = random.nextInt(100);
             if (choice < 85) {
@@ -107,12 +109,21 @@ final class RandomLog extends TestEnvironment {
         }
     }
 
-    /** Lets a day pass, so that maintenance merges and compacts. */
+    public void startCompacting() {
+        COMPACTED.forEach((name, setting) ->
+                value(tidemark.topics().alterConfigs(topic.name(), List.of(TopicConfigChange.set(name, setting)))));
+    }
+
     void maintain() {
+        maintain(StoreInterceptor.NONE);
+    }
+
+    /** Lets a day pass, so that maintenance merges and compacts. */
+    public void maintain(StoreInterceptor interceptor) {
         endTransaction();
         for (int run = 0; run < 2; run++) {
             passes(Duration.ofHours(13));
-            runDue(StoreInterceptor.NONE);
+            runDue(interceptor);
         }
         producer = initProducer();
     }

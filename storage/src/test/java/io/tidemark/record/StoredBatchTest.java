@@ -180,8 +180,9 @@ class StoredBatchTest {
     @Test
     void searchByTimestampReadsNoRecordsAfterTheMatch() {
         Bytes raw = HandmadeBatchBuilder.at(RAW, 100, 200).build();
+        int secondLength = SerializedBatch.HEADER_SIZE_BYTES + 1 + raw.at(SerializedBatch.HEADER_SIZE_BYTES) / 2;
         StoredBatch endDamaged = StoredBatch.at(
-                0, HandmadeBatchBuilder.of(raw).set(raw.size() - 1, (byte) 0x7f).build());
+                0, HandmadeBatchBuilder.of(raw).set(secondLength, (byte) 0x7e).build());
 
         assertThat(endDamaged.firstAtOrAfter(50, 0)).contains(new OffsetAndTimestamp(0, 100));
         assertThat(endDamaged.firstAtOrAfter(201, 0)).isEmpty();

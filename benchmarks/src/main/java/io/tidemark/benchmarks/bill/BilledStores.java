@@ -204,7 +204,9 @@ final class BilledStores implements AutoCloseable {
 
         @Override
         public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
-            return call(cause(Cause.POLLS, false), ITEM, () -> meteredItems.getAllEventuallyConsistent(keys));
+            ItemKey first = keys.iterator().next();
+            Cause cause = first.sortKey().equals("H") ? cause(Cause.POLLS, false) : cause(first, false);
+            return call(cause, ITEM, () -> meteredItems.getAllEventuallyConsistent(keys));
         }
 
         @Override
@@ -217,8 +219,9 @@ final class BilledStores implements AutoCloseable {
 
         @Override
         public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
-            // A merge puts one index entry for each segment.
-            Cause cause = phase == Phase.MERGE ? Cause.MERGED_PARTITIONS : cause(key, true);
+            // The index entries of a segment grow with its data. Counting the first one so too errs on the high side.
+            boolean isPerMerge = phase == Phase.MERGE && !key.sortKey().startsWith("I");
+            Cause cause = isPerMerge ? Cause.MERGED_PARTITIONS : cause(key, true);
             return write(cause, () -> meteredItems.put(key, item, conditions));
         }
 

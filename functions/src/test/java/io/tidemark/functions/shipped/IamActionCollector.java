@@ -255,7 +255,7 @@ final class IamActionCollector {
             call("POST", TOPICS + "/" + topic + "/records:read", "{\"from\":1}");
             call("GET", TOPICS + "/" + topic + "/histogram?isolation_level=read_committed", "");
             String query = "{\"topic_name\":\"" + topic + "\",\"partition_id\":0,\"timestamp\":2}";
-            call("POST", "/v3/clusters/roles/offsets:list", "{\"partitions\":[" + query + "]}");
+            call("POST", "/v3/clusters/roles/offsets:list", "{\"partitions\":[" + query + "," + query + "]}");
         }
     }
 

@@ -35,6 +35,7 @@ final class ServerHeapTest {
             case MERGE -> 0;
 
             case PACKED_OBJECT_INDEX -> heap.stores() == Stores.DIRECTORY ? bytes : 0;
+            case SHARED_WINDOWS -> heap.stores() == Stores.AWS ? bytes : 0;
             default -> bytes;
         };
     }

@@ -65,7 +65,9 @@ final class IsolationLevelConsumerActor implements Runnable {
     private void fetch() {
         int mark = partition.mark();
         int sizeBytes = 1 + random.nextInt(MAX_SIZE_BYTES);
-        reading.fetch((log, next) -> log.fetch(TransactionSimulationModel.request(number, next, sizeBytes, isolation)))
+        long wanted = sizeBytes % 2 == 0 ? Long.MAX_VALUE : 1 + sizeBytes % 7;
+        reading.fetch((log, next) -> log.fetch(TransactionSimulationModel.request(number, next, sizeBytes, isolation)
+                        .wanting(wanted)))
                 .ifPresent(fetched -> read(fetched, mark));
     }
 

@@ -1,0 +1,173 @@
+package io.tidemark.log;
+
+import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
+import io.tidemark.log.OffsetFinder.Answer;
+import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionReader;
+import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.partition.Place;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
+import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.OffsetAndTimestamp;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.StoreUnavailableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers up to {@link #MAX_LOOKUPS} entries of a ListOffsets request together, usually in three round trips. Used once.
+ *
+ * <p>The first three steps only find matches sooner. The last step can answer each entry without them.
+ */
+final class LookupRound {
+    /** One request reads this many heads, or items of segments. */
+    static final int MAX_LOOKUPS = ItemStore.MAX_KEYS;
+
+    private static final Logger LOG = LoggerFactory.getLogger(LookupRound.class);
+
+    private final ListOffsetsRequest request;
+    private final TopicAndPartitionFinder partitions;
+    private final PartitionReader reader;
+    private final Executor executor;
+
+    /** The entries whose partitions exist. */
+    private final List<Lookup> lookups = new ArrayList<>();
+
+    /** What the steps have found out about one entry. */
+    private static final class Lookup {
+        final OffsetQuery query;
+        final ResolvedPartition partition;
+        Optional<OffsetFinder> finder = Optional.empty();
+        Optional<Place> place = Optional.empty();
+        Optional<ResultOrError<Answer>> result = Optional.empty();
+
+        Lookup(OffsetQuery query, ResolvedPartition partition) {
+            this.query = query;
+            this.partition = partition;
+        }
+
+        boolean needsReads() {
+            return finder.map(OffsetFinder::needsReads).orElse(true);
+        }
+
+        void fail(RuntimeException failure) {
+            KafkaErrorDetails error = PartitionErrorConverter.errorOf(query.partition(), failure);
+            result = Optional.of(ResultOrError.failure(error));
+        }
+    }
+
+    LookupRound(
+            ListOffsetsRequest request, TopicAndPartitionFinder partitions, PartitionReader reader, Executor executor) {
+        this.request = request;
+        this.partitions = partitions;
+        this.reader = reader;
+        this.executor = executor;
+    }
+
+    /** @param found for each entry its partition, or why it is refused */
+    List<ResultOrError<Answer>> answer(List<OffsetQuery> entries, List<ResultOrError<ResolvedPartition>> found) {
+        List<ResultOrError<Lookup>> inOrder = new ArrayList<>(entries.size());
+        for (OffsetQuery entry : entries) {
+            inOrder.add(found.get(inOrder.size()).map(partition -> add(entry, partition)));
+        }
+        together(lookups, this::readHeads);
+        each(unanswered(Lookup::needsReads), MAX_LOOKUPS, LookupRound::findPlace);
+        together(unanswered(lookup -> lookup.place.isPresent()), this::readPlaces);
+        each(unanswered(Lookup::needsReads), ListOffsetsService.MAX_AT_ONCE, this::search);
+        unanswered(lookup -> true).forEach(this::search);
+        return inOrder.stream()
+                .map(entry -> entry.then(lookup -> lookup.result.orElseThrow()))
+                .toList();
+    }
+
+    private Lookup add(OffsetQuery entry, ResolvedPartition partition) {
+        Lookup lookup = new Lookup(entry, partition);
+        lookups.add(lookup);
+        return lookup;
+    }
+
+    private void readHeads(List<Lookup> all) {
+        List<Optional<PartitionSnapshot>> snapshots = reader.snapshots(
+                all.stream().map(lookup -> lookup.partition.id()).toList());
+        for (int i = 0; i < all.size(); i++) {
+            Lookup lookup = all.get(i);
+            lookup.finder = snapshots.get(i).map(snapshot -> finder(lookup, snapshot));
+        }
+    }
+
+    private static void findPlace(Lookup lookup) {
+        lookup.place = lookup.finder.flatMap(OffsetFinder::findPlace);
+    }
+
+    private void readPlaces(List<Lookup> placed) {
+        List<Optional<OffsetAndTimestamp>> matches = reader.matchesAt(
+                placed.stream().map(lookup -> lookup.place.orElseThrow()).toList(), executor);
+        for (int i = 0; i < placed.size(); i++) {
+            Lookup lookup = placed.get(i);
+            lookup.finder = Optional.of(lookup.finder.orElseThrow().withMatch(matches.get(i)));
+        }
+    }
+
+    /** Answers from what is known. Reads what is missing, and starts again if maintenance has moved the data. */
+    private void search(Lookup lookup) {
+        Function<PartitionSnapshot, Answer> fromStart =
+                snapshot -> finder(lookup, snapshot).answer();
+        lookup.result = Optional.of(PartitionErrorConverter.guard(
+                lookup.query.partition(),
+                () -> lookup.finder
+                        .flatMap(finder -> PartitionReader.tryOnce(finder::answer))
+                        .or(() -> reader.read(lookup.partition.id(), fromStart))
+                        .map(ResultOrError::of)
+                        .orElseGet(() -> ResultOrError.failure(partitions.missingHead(lookup.partition.topic())))));
+    }
+
+    private OffsetFinder finder(Lookup lookup, PartitionSnapshot snapshot) {
+        return new OffsetFinder(snapshot, lookup.query.timestamp(), request.isolation(), request.includeTimestamps());
+    }
+
+    private List<Lookup> unanswered(Predicate<Lookup> condition) {
+        List<Lookup> open = new ArrayList<>(lookups);
+        open.removeIf(lookup -> lookup.result.isPresent() || !condition.test(lookup));
+        return open;
+    }
+
+    /**
+     * Runs a step with shared reads. If it fails, the search finds out which partitions are affected. But a store that
+     * throttles gets no further reads.
+     */
+    private static void together(List<Lookup> some, Consumer<List<Lookup>> step) {
+        try {
+            if (!some.isEmpty()) {
+                step.accept(some);
+            }
+        } catch (RuntimeException e) {
+            if (StoreUnavailableException.isThrottling(e)) {
+                some.forEach(lookup -> lookup.fail(e));
+            } else {
+                LOG.debug("a shared read has failed, lookups={}", some.size(), e);
+            }
+        }
+    }
+
+    /** Runs a step for each lookup, in parallel. */
+    private void each(List<Lookup> some, int atOnce, Consumer<Lookup> step) {
+        ParallelTaskRunner.map(executor, atOnce, some, lookup -> {
+            try {
+                step.accept(lookup);
+            } catch (RuntimeException e) {
+                lookup.fail(e);
+            }
+            return lookup;
+        });
+    }
+}

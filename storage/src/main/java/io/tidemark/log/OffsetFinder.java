@@ -1,0 +1,154 @@
+package io.tidemark.log;
+
+import static io.tidemark.log.ListOffsetsService.EARLIEST;
+import static io.tidemark.log.ListOffsetsService.EARLIEST_LOCAL;
+import static io.tidemark.log.ListOffsetsService.EARLIEST_PENDING_UPLOAD;
+import static io.tidemark.log.ListOffsetsService.LATEST;
+import static io.tidemark.log.ListOffsetsService.LATEST_TIERED;
+import static io.tidemark.log.ListOffsetsService.MAX_TIMESTAMP;
+
+import io.tidemark.partition.BatchByteRange;
+import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.partition.Place;
+import io.tidemark.record.OffsetAndTimestamp;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the offset for one time, or one special offset, in one snapshot of a partition.
+ *
+ * @param timestamp a time, or one of the special values of {@link ListOffsetsService}
+ * @param placed the first match, if its {@link Place} was read already
+ */
+record OffsetFinder(
+        PartitionSnapshot snapshot,
+        long timestamp,
+        IsolationLevel isolation,
+        boolean includeTimestamps,
+        Optional<OffsetAndTimestamp> placed) {
+
+    /** @param end the end of the log for this reader, in the snapshot that has given the result */
+    record Answer(OffsetLookupResult result, long end) {
+        long offsetOrEnd() {
+            return result.offset().orElse(end);
+        }
+    }
+
+    OffsetFinder(PartitionSnapshot snapshot, long timestamp, IsolationLevel isolation, boolean includeTimestamps) {
+        this(snapshot, timestamp, isolation, includeTimestamps, Optional.empty());
+    }
+
+    OffsetFinder withMatch(Optional<OffsetAndTimestamp> match) {
+        return new OffsetFinder(snapshot, timestamp, isolation, includeTimestamps, match);
+    }
+
+    /** Returns whether {@link #answer} may have to read from the stores. */
+    boolean needsReads() {
+        if (searchesRecords()) {
+            return placed.filter(match -> match.offset() < end()).isEmpty();
+        }
+        return includeTimestamps && (timestamp == LATEST || timestamp == EARLIEST);
+    }
+
+    /** Returns where the match must be, if the head or the time index says so. */
+    Optional<Place> findPlace() {
+        long timestampMs = timestamp == MAX_TIMESTAMP ? snapshot.head().maxTimestampMs() : timestamp;
+        return searchesRecords() && timestampMs >= 0 ? Place.find(snapshot, timestampMs) : Optional.empty();
+    }
+
+    private boolean searchesRecords() {
+        return timestamp == MAX_TIMESTAMP
+                || (timestamp >= 0 && timestamp <= snapshot.head().maxTimestampMs());
+    }
+
+    Answer answer() {
+        return new Answer(find(), end());
+    }
+
+    private OffsetLookupResult find() {
+        if (timestamp >= 0) {
+            return visible(checked(placed.or(() -> new TimestampLookup(snapshot).atOrAfter(timestamp)), timestamp));
+        }
+        long low = snapshot.logStartOffset();
+        long merged = snapshot.mergedOffset();
+        return switch ((int) timestamp) {
+            case LATEST -> listed(end(), timestampAt(end() - 1));
+            case EARLIEST -> listed(low, timestampAt(low));
+            case MAX_TIMESTAMP -> {
+                long maxTimestampMs = snapshot.head().maxTimestampMs();
+                yield visible(checked(placed.or(() -> new TimestampLookup(snapshot).maximum()), maxTimestampMs));
+            }
+            case LATEST_TIERED -> merged <= low ? OffsetLookupResult.NO_MATCH : listed(merged - 1, Optional.empty());
+            case EARLIEST_LOCAL, EARLIEST_PENDING_UPLOAD -> listed(Math.max(low, merged), Optional.empty());
+            default -> throw new IllegalArgumentException("unsupported timestamp " + timestamp);
+        };
+    }
+
+    /**
+     * Returns the end of the log for this reader: the last stable offset for READ_COMMITTED, otherwise the high
+     * watermark.
+     */
+    private long end() {
+        return isolation == IsolationLevel.READ_COMMITTED ? snapshot.lastStableOffset() : snapshot.highWatermark();
+    }
+
+    /**
+     * Returns {@code found}, unless the lookup may have missed a record because of a concurrent compaction. In that
+     * case, throws {@code StalePartitionHeadException}, which restarts the lookup.
+     *
+     * <p>Example: a lookup starts when the log ends at offset 10, so it ignores all higher offsets. Offset 5
+     * matches. Then offset 12 is appended with the same key, and compaction deletes offset 5. The lookup finds
+     * neither record.
+     *
+     * <p>Also checks topics that seem not to be compacted, because the cached {@code cleanup.policy} may be stale.
+     */
+    private Optional<OffsetAndTimestamp> checked(Optional<OffsetAndTimestamp> found, long timestampMs) {
+        boolean isCertain = found.filter(match -> match.timestampMs() >= timestampMs && match.offset() < end())
+                .isPresent();
+        boolean isEmpty = snapshot.logStartOffset() == snapshot.highWatermark();
+        if (!isCertain && !isEmpty && timestampMs <= snapshot.head().maxTimestampMs()) {
+            snapshot.requireNoneCompactedAbove(end());
+        }
+        return found;
+    }
+
+    /**
+     * Returns the search result, or {@code NO_MATCH} if the isolation level hides that record. Kafka does the same.
+     */
+    private OffsetLookupResult visible(Optional<OffsetAndTimestamp> found) {
+        return found.filter(match -> match.offset() < end())
+                .map(match -> listed(match.offset(), Optional.of(match.timestampMs())))
+                .orElse(OffsetLookupResult.NO_MATCH);
+    }
+
+    /**
+     * Returns the timestamp of the first record at or after {@code offset}. Returns empty if there is no such
+     * record, or if the reader may not see it. Also returns empty if the request does not ask for timestamps.
+     */
+    private Optional<Long> timestampAt(long offset) {
+        if (!includeTimestamps || offset < snapshot.logStartOffset()) {
+            return Optional.empty();
+        }
+        return firstRecordFrom(offset).filter(first -> first.offset() < end()).map(OffsetAndTimestamp::timestampMs);
+    }
+
+    private Optional<OffsetAndTimestamp> firstRecordFrom(long offset) {
+        Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(offset);
+        while (ranges.hasNext()) {
+            Optional<OffsetAndTimestamp> first = snapshot.read(
+                    List.of(ranges.next()),
+                    batches -> batches.stream()
+                            .flatMap(batch -> batch.firstAtOrAfter(Long.MIN_VALUE, offset).stream())
+                            .findFirst());
+            if (first.isPresent()) {
+                return first;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static OffsetLookupResult listed(long offset, Optional<Long> timestampMs) {
+        return new OffsetLookupResult(Optional.of(offset), timestampMs, Optional.of(LeaderEpochValidator.CURRENT));
+    }
+}

@@ -1,0 +1,59 @@
+package io.tidemark.maintenance;
+
+import io.tidemark.layout.SegmentOrPage;
+import io.tidemark.layout.Span;
+import io.tidemark.record.StoredBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Divides the batches of a segment into {@link Span}s, and keeps those that raise its largest timestamp. */
+final class SpanCollector {
+    /** A span and its slot in the list. */
+    private static final int SPAN_HEAP_BYTES = 56;
+
+    private final List<Span> rising = new ArrayList<>();
+    private Optional<Span> current = Optional.empty();
+    private long maxTimestampMs = SegmentOrPage.NO_TIMESTAMP;
+
+    /** Returns the most memory that the spans of a segment need. Two neighbours are too large to be one span. */
+    static long heapBytes(long segmentBytes) {
+        return (2 * segmentBytes / Span.MAX_JOINED_BYTES + 1) * SPAN_HEAP_BYTES;
+    }
+
+    /** Takes the next batch. It must get all batches of the object, in their order. */
+    void add(StoredBatch batch) {
+        Span next = new Span(
+                batch.baseOffset(),
+                batch.lastOffset(),
+                current.map(Span::end).orElse(0),
+                batch.sizeBytes(),
+                batch.maxTimestampMs());
+        Optional<Span> joined = current.flatMap(span -> join(span, next));
+        if (joined.isEmpty()) {
+            keepCurrentIfRising();
+        }
+        current = Optional.of(joined.orElse(next));
+    }
+
+    private static Optional<Span> join(Span span, Span next) {
+        int sizeBytes = span.sizeBytes() + next.sizeBytes();
+        long maxMs = Math.max(span.maxTimestampMs(), next.maxTimestampMs());
+        return sizeBytes > Span.MAX_JOINED_BYTES
+                ? Optional.empty()
+                : Optional.of(new Span(span.baseOffset(), next.lastOffset(), span.position(), sizeBytes, maxMs));
+    }
+
+    private void keepCurrentIfRising() {
+        current.filter(span -> span.maxTimestampMs() > maxTimestampMs).ifPresent(span -> {
+            rising.add(span);
+            maxTimestampMs = span.maxTimestampMs();
+        });
+    }
+
+    /** Returns the result. Call it after the last batch. */
+    List<Span> finish() {
+        keepCurrentIfRising();
+        return rising;
+    }
+}

@@ -1,0 +1,69 @@
+package io.tidemark.partition;
+
+import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.record.OffsetAndTimestamp;
+import io.tidemark.record.StoredBatch;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+
+/** Reads the {@link Place}s of many lookups in one round trip: their batches, and beside them their segments' items. */
+record PlaceReader(ItemStore items, BatchLoader loader, Executor executor) {
+
+    /** See {@link PartitionReader#matchesAt}. */
+    List<Optional<OffsetAndTimestamp>> matchesAt(List<Place> places) {
+        Set<ItemKey> segmentKeys = new HashSet<>();
+        places.forEach(place -> place.segmentKey().ifPresent(segmentKeys::add));
+        List<Optional<OffsetAndTimestamp>> matches = new ArrayList<>(places.size());
+        Map<ItemKey, Item> segments = new HashMap<>();
+        ParallelTaskRunner.runBoth(
+                executor, () -> searchAll(places, matches), () -> segments.putAll(read(segmentKeys)));
+        for (int i = 0; i < places.size(); i++) {
+            if (!places.get(i).isCurrent(segments)) {
+                matches.set(i, Optional.empty());
+            }
+        }
+        return matches;
+    }
+
+    private Map<ItemKey, Item> read(Set<ItemKey> keys) {
+        if (keys.size() > 1) {
+            return items.getAll(keys);
+        }
+        Map<ItemKey, Item> found = new HashMap<>();
+        keys.forEach(key -> items.get(key).ifPresent(item -> found.put(key, item)));
+        return found;
+    }
+
+    /** Reads as many places at once as fit into memory. */
+    private void searchAll(List<Place> places, List<Optional<OffsetAndTimestamp>> matches) {
+        for (List<Place> chunk : BatchLoader.chunks(places, Place::range, loader.bytesAtOnce())) {
+            List<BatchByteRange> ranges = chunk.stream().map(Place::range).toList();
+            // A download is copied once.
+            matches.addAll(WorkMemory.PROCESS.call(
+                    2L * BatchLoader.sizeBytes(ranges), () -> search(chunk, loader.load(ranges))));
+        }
+    }
+
+    /** @param batches those of all places, in their order */
+    private static List<Optional<OffsetAndTimestamp>> search(List<Place> places, List<StoredBatch> batches) {
+        List<Optional<OffsetAndTimestamp>> matches = new ArrayList<>(places.size());
+        int next = 0;
+        for (Place place : places) {
+            int first = next;
+            for (int leftBytes = place.range().sizeBytes(); leftBytes > 0; next++) {
+                leftBytes -= batches.get(next).sizeBytes();
+            }
+            matches.add(place.matchIn(batches.subList(first, next)));
+        }
+        return matches;
+    }
+}

@@ -1,0 +1,128 @@
+package io.tidemark.simulation;
+
+import io.tidemark.Tidemark;
+import io.tidemark.layout.Places;
+import io.tidemark.layout.TimeIndexEntry;
+import io.tidemark.maintenance.MaintenanceReport;
+import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/** A topic whose partitions have the same records. The time of each record follows from its offset. */
+public final class TimedLog extends TestEnvironment {
+    /** With this many records, a batch has 16 KB. */
+    public static final int RECORDS_PER_BATCH = 16;
+
+    public static final int RECORD_BYTES = 1_000;
+
+    private final Topic topic;
+    private final ObjectStore bucket;
+    private final Tidemark writer = process();
+    private long next;
+
+    public TimedLog(int partitions) {
+        this(EmbeddedStore.inMemory(), partitions);
+    }
+
+    private TimedLog(EmbeddedStore store, int partitions) {
+        super(store.items(), store.objects(), new Random(3), Runnable::run);
+        this.bucket = store.objects();
+        this.topic = create("timed", partitions, Map.of("retention.ms", "-1"));
+    }
+
+    public static long timeOf(long offset) {
+        return 1_000 + 10 * offset;
+    }
+
+    public Topic topic() {
+        return topic;
+    }
+
+    public TopicPartition partition(int number) {
+        return new TopicPartition(topic.name(), number);
+    }
+
+    /** Returns the store of the objects that are not in the table. */
+    public ObjectStore bucket() {
+        return bucket;
+    }
+
+    public TimedLog appendBatchesOf16Kb(int batches) {
+        return append(batches, RECORDS_PER_BATCH, RECORD_BYTES);
+    }
+
+    /** Sends requests with one batch for each partition. So the partitions share one object for each request. */
+    public TimedLog append(int requests, int recordsPerBatch, int valueBytes) {
+        Optional<Bytes> value = Optional.of(Bytes.wrap(new byte[valueBytes]));
+        for (int i = 0; i < requests; i++, next += recordsPerBatch) {
+            Bytes batch = BatchWriter.plain(
+                    LongStream.range(next, next + recordsPerBatch)
+                            .mapToObj(offset -> new NewRecord(timeOf(offset), Optional.empty(), value, List.of()))
+                            .toList(),
+                    Optional.empty());
+            List<PartitionBatch> batches = IntStream.range(0, topic.partitionCount())
+                    .mapToObj(number -> new PartitionBatch(partition(number), batch))
+                    .toList();
+            writer.produce(new ProduceRequest(Optional.empty(), batches)).forEach(TestEnvironment::value);
+        }
+        return this;
+    }
+
+    /** Moves all batches into segments. */
+    public TimedLog merge() {
+        passes(Duration.ofHours(25));
+        run(StoreInterceptor.NONE, MaintenanceStepName.SEAL, MaintenanceStepName.MERGE);
+        return this;
+    }
+
+    public MaintenanceReport run(StoreInterceptor interceptor, MaintenanceStepName... steps) {
+        return maintain(
+                interceptor, new MaintenanceRequest(Duration.ofMinutes(10), Set.of(steps), Set.of(topic.name())));
+    }
+
+    /** Returns the entries of the current time index of partition 0. */
+    public List<TimeIndexEntry> entries() {
+        List<TimeIndexEntry> entries = new ArrayList<>();
+        new ItemIterator(items(), TimeIndexEntry.all(topic.partition(0), indexVersion(), ItemStore.MAX_KEYS))
+                .forEachRemaining(found -> entries.add(TimeIndexEntry.decode(found.key(), found.item())));
+        return entries;
+    }
+
+    public void put(TimeIndexEntry entry) {
+        items().put(
+                        TimeIndexEntry.key(topic.partition(0), indexVersion(), entry.timestampMs()),
+                        entry.encode(),
+                        List.of());
+    }
+
+    public void delete(TimeIndexEntry entry) {
+        items().delete(TimeIndexEntry.key(topic.partition(0), indexVersion(), entry.timestampMs()), List.of());
+    }
+
+    public static Places.InSegment spansOf(TimeIndexEntry entry) {
+        return (Places.InSegment) entry.places().orElseThrow();
+    }
+
+    private long indexVersion() {
+        return head(topic.partition(0)).timeIndex().indexVersion();
+    }
+}
