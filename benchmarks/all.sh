@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Measures each row of the table in docs/benchmarks.md in turns with its peer, and prints that table. The single pairs
-# go to standard error. Needs a quiet machine, 20 GB of disk, kcat, openssl, and ab (Debian's package apache2-utils).
+# go to standard error. Needs a quiet machine, 20 GB of disk, the git history, kcat, openssl, and ab (Debian's package
+# apache2-utils).
 #
 # usage: benchmarks/all.sh [PAIRS]     default: 5
 set -euo pipefail
@@ -23,8 +24,12 @@ measure() {
     benchmarks/kafka-clients.sh $((3 * pairs)) 60000
     export NO_HEADER=1
     benchmarks/kafka-clients.sh "$pairs" 600000
+    benchmarks/kafka-clients.sh "$pairs" 100000 synced
     benchmarks/kafka-clients.sh "$pairs" 200000 tls
     benchmarks/kafka-clients.sh "$pairs" 200000 lookups
+    for row in 1 100 loaded; do
+        benchmarks/first-lookups.sh "$row" "$pairs"
+    done
     benchmarks/commands.sh 1000 1000 "$pairs"
     benchmarks/small-appends.sh "$pairs"
     java -Xmx1g -Xmn128m -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 \

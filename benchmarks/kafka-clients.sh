@@ -2,8 +2,9 @@
 # Compares the speed of Tidemark, on disk and in memory, with a Kafka broker on the same machine. Uses Kafka's own
 # performance tools, with records of 1,000 bytes, one partition and default settings. Prints the median of each ratio.
 # With "tls", all servers use TLS, logins and ACLs. With "lookups", it measures time lookups on disk instead.
+# With "synced", the broker syncs before it answers; there is a row for each number in PRODUCERS (default: "1 8").
 # SERVERS=disk leaves out the server in memory, which holds only about two million records.
-# usage: benchmarks/kafka-clients.sh [PAIRS] [RECORDS] [tls|lookups]
+# usage: benchmarks/kafka-clients.sh [PAIRS] [RECORDS] [tls|lookups|synced]
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -11,8 +12,8 @@ pairs=${1:-5}
 records=${2:-200000}
 mode=${3:-}
 read -ra servers <<< "${SERVERS:-disk memory}"
-if [[ ! $mode =~ ^(tls|lookups)?$ ]]; then
-  echo "usage: $0 [PAIRS] [RECORDS] [tls|lookups]" >&2
+if [[ ! $mode =~ ^(tls|lookups|synced)?$ ]]; then
+  echo "usage: $0 [PAIRS] [RECORDS] [tls|lookups|synced]" >&2
   exit 2
 fi
 . benchmarks/kafka-tools.sh
@@ -60,21 +61,8 @@ if [[ ${servers[*]} = *memory* ]]; then
   TIDEMARK_JAVA_OPTIONS=-Xmx6g start memory ./tidemark local --port 0 --kafka-port "${ports[memory]}" --in-memory \
     "${server_options[@]}"
 fi
-cat >> "$work/broker.properties" << PROPERTIES
-process.roles=broker,controller
-node.id=1
-controller.quorum.bootstrap.servers=127.0.0.1:19295
-listeners=$protocol://127.0.0.1:${ports[broker]},CONTROLLER://127.0.0.1:19295
-controller.listener.names=CONTROLLER
-log.dirs=$work/broker
-offsets.topic.replication.factor=1
-PROPERTIES
-run kafka.tools.StorageTool format -t AAAAAAAAAAAAAAAAAAAAAQ -c "$work/broker.properties" --standalone \
-  "${format_options[@]}" > "$work/format.log"
-start broker java -Xmx3g -cp "$KAFKA_CLASSPATH" kafka.Kafka "$work/broker.properties"
-is_open() {
-  (: < "/dev/tcp/127.0.0.1/$1")
-}
+format_broker "$protocol" "${ports[broker]}" "${format_options[@]}"
+start_broker
 for name in "${servers[@]}" broker; do
   await is_open "${ports[$name]}"
 done
@@ -82,6 +70,13 @@ done
 if [ "$mode" = lookups ]; then
   run benchmarks/src/main/java/io/tidemark/benchmarks/TimeLookupReport.java "$pairs" "$records" \
     "127.0.0.1:${ports[disk]}" "127.0.0.1:${ports[broker]}" | table
+  exit
+fi
+if [ "$mode" = synced ]; then
+  for producers in ${PRODUCERS:-1 8}; do
+    run benchmarks/src/main/java/io/tidemark/benchmarks/SyncedProduceReport.java "$pairs" "$records" "$producers" \
+      "127.0.0.1:${ports[disk]}" "127.0.0.1:${ports[broker]}"
+  done | table
   exit
 fi
 

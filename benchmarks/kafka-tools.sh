@@ -21,6 +21,35 @@ start() {
   pids+=($!)
 }
 
+# Stops all servers, and waits until they have ended.
+stop_servers() {
+  kill "${pids[@]}"
+  wait "${pids[@]}" || true
+  pids=()
+}
+
+# Prepares the files of a broker. It keeps what $work/broker.properties already has: PROTOCOL PORT [FORMAT_OPTION…]
+format_broker() {
+  cat >> "$work/broker.properties" << PROPERTIES
+process.roles=broker,controller
+node.id=1
+controller.quorum.bootstrap.servers=127.0.0.1:19295
+listeners=$1://127.0.0.1:$2,CONTROLLER://127.0.0.1:19295
+controller.listener.names=CONTROLLER
+log.dirs=$work/broker
+offsets.topic.replication.factor=1
+PROPERTIES
+  run kafka.tools.StorageTool format -t AAAAAAAAAAAAAAAAAAAAAQ -c "$work/broker.properties" --standalone "${@:3}" \
+    > "$work/format.log"
+}
+start_broker() {
+  start broker java -Xmx3g -cp "$KAFKA_CLASSPATH" kafka.Kafka "$work/broker.properties"
+}
+
+is_open() {
+  (: < "/dev/tcp/127.0.0.1/$1")
+}
+
 # Repeats a command until it succeeds. Fails if a server has ended.
 await() {
   until "$@" 2> /dev/null; do
