@@ -139,7 +139,7 @@ public final class MaintenanceCostReport {
                 what,
                 (double) reading.itemReads().gets() / times,
                 (double) reading.itemReads().queries() / times,
-                (double) reading.itemReads().readUnits() / times,
+                reading.itemReads().chargedUnits() / times,
                 (double) reading.itemWrites().requests() / times,
                 (double) reading.itemWrites().writeUnits() / times,
                 (double) reading.objectReads().gets() / times,
