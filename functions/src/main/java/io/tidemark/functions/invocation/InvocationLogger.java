@@ -53,7 +53,8 @@ public final class InvocationLogger implements InvocationObserver {
     @Override
     public void ended(FunctionInvocation invocation, Duration elapsed) {
         StoreUsage used = meter.reading().minus(before);
-        invocation.add(InvocationMetric.READ_UNITS, used.itemReads().readUnits());
+        invocation.add(
+                InvocationMetric.READ_UNITS, (long) Math.ceil(used.itemReads().chargedUnits()));
         invocation.add(InvocationMetric.WRITE_UNITS, used.itemWrites().writeUnits());
         invocation.add(InvocationMetric.CONFLICTS, used.itemWrites().conditionsFailed());
         invocation.add(InvocationMetric.OBJECT_READS, used.objectReads().gets());

@@ -243,7 +243,9 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
     @Override
     public void close() throws IOException {
         // unsynced objects can be dropped, because no stored item refers to them
-        packed.close();
+        try (files) {
+            packed.close();
+        }
     }
 
     /** Writes an object to its own file. */

@@ -10,6 +10,7 @@ import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.files.DirectorySync;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
+import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -41,12 +42,13 @@ import java.util.stream.Stream;
  *   <li>Sync the directory, so that the new name survives a crash.
  * </ol>
  */
-final class FilePerObjectStore implements ObjectStore {
+final class FilePerObjectStore implements ObjectStore, Closeable {
     private static final int MAX_DURABLE_DIRECTORIES = 10_000;
 
     private final Path root;
     private final Path temporary;
     private final AtomicLong temporaryFiles = new AtomicLong();
+    private final IdleFiles idleFiles = new IdleFiles();
 
     /** Directories that are known to be durable. Creating an object in one needs no fsync of its parent directories. */
     private final LruCache<Path, Boolean> durableDirectories = new LruCache<>(MAX_DURABLE_DIRECTORIES);
@@ -114,10 +116,17 @@ final class FilePerObjectStore implements ObjectStore {
     }
 
     private <T> Optional<T> read(String key, FileRead<T> read) {
-        Path path = path(key);
-        try (UninterruptibleFile file = UninterruptibleFile.forReading(path)) {
-            return Optional.of(read.from(file));
+        try {
+            long deletionsBefore = idleFiles.deletions();
+            Optional<UninterruptibleFile> idle = idleFiles.take(key);
+            UninterruptibleFile file = idle.isPresent() ? idle.get() : UninterruptibleFile.forReading(path(key));
+            try {
+                return Optional.of(read.from(file));
+            } finally {
+                idleFiles.putBack(key, file, deletionsBefore);
+            }
         } catch (FileNotFoundException | NoSuchFileException e) {
+            Path path = path(key);
             // Java also throws this exception if the process has too many open files, so check whether the file exists
             if (Files.notExists(path) || Files.isDirectory(path)) {
                 return Optional.empty();
@@ -145,6 +154,7 @@ final class FilePerObjectStore implements ObjectStore {
             for (String key : keys) {
                 Path path = path(key);
                 if (Files.isRegularFile(path) && Files.deleteIfExists(path)) {
+                    idleFiles.deleted(key);
                     changed.add(removeEmptyDirectories(parent(path)));
                 }
             }
@@ -152,6 +162,11 @@ final class FilePerObjectStore implements ObjectStore {
         } catch (IOException e) {
             throw unavailable(Effect.UNKNOWN, Kind.DISK, "cannot delete objects", e);
         }
+    }
+
+    @Override
+    public void close() throws IOException {
+        idleFiles.close();
     }
 
     Path path(String key) {
