@@ -925,7 +925,7 @@ paths:
       summary: Delete a subscription
       responses:
         "204":
-          description: the subscription is deleted; its dead letters stay
+          description: the subscription and its redrive are deleted; its dead letters stay
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}

@@ -103,7 +103,10 @@ function askToDelete(topic) {
   const name = textInput({ input: () => (confirm.disabled = name.value !== topic) });
   const confirm = ask({
     title: `Delete the topic ${topic}?`,
-    content: [h('p', {}, 'All its records are deleted. This cannot be undone.'), field('Type its name to go on', name)],
+    content: [
+      h('p', {}, 'Its records, its subscriptions and the offsets of groups in it are deleted. This cannot be undone.'),
+      h('p', {}, 'These stay, if it has any: its table with all rows, the dead letters of its subscriptions, its schemas and its ACLs.'),
+      field('Type its name to go on', name)],
     verb: 'Delete',
     isDangerous: true,
     change: () => remove(topicPath(topic)).then(() => `Deleted the topic ${topic}.`),

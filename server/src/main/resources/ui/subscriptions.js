@@ -126,7 +126,7 @@ function askToDelete(subscription) {
   const name = subscription.subscription_name;
   ask({
     title: `Delete the subscription ${name}?`,
-    content: h('p', {}, 'Its function gets no more records, and its position is lost. Its dead letters stay.'),
+    content: h('p', {}, 'Its function gets no more records, not even from a redrive, and its position is lost. Its dead letters stay.'),
     verb: 'Delete',
     isDangerous: true,
     change: () => remove(pathOf(subscription)).then(() => `Deleted the subscription ${name}.`),

@@ -106,7 +106,7 @@ function details(table, allowed, refresh) {
 function askToDrop(topic, after) {
   ask({
     title: `Drop the table of ${topic}?`,
-    content: h('p', {}, 'All its rows are deleted. This cannot be undone.'),
+    content: h('p', {}, 'All its rows are deleted. This cannot be undone. The topic and its configs stay.'),
     verb: 'Drop',
     isDangerous: true,
     change: () => remove(tablePath(topic)).then(() => `Dropped the table of ${topic}.`),

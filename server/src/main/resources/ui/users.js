@@ -91,7 +91,7 @@ function askForPassword(name, after) {
 function askToRemove(name, acls, after) {
   ask({
     title: `Remove the user ${name}?`,
-    content: [h('p', {}, `This also removes ${count(aclsOf(name, acls).length, 'ACL')}, and closes the connections of this user.`), ownLoginNote(name)],
+    content: [h('p', {}, `This also removes ${count(aclsOf(name, acls).length, 'ACL')}, and closes the connections of this user. Subscriptions that the user has created stay.`), ownLoginNote(name)],
     verb: 'Remove',
     isDangerous: true,
     change: () => remove(userPath(name)).then(() => `Removed the user ${name}.`),

@@ -12,6 +12,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.subscription.RedriveStore;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -29,7 +30,6 @@ import java.util.function.Function;
  * function has failed. Thread-safe.
  */
 final class DeadLetterTopics {
-    private static final String SUFFIX = ".dead";
     private static final String HEADER_PREFIX = "tidemark-";
     private static final String TOPIC = HEADER_PREFIX + "topic";
     private static final String PARTITION = HEADER_PREFIX + "partition";
@@ -56,12 +56,12 @@ final class DeadLetterTopics {
     }
 
     static boolean isDeadLetterTopic(TopicName topic) {
-        return topic.value().endsWith(SUFFIX);
+        return topic.value().endsWith(RedriveStore.DEAD_LETTER_SUFFIX);
     }
 
     /** Returns the name of the topic for the dead letters of a subscription, or INVALID_REQUEST if it is too long. */
     static ResultOrError<TopicName> topicOf(TopicName topic, SubscriptionName subscription) {
-        String name = topic + "." + subscription + SUFFIX;
+        String name = RedriveStore.deadLetterTopic(topic, subscription);
         if (name.length() <= TopicName.MAX_LENGTH) {
             return ResultOrError.of(new TopicName(name));
         }

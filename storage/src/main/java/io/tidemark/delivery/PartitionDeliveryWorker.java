@@ -103,6 +103,9 @@ final class PartitionDeliveryWorker {
             subscriptions.deleteCursor(id, cursor.get().subscription());
             return;
         }
+        if (subscriptions.deleteIfOrphan(subscription.get())) {
+            return;
+        }
         if (subscription.get().paused()) {
             // This cursor may not be PAUSED yet: a pause request can miss a partition that is added concurrently.
             SubscriptionCursor paused =

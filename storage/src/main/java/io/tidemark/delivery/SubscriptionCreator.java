@@ -8,6 +8,7 @@ import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.subscription.RedriveStore;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.Topic;
@@ -26,12 +27,6 @@ import java.util.stream.IntStream;
  * subscription.
  */
 final class SubscriptionCreator {
-    /**
-     * Reserved subscription name. Records that a subscriber could not handle go to a dead-letter topic. To deliver them
-     * again, Tidemark subscribes to that topic under this name.
-     */
-    static final SubscriptionName REDRIVE = new SubscriptionName("redrive");
-
     static final int MAX_BATCH_SIZE = 10_000;
     static final int MAX_TRIES = 100;
 
@@ -69,8 +64,8 @@ final class SubscriptionCreator {
      */
     ResultOrError<Subscription> put(SubscriptionRequest request, int maxPartitions) {
         return SubscriptionName.parse(request.name())
-                .then(name -> name.equals(REDRIVE)
-                        ? refused("The name " + REDRIVE + " is reserved. Choose another one.")
+                .then(name -> name.equals(RedriveStore.NAME)
+                        ? refused("The name " + RedriveStore.NAME + " is reserved. Choose another one.")
                         : topics.describe(request.topic()).then(topic -> put(request, name, topic, maxPartitions)));
     }
 
@@ -104,7 +99,11 @@ final class SubscriptionCreator {
                                 existing.filter(Subscription::paused).isPresent(),
                                 existing.map(Subscription::incarnationId)
                                         .orElseGet(() -> environment.random().nextLong())),
-                        topic));
+                        topic))
+                .map(stored -> {
+                    store.updateRedriveOf(stored);
+                    return stored;
+                });
     }
 
     private static ResultOrError<Settings> checked(Settings settings) {

@@ -24,6 +24,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.subscription.RedriveStore;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
@@ -286,18 +287,20 @@ public final class SubscriptionService {
         return cursor.with(cursor.state() == State.PAUSED ? State.PAUSED : State.ACTIVE, Attempts.NONE);
     }
 
-    /** Deletes a subscription, but keeps the topic with its dead letters. */
+    /** Deletes a subscription with its redrive, but keeps the topic with its dead letters. */
     public ResultOrError<Subscription> delete(TopicName topic, String name) {
-        return topics.describe(topic)
-                .then(found -> find(found, name).map(subscription -> {
-                    store.delete(subscription);
-                    creation.forEachPartition(
-                            found,
-                            partition -> store.deleteCursor(
-                                    new SubscriptionAndPartition(found.partition(partition), subscription.name()),
-                                    subscription.incarnationId()));
-                    return subscription;
-                }));
+        return topics.describe(topic).then(found -> SubscriptionName.parse(name).then(valid -> delete(found, valid)));
+    }
+
+    /** Looks for cursors even if the subscription is gone, so that a repeated call completes one that has crashed. */
+    private ResultOrError<Subscription> delete(Topic topic, SubscriptionName name) {
+        Optional<Subscription> subscription = store.find(topic.id(), name);
+        subscription.ifPresent(store::delete);
+        creation.forEachPartition(
+                topic,
+                partition ->
+                        store.deleteCursorIfOrphan(new SubscriptionAndPartition(topic.partition(partition), name)));
+        return subscription.map(ResultOrError::of).orElseGet(() -> missing(topic, name.value()));
     }
 
     /**
@@ -316,15 +319,11 @@ public final class SubscriptionService {
     }
 
     private ResultOrError<Subscription> redrive(Subscription subscription, Topic letters) {
-        Optional<Subscription> existing = store.find(letters.id(), SubscriptionCreator.REDRIVE);
-        Settings own = subscription.settings();
-        Subscription wanted = new Subscription(
+        Optional<Subscription> existing = store.find(letters.id(), RedriveStore.NAME);
+        Subscription wanted = RedriveStore.redrive(
+                subscription,
                 letters.name(),
                 letters.id(),
-                SubscriptionCreator.REDRIVE,
-                new Settings(own.function(), Settings.EARLIEST, own.batchSize(), own.tries(), own.decodes()),
-                Optional.of(letters.name()),
-                false,
                 existing.map(Subscription::incarnationId)
                         .orElseGet(() -> environment.random().nextLong()));
         long end = startFinder.find(letters, 0, Settings.LATEST);
@@ -385,7 +384,7 @@ public final class SubscriptionService {
     /** Starts to deliver the undelivered records of all subscriptions. Call this at startup to catch up. */
     public void wakeAll(Consumer<SubscriptionAndPartition> start) {
         List<PartitionId> partitions = store.list(Optional.empty()).stream()
-                .filter(subscription -> !subscription.paused())
+                .filter(subscription -> !store.deleteIfOrphan(subscription) && !subscription.paused())
                 .flatMap(this::partitionsOf)
                 .distinct()
                 .toList();

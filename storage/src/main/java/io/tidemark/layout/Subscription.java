@@ -74,6 +74,11 @@ public record Subscription(
         return key(topicId, name);
     }
 
+    /** Returns the name of the subscription with this key. */
+    public static SubscriptionName nameOf(ItemKey key) {
+        return new SubscriptionName(key.sortKey().split(SEPARATOR, 2)[1]);
+    }
+
     /** Returns the query for the subscriptions of a topic. If no topic is given, the query covers all topics. */
     public static ItemRangeQuery range(Optional<TopicId> topic, int limit) {
         String prefix = topic.map(id -> id + SEPARATOR).orElse("");
@@ -140,11 +145,10 @@ public record Subscription(
 
     public static Subscription decode(ItemKey key, Item item) {
         AttributeReader attributes = ItemFormatVersion.read("subscription " + key.sortKey(), item);
-        String[] ids = key.sortKey().split(SEPARATOR, 2);
         return new Subscription(
                 new TopicName(attributes.text(TOPIC)),
-                TopicId.parse(ids[0]),
-                new SubscriptionName(ids[1]),
+                TopicId.parse(key.sortKey().split(SEPARATOR, 2)[0]),
+                nameOf(key),
                 new Settings(
                         attributes.text(FUNCTION.attribute()),
                         attributes.number(START),

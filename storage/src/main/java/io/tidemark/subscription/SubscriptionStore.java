@@ -18,6 +18,7 @@ import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicId;
+import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,10 +44,12 @@ public final class SubscriptionStore {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
     private final ItemStore items;
+    private final RedriveStore redrives;
     private final RuntimeEnvironment environment;
 
     public SubscriptionStore(ItemStore items, RuntimeEnvironment environment) {
         this.items = items;
+        this.redrives = new RedriveStore(items);
         this.environment = environment;
     }
 
@@ -79,18 +82,56 @@ public final class SubscriptionStore {
                 : Optional.empty();
     }
 
-    /** Deletes a subscription. Call {@link #deleteCursor} for each partition afterwards. */
+    /**
+     * Deletes a subscription with its redrive. Call {@link #deleteCursor} for each partition afterwards. The redrive
+     * goes first, so that a caller who repeats the call after a crash still finds the subscription.
+     */
     public void delete(Subscription subscription) {
+        redrives.deleteOf(subscription.topic(), subscription.name());
         items.delete(subscription.key(), subscription.sameSubscriptionConditions());
     }
 
     /**
-     * Deletes all subscriptions of a deleted topic. Does not delete their delivery positions (cursors): those are
-     * deleted together with the partitions.
+     * Deletes all subscriptions of a deleted topic, with their redrives. Does not delete their delivery positions
+     * (cursors): those are deleted together with the partitions.
      */
-    public void deleteAll(TopicId topic) {
-        new ItemIterator(items, Subscription.range(Optional.of(topic), ITEMS_PER_QUERY))
-                .forEachRemaining(entry -> items.delete(entry.key(), List.of()));
+    public void deleteAll(TopicId topic, TopicName name) {
+        new ItemIterator(items, Subscription.range(Optional.of(topic), ITEMS_PER_QUERY)).forEachRemaining(entry -> {
+            redrives.deleteOf(name, Subscription.nameOf(entry.key()));
+            items.delete(entry.key(), List.of());
+        });
+    }
+
+    /**
+     * Deletes a redrive whose owner is gone, and returns whether it did. A request for a redrive can create one while
+     * the owner is being deleted, and earlier releases left them behind.
+     */
+    public boolean deleteIfOrphan(Subscription subscription) {
+        boolean isOrphan =
+                subscription.isRedrive() && redrives.ownerOf(subscription).isEmpty();
+        if (isOrphan) {
+            redrives.delete(subscription.topicId());
+        }
+        return isOrphan;
+    }
+
+    /** Gives the redrive of a subscription, if there is one, the function and the settings that it has now. */
+    public void updateRedriveOf(Subscription owner) {
+        redrives.of(owner.topic(), owner.name()).ifPresent(redrive -> {
+            Subscription wanted =
+                    RedriveStore.redrive(owner, redrive.topic(), redrive.topicId(), redrive.incarnationId());
+            update(wanted, wanted.settingsUpdate());
+        });
+    }
+
+    /** Deletes a cursor if its subscription is gone. */
+    public void deleteCursorIfOrphan(SubscriptionAndPartition id) {
+        // A subscription is created before its cursors, so the cursor must be read first.
+        cursor(id)
+                .filter(cursor -> find(id.partition().topic(), id.subscription())
+                        .filter(found -> found.incarnationId() == cursor.subscription())
+                        .isEmpty())
+                .ifPresent(cursor -> deleteCursor(id, cursor.subscription()));
     }
 
     public Optional<SubscriptionCursor> cursor(SubscriptionAndPartition id) {

@@ -105,7 +105,7 @@ public final class DeletedTopicPurge {
          * <p>Deletes the heads first, so that no process can read or write the partitions any more.
          */
         private boolean deleteItems(PendingTopicPurge entry) {
-            subscriptions.deleteAll(entry.topic());
+            subscriptions.deleteAll(entry.topic(), entry.name());
             for (int i = 0; i < entry.partitionCount(); i++) {
                 items.delete(PartitionHead.key(new PartitionId(entry.topic(), i)), List.of());
             }

@@ -69,7 +69,7 @@ public final class GroupsCommand implements Runnable {
                         : " Partitions without a commit, whose records all count: " + withoutCommit + "."));
     }
 
-    @Command(description = "delete a group without members, and its offsets")
+    @Command(description = "delete a group without members, and its offsets; its ACLs stay")
     void delete(@Parameters(paramLabel = "GROUP") String group) {
         connection.connect().bytes(ApiCall.delete(path(group)));
         listing.say("Deleted the group " + group + ".");

@@ -180,10 +180,13 @@ public final class SubscriptionsCommand implements Runnable {
         act(name, "redrive", "Sending the dead letters of");
     }
 
-    @Command(description = "delete a subscription")
+    @Command(description = "delete a subscription and its redrive; its dead letters stay")
     void delete(@Mixin Name name) {
         connection.connect().bytes(ApiCall.delete(name.path()));
         listing.say("Deleted the subscription " + name.name + ".");
+        if (!name.topic.endsWith(".dead")) {
+            listing.summarize("Its dead letters, if any, stay in the topic " + name.topic + "." + name.name + ".dead.");
+        }
     }
 
     private void act(Name name, String action, String done) {

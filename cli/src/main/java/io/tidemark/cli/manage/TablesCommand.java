@@ -161,7 +161,7 @@ public final class TablesCommand implements Runnable {
                                         >= goal.path(partition).asLong()));
     }
 
-    @Command(description = "delete a table with all its rows; the topic stays")
+    @Command(description = "delete a table with all its rows; the topic and its configs stay")
     void drop(@Parameters(paramLabel = "TOPIC") String topic) {
         connection.connect().bytes(ApiCall.delete(path(topic)));
         listing.say("Dropped the table of " + topic + ". The next run deletes its files.");

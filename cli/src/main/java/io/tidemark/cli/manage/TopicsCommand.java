@@ -108,7 +108,9 @@ public final class TopicsCommand implements Runnable {
         }
     }
 
-    @Command(description = "delete a topic with all its records")
+    @Command(
+            description = "delete a topic with its records, subscriptions and the offsets of groups;"
+                    + " its table, dead letters, schemas and ACLs stay")
     void delete(@Parameters(paramLabel = "TOPIC") String topic, @Mixin Confirmation confirmation) {
         ApiClient api = connection.connect();
         confirmation.require(() -> {
@@ -117,7 +119,9 @@ public final class TopicsCommand implements Runnable {
                     .sum();
             return "Delete the topic " + topic + " with " + PartitionRange.count(records) + "?";
         });
+        List<String> leftovers = TopicLeftovers.of(topic, api, connection.connectToRegistry());
         api.bytes(ApiCall.delete(ApiCall.topicPath(topic)));
         listing.say("Deleted the topic " + topic + ".");
+        leftovers.forEach(listing::summarize);
     }
 }

@@ -109,6 +109,9 @@ final class TrimCommand implements Runnable {
                 cuts.stream().map(Cut::row).toList(), "partition_id", "log_start_offset", "deleted", "kept");
         topics.listing.summarize(
                 dryRun ? "Would delete " + amount + ". Nothing was changed." : "Deleted " + amount + ".");
+        if (deleted > 0) {
+            TopicLeftovers.table(topic, api).forEach(topics.listing::summarize);
+        }
     }
 
     private void delete(ApiClient api, List<Cut> cuts) {

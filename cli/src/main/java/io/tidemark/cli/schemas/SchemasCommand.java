@@ -180,7 +180,7 @@ public final class SchemasCommand implements Runnable {
         listing.print(List.of(row), "compatibility", "policy", "mode");
     }
 
-    @Command(description = "delete a subject or one version; its records can still be decoded")
+    @Command(description = "delete a subject or one version; its records can still be decoded, and its ACLs stay")
     void delete(
             @Parameters(paramLabel = "SUBJECT") String subject,
             @Option(
@@ -188,7 +188,9 @@ public final class SchemasCommand implements Runnable {
                             paramLabel = "VERSION",
                             description = "delete only this version: a number or latest")
                     Optional<String> version,
-            @Option(names = "--permanent", description = "also remove it from the soft-deleted ones")
+            @Option(
+                            names = "--permanent",
+                            description = "also remove it from the soft-deleted ones, and a subject's config")
                     boolean permanent) {
         RegistryClient registry = connection.connectToRegistry();
         // After the first step, "latest" would mean another version.

@@ -95,7 +95,8 @@ public final class UsersCommand implements Runnable {
                         + " also applies to this admin. `tidemark acls remove` removes it.");
     }
 
-    @Command(description = "remove a user and the user's ACLs. Servers close the user's connections")
+    @Command(
+            description = "remove a user and the user's ACLs. Servers close the user's connections. Subscriptions stay")
     void remove(@Parameters(paramLabel = "NAME") String name) {
         new AccessTarget(storage, connection).run(Use.CHANGE, access -> {
             List<AclBinding> acls = access.acls().stream()

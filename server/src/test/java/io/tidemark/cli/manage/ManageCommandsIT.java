@@ -162,6 +162,21 @@ class ManageCommandsIT {
         assertThat(run("subscriptions list bills")).isEmpty();
     }
 
+    @Test
+    void deletionOfATopicNamesWhatStays() {
+        writeThreeDays("rich");
+        run("subscriptions create rich mail --function " + SERVER.url() + "/nothing");
+        run("tables enable rich");
+        run("schemas register ../docs/sample/order.avsc --subject rich-value");
+
+        assertThat(result("topics trim rich --before-offset 1").err()).contains("Its table stays");
+        assertThat(result("topics delete rich").err().lines())
+                .containsExactly(
+                        "Its table stays, with all rows. `tidemark tables drop rich` deletes it.",
+                        "The topic rich.mail.dead stays, with the dead letters.",
+                        "The subject rich-value stays, with its schemas.");
+    }
+
     private static void writeThreeDays(String topic) {
         run("topics create " + topic + " retention.ms=-1");
         IntStream.range(20, 23).forEach(day -> run("write " + topic + " x --zone UTC --time 2026-05-" + day));

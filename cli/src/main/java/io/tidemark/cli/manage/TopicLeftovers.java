@@ -1,0 +1,60 @@
+package io.tidemark.cli.manage;
+
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiRefusal;
+import io.tidemark.cli.client.RegistryClient;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Says what stays when a topic or its records are deleted, in one sentence for each thing. */
+final class TopicLeftovers {
+    private TopicLeftovers() {}
+
+    /** Call this before the deletion, which takes the subscriptions along. */
+    static List<String> of(String topic, ApiClient api, RegistryClient registry) {
+        return Stream.of(table(topic, api), deadLetters(topic, api), subjects(topic, registry))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    static List<String> table(String topic, ApiClient api) {
+        return unlessRefused(
+                "Its table stays, if it has one.",
+                () -> api.find(ApiCall.topicPath(topic) + "/table").stream()
+                        .filter(table -> !table.path("state").asText().equals("DROPPING"))
+                        .map(table ->
+                                "Its table stays, with all rows. `tidemark tables drop " + topic + "` deletes it.")
+                        .toList());
+    }
+
+    private static List<String> deadLetters(String topic, ApiClient api) {
+        return unlessRefused(
+                "The dead letters of its subscriptions stay, if it has any.",
+                () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
+                        .map(found ->
+                                topic + "." + found.path("subscription_name").asText() + ".dead")
+                        .filter(letters -> api.find(ApiCall.topicPath(letters)).isPresent())
+                        .map(letters -> "The topic " + letters + " stays, with the dead letters.")
+                        .toList());
+    }
+
+    private static List<String> subjects(String topic, RegistryClient registry) {
+        return unlessRefused(
+                "Its schemas stay, if it has any.",
+                () -> Stream.of(topic + "-key", topic + "-value")
+                        .filter(subject -> !registry.versions(subject, false).isEmpty())
+                        .map(subject -> "The subject " + subject + " stays, with its schemas.")
+                        .toList());
+    }
+
+    /** A user who may delete a topic need not have the right to see what belongs to it. */
+    private static List<String> unlessRefused(String otherwise, Supplier<List<String>> sentences) {
+        try {
+            return sentences.get();
+        } catch (ApiRefusal e) {
+            return List.of(otherwise);
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package io.tidemark.delivery;
+
+import static io.tidemark.delivery.DeliveryEnvironment.NAME;
+import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
+import static io.tidemark.simulation.TestEnvironment.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Tidemark;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.layout.Subscription;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Stop;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.subscription.SubscriptionStore;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.SubscriptionName;
+import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests that nothing of a deleted subscription stays, except its dead letters. */
+final class SubscriptionDeletionTest {
+    private static final TopicName DEAD = new TopicName("orders.billing.dead");
+
+    private final Redriving state = new Redriving();
+    private final DeliveryEnvironment env = state.env;
+
+    /** A subscription with two dead letters, whose redrive is about to send them one by one. */
+    private static final class Redriving {
+        final DeliveryEnvironment env = new DeliveryEnvironment(2);
+        final SubscriptionStore store = new SubscriptionStore(env.log.items(), env.log.environment());
+        final List<PartitionId> partitions;
+
+        Redriving() {
+            put("function", true);
+            env.answer(values -> DeliveryEnvironment.failed());
+            env.append(0, "a", "b");
+            env.deliver();
+            env.answer(values -> new Answer.Handled());
+            env.calls.clear();
+            value(env.process.subscriptions().redrive(TOPIC, NAME));
+            partitions = List.of(
+                    env.log.topic().partition(0),
+                    env.log.topic().partition(1),
+                    value(env.process.topics().describe(DEAD)).partition(0));
+        }
+
+        void put(String function, boolean deadLetters) {
+            SubscriptionRequest request = new SubscriptionRequest(
+                    TOPIC, NAME, function, Optional.empty(), Optional.of(1), Optional.of(1), Optional.of(deadLetters));
+            value(env.process.subscriptions().put(request, 10));
+        }
+
+        /** Deletes only the item of the subscription, and leaves its redrive, as earlier releases do. */
+        void orphan() {
+            env.log.items().delete(Subscription.key(env.log.topic().id(), new SubscriptionName(NAME)), List.of());
+        }
+
+        void assertOnlyDeadLettersStay() {
+            assertThat(store.list(Optional.empty())).isEmpty();
+            assertThat(partitions)
+                    .allMatch(partition -> store.cursors(partition).isEmpty());
+            assertThat(env.deadLetters()).hasSize(2);
+        }
+    }
+
+    @Test
+    void deletionStopsARunningRedrive() {
+        env.answer(values -> {
+            value(env.process.subscriptions().delete(TOPIC, NAME));
+            return new Answer.Handled();
+        });
+
+        env.deliver();
+        env.passes(Duration.ofMinutes(10));
+
+        assertThat(env.calls).containsExactly(List.of("a"));
+        state.assertOnlyDeadLettersStay();
+    }
+
+    @Test
+    void deletionFindsTheRedriveAfterDeadLettersWereTurnedOff() {
+        state.put("function", false);
+
+        value(env.process.subscriptions().delete(TOPIC, NAME));
+
+        state.assertOnlyDeadLettersStay();
+    }
+
+    @Test
+    void deletionOfTheTopicDeletesTheRedrive() {
+        value(env.process.topics().delete(TOPIC));
+
+        assertThat(state.store.list(Optional.empty())).isEmpty();
+        assertThat(state.store.cursors(state.partitions.get(2))).isEmpty();
+    }
+
+    @Test
+    void redriveWithoutOwnerCallsNothing() {
+        state.orphan();
+
+        env.deliver();
+
+        assertThat(env.calls).isEmpty();
+        assertThat(state.store.list(Optional.empty())).isEmpty();
+    }
+
+    @Test
+    void finishedRedriveWithoutOwnerIsDeletedWithinAMinute() {
+        env.deliver();
+        state.orphan();
+
+        env.passes(Duration.ofMinutes(1));
+
+        assertThat(state.store.list(Optional.empty())).isEmpty();
+    }
+
+    @Test
+    void newFunctionReplacesTheOldOneInTheRedrive() {
+        state.put("other", true);
+
+        assertThat(state.store.list(Optional.empty()))
+                .extracting(subscription -> subscription.settings().function())
+                .containsExactly("other", "other");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Stop.class)
+    void repeatedDeletionCompletesOneThatStoppedAnywhere(Stop stop) {
+        Consumer<Tidemark> delete = process -> process.subscriptions().delete(TOPIC, NAME);
+        stopAtEachCall(stop, delete, (stopped, call) -> {
+            assertThat(stopped.store.list(Optional.empty()))
+                    .as("a redrive never outlives its owner, call %d", call)
+                    .extracting(subscription -> subscription.name().value())
+                    .isNotEqualTo(List.of("redrive"));
+            delete.accept(stopped.env.process);
+            stopped.assertOnlyDeadLettersStay();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Stop.class)
+    void maintenanceCompletesADeletionOfTheTopicThatStoppedAnywhere(Stop stop) {
+        stopAtEachCall(stop, process -> process.topics().delete(TOPIC), (stopped, call) -> {
+            if (stopped.env.process.topics().describe(TOPIC) instanceof ResultOrError.Failure) {
+                stopped.env.deliver();
+                assertThat(stopped.env.calls).as("call %d", call).isEmpty();
+                stopped.env.log.passes(Duration.ofHours(1));
+                stopped.env.log.runDue(StoreInterceptor.NONE);
+                stopped.assertOnlyDeadLettersStay();
+            }
+        });
+    }
+
+    private static void stopAtEachCall(Stop stop, Consumer<Tidemark> deletion, BiConsumer<Redriving, Integer> check) {
+        for (int call = 1; ; call++) {
+            Redriving stopped = new Redriving();
+            FaultInjector stopping = new FaultInjector().stopAt(call, stop);
+            try {
+                deletion.accept(stopped.env.log.process(stopping));
+            } catch (StoreUnavailableException crash) {
+                // stands for the end of the process
+            }
+            check.accept(stopped, call);
+            if (!stopping.triggered()) {
+                return;
+            }
+        }
+    }
+}
