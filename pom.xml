@@ -46,6 +46,7 @@
     <version.commons-collections>4.5.0</version.commons-collections>
     <version.commons-csv>1.14.1</version.commons-csv>
     <version.error-prone>2.42.0</version.error-prone>
+    <version.event-ruler>1.8.1</version.event-ruler>
     <version.h2>2.3.232</version.h2>
     <version.hadoop>3.5.0</version.hadoop>
     <version.hadoop-thirdparty>1.5.0</version.hadoop-thirdparty>
@@ -491,6 +492,17 @@
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.event.ruler</groupId>
+        <artifactId>event-ruler</artifactId>
+        <version>${version.event-ruler}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.code.findbugs</groupId>
+            <artifactId>jsr305</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

@@ -3161,6 +3161,20 @@ components:
           description: whether the function gets JSON for each key and value that has a schema; needs layout 4
           type: [boolean, "null"]
           default: false
+        filters:
+          description: |
+            patterns in the syntax of Lambda's event filters, on `key`, `value` and `headers`, with up to 4,096
+            characters together. If there are any, a record that matches none is passed over without a call.
+          type: [array, "null"]
+          maxItems: 10
+          items: {type: object}
+          examples: [[{value: {type: [paid]}}]]
+        batch_window_ms:
+          description: how long to wait for a full batch
+          type: [integer, "null"]
+          minimum: 0
+          maximum: 300000
+          default: 0
       additionalProperties: false
     SubscriptionSeek:
       description: either `timestamp`, or `partition_id` and `offset`
@@ -3209,6 +3223,10 @@ components:
         tries: {type: integer}
         dead_letters: {type: boolean}
         decode: {type: boolean}
+        filters:
+          type: array
+          items: {type: object}
+        batch_window_ms: {type: integer}
         state:
           $ref: "#/components/schemas/SubscriptionState"
         partitions:

@@ -28,6 +28,7 @@ PLUMBING = (
     "internalTopicWriter()",
     "newRecords()",
     "useSchemas(java.util.function.Function,java.util.function.Supplier)",
+    "useFilters(io.tidemark.delivery.RecordFilter$Compiler)",
     "registryStore()",
     "newIntervalWriter(java.util.concurrent.Executor)",
 )

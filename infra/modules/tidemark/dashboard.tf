@@ -1,7 +1,7 @@
 locals {
   # Graphs of the metrics that the functions send.
   own_graphs = [
-    for graph in [
+    for graph in concat([
       { title = "Functions: failed requests, records and partitions", stat = "Sum", metrics = ["Errors"], of = keys(local.function_names) },
       { title = "Functions: cold starts", stat = "Sum", metrics = ["ColdStarts"], of = keys(local.function_names) },
       { title = "Appended and read records", stat = "Sum", metrics = ["Records"], of = ["produce", "fetch"] },
@@ -11,13 +11,21 @@ locals {
         title   = "Maintenance: skipped, failed, left due", stat = "Sum", of = ["maintenance"]
         metrics = ["MaintenanceSkipped", "MaintenanceFailed", "MaintenanceLeftDue"]
       },
-      ] : {
+      ], local.subscriptions ? local.subscription_graphs : []) : {
       title = graph.title, stat = graph.stat
       series = [
         for pair in setproduct(graph.metrics, graph.of) :
         [var.metrics_namespace, pair[0], "FunctionName", local.function_names[pair[1]]]
       ]
     }
+  ]
+
+  subscription_graphs = [
+    { title = "Subscriptions: highest lag in seconds", stat = "Maximum", metrics = ["SubscriptionLag"], of = ["wake"] },
+    {
+      title   = "Subscriptions: failed calls, dead letters, skipped offsets", stat = "Sum", of = ["deliver"]
+      metrics = ["SubscriptionFailedCalls", "SubscriptionDeadLetters", "SubscriptionSkippedOffsets"]
+    },
   ]
 
   # Two graphs in each row.

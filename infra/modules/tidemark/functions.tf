@@ -189,7 +189,12 @@ resource "aws_lambda_function" "this" {
   tags                           = local.tags
 
   environment {
-    variables = merge(local.environment, { QUARKUS_LAMBDA_HANDLER = each.key }, each.key == "maintenance" ? local.capacity_environment : {})
+    variables = merge(
+      local.environment,
+      { QUARKUS_LAMBDA_HANDLER = each.key },
+      each.key == "maintenance" ? local.capacity_environment : {},
+      each.key == "wake" ? local.wake_environment : {},
+    )
   }
 
   dynamic "snap_start" {

@@ -36,3 +36,35 @@ resource "aws_lambda_function_event_invoke_config" "delivery" {
   maximum_retry_attempts       = 0
   maximum_event_age_in_seconds = 60
 }
+
+locals {
+  with_subscription_alarm = local.subscriptions && length(var.alarm_topic_arns) > 0
+
+  # The alarm needs the lag, so wake sends its metrics even if the other functions send none.
+  lag_namespace    = coalesce(var.metrics_namespace, "Tidemark")
+  wake_environment = local.with_subscription_alarm ? { TIDEMARK_METRICS_NAMESPACE = local.lag_namespace } : {}
+}
+
+# Each minute, wake compares the stored positions with the log, and reports the highest lag, also as 0. So the alarm
+# does not depend on deliver. Missing data means that wake does not run, or cannot read a position.
+resource "aws_cloudwatch_metric_alarm" "subscription_lag" {
+  count = local.with_subscription_alarm ? 1 : 0
+
+  alarm_name          = "${var.name}-subscription-lag"
+  alarm_description   = "A subscription is ${var.alarm_thresholds.subscription_lag_minutes} minutes behind, or nothing measures the lag: run tidemark subscriptions"
+  namespace           = local.lag_namespace
+  metric_name         = "SubscriptionLag"
+  dimensions          = { FunctionName = local.function_names["wake"] }
+  statistic           = "Minimum"
+  period              = 300
+  evaluation_periods  = 2
+  threshold           = var.alarm_thresholds.subscription_lag_minutes * 60
+  comparison_operator = "GreaterThanOrEqualToThreshold"
+  treat_missing_data  = "breaching"
+  alarm_actions       = var.alarm_topic_arns
+  ok_actions          = var.alarm_topic_arns
+  tags                = local.tags
+
+  # Otherwise it would fire while the first snapshots are taken.
+  depends_on = [aws_scheduler_schedule.function]
+}

@@ -662,13 +662,14 @@ variable "alarm_topic_arns" {
 }
 
 variable "alarm_thresholds" {
-  description = "Thresholds of the alarms: 99th percentile of the duration in ms, API errors in five minutes, and minutes without maintenance. The keys without a default have no effect, and give a warning."
+  description = "Thresholds of the alarms: 99th percentile of the duration in ms, API errors in five minutes, minutes without maintenance, and minutes that a subscription is behind. The keys without a default have no effect, and give a warning."
   type = object({
     produce_p99_ms              = optional(number, 3000)
     lookup_p99_ms               = optional(number, 3000)
     maintenance_p99_ms          = optional(number, 600000)
     api_server_errors           = optional(number, 5)
     maintenance_missing_minutes = optional(number, 30)
+    subscription_lag_minutes    = optional(number, 15)
     fetch_p99_ms                = optional(number)
     admin_p99_ms                = optional(number)
     transactions_p99_ms         = optional(number)

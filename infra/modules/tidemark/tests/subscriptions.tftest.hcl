@@ -97,3 +97,72 @@ run "function_with_an_alias_is_refused" {
 
   expect_failures = [var.subscriber_functions]
 }
+
+run "no_alarm_and_no_graph_without_subscriber_functions" {
+  command = plan
+
+  variables {
+    alarm_topic_arns = ["arn:aws:sns:eu-central-1:111122223333:alarms"]
+    dashboard        = true
+  }
+
+  assert {
+    condition = (
+      length(aws_cloudwatch_metric_alarm.subscription_lag) == 0
+      && !strcontains(aws_cloudwatch_dashboard.this[0].dashboard_body, "Subscription")
+    )
+    error_message = "A log without subscribers must not pay for their alarm."
+  }
+}
+
+run "stuck_subscription_raises_an_alarm" {
+  command = plan
+
+  variables {
+    subscriber_functions = ["arn:aws:lambda:eu-central-1:111122223333:function:billing"]
+    alarm_topic_arns     = ["arn:aws:sns:eu-central-1:111122223333:alarms"]
+    alarm_thresholds     = { subscription_lag_minutes = 20 }
+    metrics_namespace    = "Shop"
+    dashboard            = true
+  }
+
+  assert {
+    condition = alltrue([
+      for alarm in [one(aws_cloudwatch_metric_alarm.subscription_lag)] :
+      alarm.namespace == "Shop" && alarm.metric_name == "SubscriptionLag" && alarm.threshold == 1200
+      && alarm.dimensions["FunctionName"] == "tidemark-wake" && alarm.treat_missing_data == "breaching"
+      && length(alarm.metric_query) == 0 && alarm.alarm_actions == toset(var.alarm_topic_arns)
+    ])
+    error_message = "One metric of wake must show a high lag, and its absence a wake that does not run."
+  }
+
+  assert {
+    condition = [
+      for widget in jsondecode(aws_cloudwatch_dashboard.this[0].dashboard_body).widgets :
+      "${widget.x} ${join(" ", [for series in widget.properties.metrics : "${series[1]}/${series[3]}"])}"
+      if startswith(widget.properties.title, "Subscriptions")
+      ] == [
+      "0 SubscriptionLag/tidemark-wake",
+      "12 SubscriptionFailedCalls/tidemark-deliver SubscriptionDeadLetters/tidemark-deliver SubscriptionSkippedOffsets/tidemark-deliver",
+    ]
+    error_message = "The dashboard must have one row with the four metrics of subscriptions."
+  }
+}
+
+run "alarm_works_without_a_namespace" {
+  command = plan
+
+  variables {
+    subscriber_functions = ["arn:aws:lambda:eu-central-1:111122223333:function:billing"]
+    alarm_topic_arns     = ["arn:aws:sns:eu-central-1:111122223333:alarms"]
+    metrics_namespace    = ""
+  }
+
+  assert {
+    condition = {
+      for key, function in aws_lambda_function.this : key => function.environment[0].variables["TIDEMARK_METRICS_NAMESPACE"]
+      if contains(keys(function.environment[0].variables), "TIDEMARK_METRICS_NAMESPACE")
+    } == { wake = one(aws_cloudwatch_metric_alarm.subscription_lag).namespace }
+    error_message = "Only wake must send metrics, to the namespace of the alarm."
+  }
+}

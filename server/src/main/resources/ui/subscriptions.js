@@ -69,6 +69,10 @@ export async function showSubscription(main, isCurrent, topic, name) {
       ['Topic', link('topics', topic)],
       ['Function', subscription.function],
       ['Batch size', number(subscription.batch_size)],
+      ['Batch window', subscription.batch_window_ms ? `${number(subscription.batch_window_ms)} ms` : 'none'],
+      ['Filters', subscription.filters.length
+        ? subscription.filters.map((pattern) => h('div', {}, h('code', {}, JSON.stringify(pattern))))
+        : 'none, so the function gets every record'],
       ['Tries', number(subscription.tries)],
       ['Dead letters', keepsLetters
         ? [`${number(sum(partitions, 'dead_letters'))} so far, each with its error in `, allowedOnLetters.includes('READ') ? link('topics', letters) : letters]

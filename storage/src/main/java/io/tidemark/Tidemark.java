@@ -8,6 +8,7 @@ import io.tidemark.concurrent.Scheduler;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.DeliveryPools;
+import io.tidemark.delivery.RecordFilter;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.DeleteRecordsService;
@@ -126,6 +127,7 @@ public final class Tidemark {
     private final Function<Scheduler, IntervalWriter> intervalWriters;
     private volatile Consumer<TopicPartition> appendListener = partition -> {};
     private volatile Supplier<UnaryOperator<DeliveredRecord>> decoders = UnaryOperator::identity;
+    private volatile RecordFilter.Compiler filters = RecordFilter.Compiler.NONE;
 
     public Tidemark(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
         this(objects, items, environment, TidemarkSettings.DEFAULT);
@@ -184,6 +186,7 @@ public final class Tidemark {
                         this::produce,
                         () -> decoders.get()),
                 deliveryPools,
+                patterns -> filters.compile(patterns),
                 environment);
         this.tables = new TableRegistry(items, topics, environment.clock());
         this.tableAdmin = new TableAdmin(tables, topics, readableRanges, environment.executor());
@@ -291,6 +294,11 @@ public final class Tidemark {
     public void useSchemas(Function<TopicName, ValueCheck> checks, Supplier<UnaryOperator<DeliveredRecord>> decoders) {
         append.checkValuesWith(checks);
         this.decoders = decoders;
+    }
+
+    /** Lets subscriptions have filters. It is internal, and may change. */
+    public void useFilters(RecordFilter.Compiler compiler) {
+        this.filters = compiler;
     }
 
     /** Sets a listener for the appends of this instance. The listener must be fast, and must not throw. */

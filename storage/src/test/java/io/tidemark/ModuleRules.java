@@ -29,7 +29,7 @@ final class ModuleRules {
     private static final Map<String, List<String>> FORBIDDEN = Map.of(
             "storage/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE),
             "schemas/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE, "software.amazon"),
-            "api/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE, "software.amazon"),
+            "api/src/main/", packages(LAMBDA, QUARKUS, VERTX, COMMAND_LINE, "software.amazon.awssdk"),
             "functions/src/main/", packages(VERTX, COMMAND_LINE, "io.tidemark.server"),
             "cli/src/main/", packages(LAMBDA, QUARKUS, VERTX, LOG_ITSELF),
             "cli/src/main/java/io/tidemark/cli/input/", packages(BEYOND_INPUT),

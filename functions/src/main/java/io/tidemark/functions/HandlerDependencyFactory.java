@@ -6,6 +6,7 @@ import io.tidemark.TidemarkSettings;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.LayoutCheck;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.api.route.HttpLambdaFunction;
@@ -105,6 +106,7 @@ final class HandlerDependencyFactory {
                         new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
                         settings.maintenanceMargin())
                 .with(delivery(settings));
+        service.tidemark().useFilters(EventFilter::compile);
         RecordSchemas.connect(service.tidemark(), service.schemas(), environment.clock());
         List<Runnable> priming = new ArrayList<>();
         priming.add(new SnapStartWarmup(environment)::handlers);

@@ -8,6 +8,7 @@ import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.background.DeliveryTriggerJob;
 import io.tidemark.api.background.Job;
 import io.tidemark.api.background.MaintenanceJob;
+import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.cost.SharedUsage;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.server.access.AccessRoutes;
@@ -142,6 +143,7 @@ public final class LocalServer implements AutoCloseable {
                 CLUSTER_ID, options.location(), new EnvironmentVariables(System.getenv()), system);
         HandlerDependencies service =
                 new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());
+        tidemark.useFilters(EventFilter::compile);
         RecordSchemas.connect(tidemark, service.schemas(), system.clock());
         LocalTables maintain = new LocalTables(
                 new MaintenanceJob(service), tidemark, service.schemas().lookup(), options.location(), system.clock());
@@ -178,6 +180,7 @@ public final class LocalServer implements AutoCloseable {
                     : Optional.empty();
             groups.ifPresent(endpoints -> dispatcher.add(endpoints.handlers()));
             maintain.addMetricsTo(dispatcher.registry());
+            delivery.addMetricsTo(dispatcher.registry());
             storeMetrics.start(dispatcher.registry());
             CostRoute cost = startCost(stores, system, options, storeMetrics, kafka);
             dispatcher.add(cost.byId(CLUSTER_ID));

@@ -1,5 +1,6 @@
 package io.tidemark.server;
 
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.Tidemark;
 import io.tidemark.api.DeliveryVariables;
 import io.tidemark.api.EnvironmentVariables;
@@ -45,6 +46,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
     private final SubscriberInvocationConfig access;
     private final ServerEnvironment environment;
     private final ExecutorService threads;
+    private final SubscriptionMetrics metrics = new SubscriptionMetrics();
 
     private volatile Optional<SubscriptionService> subscriptions = Optional.empty();
     private volatile Optional<ScheduledFunctionInvoker> schedule = Optional.empty();
@@ -79,6 +81,12 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
         return access;
     }
 
+    void addMetricsTo(PrometheusRegistry registry) {
+        if (isActive) {
+            metrics.addTo(registry);
+        }
+    }
+
     /**
      * Starts to deliver records.
      *
@@ -91,7 +99,8 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
             releaseLeases(all);
             subscriptions = Optional.of(all);
             tidemark.newRecords().onSubscribedChange(all.wakingOn(this::run, this::deliver));
-            schedule = Optional.of(new ScheduledFunctionInvoker(wake, invocations, Optional.of(SCHEDULE), environment));
+            schedule = Optional.of(new ScheduledFunctionInvoker(
+                    metrics.measuring(wake), invocations, Optional.of(SCHEDULE), environment));
             run(() -> all.wakeAll(this::deliver));
         }
     }
@@ -109,7 +118,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
 
     private void deliver(SubscriptionAndPartition partition) {
         RequestDeadline deadline = RequestDeadline.whileWanted(() -> !threads.isShutdown());
-        run(() -> subscriptions.orElseThrow().deliver(partition, invoker, deadline));
+        run(() -> subscriptions.orElseThrow().deliver(partition, metrics.counting(invoker), deadline, metrics::add));
     }
 
     private void run(Runnable task) {

@@ -21,6 +21,8 @@ import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -93,10 +95,56 @@ class LocalSubscriptionDeliveryIT {
         exchange.close();
     }
 
+    @Test
+    void functionGetsOnlyTheRecordsThatMatchItsFilter() throws Exception {
+        subscribe("mixed", "/works", ",\"filters\":[{\"value\":[{\"prefix\":\"paid\"}]}],\"batch_window_ms\":100");
+
+        for (String value : List.of("open 1", "paid 1", "open 2", "paid 2")) {
+            append("mixed", value);
+        }
+
+        ConditionWaiter.holds("two records have arrived", () -> received.size() >= 2);
+        assertThat(received).extracting(Received::value).containsExactly("paid 1", "paid 2");
+    }
+
+    @Test
+    void failedCallsAndDeadLettersAreExported() throws Exception {
+        functions.createContext("/fails", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody()
+                    .write("{\"errorType\":\"E\",\"errorMessage\":\"no\"}".getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        subscribe("failing", "/fails", ",\"tries\":1");
+
+        append("failing", "bad");
+
+        ConditionWaiter.holds(
+                "the dead letter is counted", () -> metrics().contains("tidemark_subscription_dead_letters_total 1.0"));
+        assertThat(metrics())
+                .contains("tidemark_subscription_failed_calls_total 1.0")
+                .contains("tidemark_subscription_skipped_offsets_total 0.0")
+                .contains("tidemark_subscription_lag_seconds ");
+    }
+
+    private String metrics() {
+        try (InputStream body = server.url().resolve("/metrics").toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void subscribe(String topic, String path) throws Exception {
+        subscribe(topic, path, "");
+    }
+
+    private void subscribe(String topic, String path, String fields) throws Exception {
         client.post("/topics", "{\"topic_name\":\"" + topic + "\"}");
         String function = "http://127.0.0.1:" + functions.getAddress().getPort() + path;
-        assertThat(client.put("/topics/" + topic + "/subscriptions/s", "{\"function\":\"" + function + "\"}")
+        assertThat(client.put(
+                                "/topics/" + topic + "/subscriptions/s",
+                                "{\"function\":\"" + function + "\"" + fields + "}")
                         .status())
                 .isEqualTo(201);
     }

@@ -75,10 +75,24 @@ record DeliveryRetryPolicy(Subscription subscription) {
      * function has not failed.
      */
     Decision forTooLarge(SubscriptionCursor cursor, DeliveredRecord record, Instant now) {
-        String error = "the record at offset " + record.record().offset() + " is too large for an event";
+        String error = "the record at offset " + record.record().offset() + " is too large for an event"
+                + (subscription.settings().filters().isEmpty() ? "" : ", or for the filters");
         return subscription.deadLetters().isEmpty()
                 ? giveUp(cursor, record, cursor.attempts().tries(), error, now)
                 : deadLetter(cursor, record, cursor.attempts().deadInARow(), error);
+    }
+
+    /**
+     * Moves the cursor past offsets that need no call. If the function has failed for one of them, for example before
+     * the filters were changed, the next record does not inherit these tries.
+     */
+    SubscriptionCursor passOver(SubscriptionCursor cursor, long next) {
+        if (next <= cursor.next()) {
+            return cursor;
+        }
+        Attempts none = new Attempts(0, 0, 0, Instant.EPOCH, cursor.attempts().deadInARow(), "");
+        boolean hasFailed = cursor.attempts().tries() > 0 || cursor.state() == State.WAITING;
+        return hasFailed ? cursor.at(next).with(State.ACTIVE, none) : cursor.at(next);
     }
 
     private SubscriptionCursor handled(SubscriptionCursor cursor, long next) {

@@ -14,6 +14,7 @@ import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionFetcher;
+import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.produce.BatchAppendResult;
@@ -27,7 +28,9 @@ import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -64,8 +67,10 @@ final class PartitionDeliveryWorker {
 
     record Reader(
             TopicAndPartitionFinder partitions,
+            PartitionHeadStore heads,
             PartitionFetcher fetch,
-            Supplier<UnaryOperator<DeliveredRecord>> decoders) {}
+            Supplier<UnaryOperator<DeliveredRecord>> decoders,
+            RecordFilter.Compiler filters) {}
 
     PartitionDeliveryWorker(
             SubscriptionStore subscriptions,
@@ -87,8 +92,10 @@ final class PartitionDeliveryWorker {
      * Delivers records until none are left, a failure requires a long backoff, or the deadline passes.
      *
      * @param deadline no invocation of the subscribed function starts after this time
+     * @param counts gets what each stored step adds to the totals
      */
-    void run(SubscriptionAndPartition id, SubscriberInvoker invoker, RequestDeadline deadline) {
+    void run(
+            SubscriptionAndPartition id, SubscriberInvoker invoker, RequestDeadline deadline, Consumer<Totals> counts) {
         // Read the cursor (the stored delivery position) first, and the subscription second. A subscription is created
         // before its cursors, so a cursor without a subscription is then safe to delete. With the reads swapped, a new
         // subscription could appear between them, and we would delete its valid cursor.
@@ -115,7 +122,7 @@ final class PartitionDeliveryWorker {
         }
         Optional<ResolvedPartition> partition = partition(subscription.get(), id);
         if (partition.isPresent()) {
-            new DeliveryRun(id, subscription.get(), partition.get(), invoker, deadline).from(cursor);
+            new DeliveryRun(id, subscription.get(), partition.get(), invoker, deadline, counts).from(cursor);
         }
     }
 
@@ -132,26 +139,37 @@ final class PartitionDeliveryWorker {
     /** The state of one execution of {@link PartitionDeliveryWorker#run}. Used by one thread. */
     private final class DeliveryRun {
         private final SubscriptionAndPartition id;
-        private final Subscription subscription;
         private final ResolvedPartition partition;
         private final SubscriberInvoker invoker;
         private final RequestDeadline deadline;
-        private final DeliveryRetryPolicy rules;
+        private final Consumer<Totals> counts;
+        private final BatchWindow window;
         private final long holder = environment.random().nextLong();
         private final DeliveryMemory.Reservation reserved = memory.reservation();
+        private Subscription subscription;
+        private DeliveryRetryPolicy rules;
         private Optional<FetchedBatches> ahead = Optional.empty();
+
+        /** The offset of the last fetch; empty before the first. */
+        private Optional<Long> fetchedFrom = Optional.empty();
+
+        /** Present if the next step is to wait for a full batch: the last stable offset at which it can be full. */
+        private Optional<Long> fullAt = Optional.empty();
 
         DeliveryRun(
                 SubscriptionAndPartition id,
                 Subscription subscription,
                 ResolvedPartition partition,
                 SubscriberInvoker invoker,
-                RequestDeadline deadline) {
+                RequestDeadline deadline,
+                Consumer<Totals> counts) {
             this.id = id;
             this.subscription = subscription;
             this.partition = partition;
             this.invoker = invoker;
             this.deadline = deadline;
+            this.counts = counts;
+            this.window = new BatchWindow(environment, deadline);
             this.rules = new DeliveryRetryPolicy(subscription);
         }
 
@@ -159,7 +177,7 @@ final class PartitionDeliveryWorker {
             Optional<SubscriptionCursor> cursor = first;
             try (reserved) {
                 while (cursor.isPresent()) {
-                    cursor = deliverNext(cursor.get());
+                    cursor = fullAt.isPresent() ? awaitRecords(cursor.get(), fullAt.get()) : deliverNext(cursor.get());
                 }
             }
         }
@@ -210,11 +228,39 @@ final class PartitionDeliveryWorker {
                             "cannot read the records: " + failed.details().message());
                 }
                 ahead = Optional.of((FetchedBatches) fetched);
+                // A busy partition keeps a run going. Records that are newer than a change of the settings must see it.
+                if (fetchedFrom.isPresent() && !ahead.get().batches().isEmpty() && !readSettings()) {
+                    subscriptions.deleteCursor(id, subscription.incarnationId());
+                    return Optional.empty();
+                }
+                fetchedFrom = Optional.of(cursor.next());
             }
+            List<String> patterns = subscription.settings().filters();
+            ResultOrError<RecordFilter> filter = patterns.isEmpty()
+                    ? ResultOrError.of(RecordFilter.ALL)
+                    : reader.filters().compile(patterns);
+            if (filter instanceof ResultOrError.Failure<RecordFilter> refused) {
+                return tryLater(cursor, refused.details().message());
+            }
+            return deliver(name, cursor, ((ResultOrError.Success<RecordFilter>) filter).value());
+        }
+
+        /** Returns false if the subscription was deleted. */
+        private boolean readSettings() {
+            Optional<Subscription> current = subscriptions
+                    .find(id.partition().topic(), id.subscription())
+                    .filter(found -> found.incarnationId() == subscription.incarnationId());
+            subscription = current.orElse(subscription);
+            rules = new DeliveryRetryPolicy(subscription);
+            return current.isPresent();
+        }
+
+        private Optional<SubscriptionCursor> deliver(
+                TopicPartition name, SubscriptionCursor cursor, RecordFilter filter) {
             try (DeliveryMemory.Reservation forRecords = recordMemory.reservation()) {
                 Optional<RecordsToDeliver> unpacked;
                 try {
-                    unpacked = unpack(name, cursor, forRecords);
+                    unpacked = unpack(name, cursor, filter, forRecords);
                 } catch (StoreUnavailableException e) {
                     return tryLater(cursor, "cannot read a schema: " + e.kind().advice());
                 }
@@ -230,13 +276,17 @@ final class PartitionDeliveryWorker {
 
         /** Returns the next records; empty after the deadline. A small batch can become a large event. */
         private Optional<RecordsToDeliver> unpack(
-                TopicPartition name, SubscriptionCursor cursor, DeliveryMemory.Reservation forRecords) {
+                TopicPartition name,
+                SubscriptionCursor cursor,
+                RecordFilter filter,
+                DeliveryMemory.Reservation forRecords) {
             Supplier<RecordsToDeliver> records = () -> RecordsToDeliver.of(
                     subscription,
                     name,
                     cursor,
                     ahead.orElseThrow(),
-                    reader.decoders().get());
+                    reader.decoders().get(),
+                    filter);
             Optional<RecordsToDeliver> next = Optional.of(records.get());
             // A call that needed all the memory would wait for ever while small calls overlap.
             long sizeBytes = Math.min(next.get().sizeBytes(), HeapShare.DELIVERED_RECORDS.bytes() / 2);
@@ -250,12 +300,57 @@ final class PartitionDeliveryWorker {
         }
 
         private Optional<SubscriptionCursor> deliver(SubscriptionCursor cursor, RecordsToDeliver next) {
-            if (!next.records().isEmpty()) {
-                return send(cursor, next);
+            if (next.records().isEmpty()) {
+                window.close();
+                return next.end() > cursor.next() ? passOver(cursor, next) : releaseLease(cursor);
             }
-            return next.end() > cursor.next()
-                    ? replace(cursor, cursor.at(next.end()).with(Optional.empty()))
-                    : releaseLease(cursor);
+            boolean mayWait = next.room() > 0
+                    && cursor.attempts().lastError().isEmpty()
+                    && !batchWindow().isZero();
+            if (mayWait && !fetchedFrom.equals(Optional.of(cursor.next()))) {
+                // These records are the rest of an earlier fetch. The log may have more.
+                ahead = Optional.empty();
+                return Optional.of(cursor);
+            }
+            return send(cursor, next, mayWait && next.end() == next.stable() && window.isOpen(batchWindow()));
+        }
+
+        /**
+         * Stores the progress over records that need no call. That takes no lease, so several runs can do it at once.
+         * One that finds the cursor changed stops, because whoever has changed it goes on, or starts a new run.
+         */
+        private Optional<SubscriptionCursor> passOver(SubscriptionCursor cursor, RecordsToDeliver next) {
+            SubscriptionCursor moved = rules.passOver(cursor, next.end()).with(Optional.empty());
+            return replace(cursor, moved)
+                    .filter(current -> isHolder(current) || current.equals(moved.withRevision(current.revision())));
+        }
+
+        /**
+         * Sleeps until the batch can be full, the window ends, or a user changes something. Holds the lease, but no
+         * records. Returns the cursor as it is then.
+         */
+        private Optional<SubscriptionCursor> awaitRecords(SubscriptionCursor leased, long stable) {
+            fullAt = Optional.empty();
+            ahead = Optional.empty();
+            reserved.close();
+            Subscription before = subscription;
+            Optional<SubscriptionCursor> cursor;
+            do {
+                window.pause(batchWindow());
+                cursor = subscriptions.cursor(id);
+            } while (cursor.equals(Optional.of(leased))
+                    && window.isOpen(batchWindow())
+                    && reader.heads()
+                            .read(id.partition())
+                            .filter(head -> head.lastStableOffset() < stable)
+                            .isPresent()
+                    && readSettings()
+                    && subscription.equals(before));
+            return cursor;
+        }
+
+        private Duration batchWindow() {
+            return subscription.settings().batchWindow();
         }
 
         private static boolean contains(FetchedBatches fetched, long offset) {
@@ -284,16 +379,22 @@ final class PartitionDeliveryWorker {
             return replace(cursor, cursor.at(logStart).with(totals));
         }
 
-        private Optional<SubscriptionCursor> send(SubscriptionCursor cursor, RecordsToDeliver next) {
-            SubscriptionCursor leased = cursor;
-            if (!isLeasedForACall(cursor)) {
+        /** Takes the lease, and then calls the function, or first waits for more records. */
+        private Optional<SubscriptionCursor> send(SubscriptionCursor cursor, RecordsToDeliver next, boolean waits) {
+            SubscriptionCursor leased = rules.passOver(cursor, next.start());
+            if (!isLeasedForACall(cursor) || (waits && !leased.equals(cursor))) {
                 ConditionalWriteResult<SubscriptionCursor> taken =
-                        subscriptions.replace(id, Optional.of(cursor), cursor.with(newLease()));
+                        subscriptions.replace(id, Optional.of(cursor), leased.with(newLease()));
                 if (taken instanceof ConditionalWriteResult.ConditionFailed<SubscriptionCursor> failed) {
                     return failed.current();
                 }
                 leased = ((ConditionalWriteResult.Applied<SubscriptionCursor>) taken).item();
             }
+            if (waits) {
+                fullAt = Optional.of(next.stable() + next.room());
+                return Optional.of(leased);
+            }
+            window.close();
             if (next.isTooLarge()) {
                 return store(
                         leased, next, rules.forTooLarge(leased, next.records().get(0), now()));
@@ -341,9 +442,7 @@ final class PartitionDeliveryWorker {
          *     cursor, so that this worker checks again for records.
          */
         private Optional<SubscriptionCursor> releaseLease(SubscriptionCursor cursor) {
-            boolean hasLease =
-                    cursor.lease().filter(held -> held.holder() == holder).isPresent();
-            if (!hasLease) {
+            if (!isHolder(cursor)) {
                 return Optional.empty();
             }
             return replace(cursor, cursor.with(Optional.empty()))
@@ -360,9 +459,17 @@ final class PartitionDeliveryWorker {
          */
         private Optional<SubscriptionCursor> replace(SubscriptionCursor expected, SubscriptionCursor next) {
             ConditionalWriteResult<SubscriptionCursor> outcome = subscriptions.replace(id, Optional.of(expected), next);
-            return outcome instanceof ConditionalWriteResult.Applied<SubscriptionCursor> applied
-                    ? Optional.of(applied.item())
-                    : ((ConditionalWriteResult.ConditionFailed<SubscriptionCursor>) outcome).current();
+            if (outcome instanceof ConditionalWriteResult.Applied<SubscriptionCursor> applied) {
+                counts.accept(new Totals(
+                        next.totals().skipped() - expected.totals().skipped(),
+                        next.totals().deadLetters() - expected.totals().deadLetters()));
+                return Optional.of(applied.item());
+            }
+            return ((ConditionalWriteResult.ConditionFailed<SubscriptionCursor>) outcome).current();
+        }
+
+        private boolean isHolder(SubscriptionCursor cursor) {
+            return cursor.lease().filter(held -> held.holder() == holder).isPresent();
         }
 
         private boolean isLeasedForACall(SubscriptionCursor cursor) {

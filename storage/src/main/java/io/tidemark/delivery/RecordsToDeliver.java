@@ -2,6 +2,7 @@ package io.tidemark.delivery;
 
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.delivery.RecordFilter.Verdict;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.log.FetchedBatches;
@@ -21,10 +22,11 @@ import java.util.function.UnaryOperator;
  * @param end the offset at which the next delivery starts
  * @param stable only records below this offset may be delivered. It is the last stable offset, or
  *     {@link SubscriptionCursor#until} if that is lower.
- * @param isTooLarge true if the only record is too large to send to the function. If it is also too large to
+ * @param room how many more records the call could take
+ * @param isTooLarge true if the only record is too large for the function or the filter. If it is also too large to
  *     copy, it has no key and value, and one header that says so.
  */
-record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, boolean isTooLarge) {
+record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, int room, boolean isTooLarge) {
     /** Bytes of the function's JSON payload that are reserved for everything except the records. */
     private static final int ENVELOPE_BYTES = 1_000;
 
@@ -36,24 +38,20 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
      * Selects the fetched records that the subscriber function gets in its next invocation. Stops at the subscription's
      * batch size, or when the function's payload is full.
      *
-     * @param decoder is used if the subscription asks for JSON. It throws if the store fails.
+     * @param decoder is used if the subscription has filters, or asks for JSON. It throws if the store fails.
      */
     static RecordsToDeliver of(
             Subscription subscription,
             TopicPartition partition,
             SubscriptionCursor cursor,
             FetchedBatches fetched,
-            UnaryOperator<DeliveredRecord> decoder) {
+            UnaryOperator<DeliveredRecord> decoder,
+            RecordFilter filter) {
         long stable = Math.min(fetched.lastStableOffset(), cursor.until().orElse(Long.MAX_VALUE));
         int limit = cursor.attempts().batchSize() == 0
                 ? subscription.settings().batchSize()
                 : cursor.attempts().batchSize();
-        Collector collector = new Collector(
-                subscription.isRedrive(),
-                subscription.settings().decodes() ? decoder : UnaryOperator.identity(),
-                partition,
-                cursor.next(),
-                limit);
+        Collector collector = new Collector(subscription, decoder, filter, partition, cursor.next(), limit);
         try (collector.memory) {
             for (StoredBatch batch : fetched.visibleBatches(IsolationLevel.READ_COMMITTED)) {
                 if (collector.cutAt.isEmpty() && batch.baseOffset() < stable) {
@@ -62,7 +60,13 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
             }
         }
         long end = Math.min(stable, collector.cutAt.orElse(fetched.nextOffset()));
-        return new RecordsToDeliver(collector.records, end, stable, collector.isTooLarge);
+        int room = collector.cutAt.isPresent() ? 0 : limit - collector.records.size();
+        return new RecordsToDeliver(collector.records, end, stable, room, collector.isTooLarge);
+    }
+
+    /** Returns the first offset that needs a call, or {@link #end}. */
+    long start() {
+        return records.isEmpty() ? end : records.get(0).record().offset();
     }
 
     /** Returns about how much memory the records need. */
@@ -73,7 +77,9 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
     /** Collects records until the invocation payload is full. */
     private static final class Collector implements StoredBatch.RecordSink {
         private final boolean restoresSource;
+        private final boolean sendsJson;
         private final UnaryOperator<DeliveredRecord> decoder;
+        private final RecordFilter filter;
         private final TopicPartition partition;
         private final long next;
         private final int limit;
@@ -85,13 +91,17 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
         private boolean isTooLarge;
 
         Collector(
-                boolean restoresSource,
+                Subscription subscription,
                 UnaryOperator<DeliveredRecord> decoder,
+                RecordFilter filter,
                 TopicPartition partition,
                 long next,
                 int limit) {
-            this.restoresSource = restoresSource;
-            this.decoder = decoder;
+            this.restoresSource = subscription.isRedrive();
+            this.sendsJson = subscription.settings().decodes();
+            this.decoder =
+                    sendsJson || !subscription.settings().filters().isEmpty() ? decoder : UnaryOperator.identity();
+            this.filter = filter;
             this.partition = partition;
             this.next = next;
             this.limit = limit;
@@ -107,9 +117,16 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
             if (record.offset() < next) {
                 return true;
             }
-            DeliveredRecord delivered = decodedIfItFits(delivered(record));
+            DeliveredRecord stored = delivered(record);
+            DeliveredRecord decoded = decoder.apply(stored);
+            Verdict verdict = filter.test(decoded);
+            if (verdict == Verdict.PASSED_OVER) {
+                return goOnAfter(record);
+            }
+            DeliveredRecord delivered = sendsJson && fitsAlone(decoded) ? decoded : stored;
             sizeBytes += delivered.maxJsonBytes();
             boolean isTooMuch = sizeBytes > SubscriberInvoker.MAX_EVENT_BYTES
+                    || verdict == Verdict.TOO_COSTLY
                     || (restoresSource && DeadLetterTopics.lacksContent(record));
             if (isTooMuch && records.isEmpty()) {
                 return takeTooLarge(delivered);
@@ -119,12 +136,15 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
             }
             memory.growTo(sizeBytes);
             records.add(delivered);
-            return true;
+            return goOnAfter(record);
         }
 
-        private DeliveredRecord decodedIfItFits(DeliveredRecord stored) {
-            DeliveredRecord decoded = decoder.apply(stored);
-            return ENVELOPE_BYTES + decoded.maxJsonBytes() <= SubscriberInvoker.MAX_EVENT_BYTES ? decoded : stored;
+        private boolean goOnAfter(StoredRecord record) {
+            return !filter.isExhausted() || cut(record.offset() + 1);
+        }
+
+        private static boolean fitsAlone(DeliveredRecord decoded) {
+            return ENVELOPE_BYTES + decoded.maxJsonBytes() <= SubscriberInvoker.MAX_EVENT_BYTES;
         }
 
         @Override
@@ -138,10 +158,17 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, bo
             batch.orElseThrow()
                     .visit(
                             HeapShare.LARGEST_PIECE_BYTES,
-                            (record, hasNoContent) -> record.offset() < offset
-                                    || takeTooLarge(delivered(
-                                            hasNoContent ? DeadLetterTopics.withoutContent(record) : record)));
+                            (record, hasNoContent) ->
+                                    record.offset() < offset || takeUnlessPassedOver(record, hasNoContent));
             return false;
+        }
+
+        private boolean takeUnlessPassedOver(StoredRecord tooLarge, boolean hasNoContent) {
+            if (hasNoContent) {
+                return takeTooLarge(delivered(DeadLetterTopics.withoutContent(tooLarge)));
+            }
+            DeliveredRecord stored = delivered(tooLarge);
+            return filter.test(stored) == Verdict.PASSED_OVER ? cut(tooLarge.offset() + 1) : takeTooLarge(stored);
         }
 
         private boolean takeTooLarge(DeliveredRecord delivered) {

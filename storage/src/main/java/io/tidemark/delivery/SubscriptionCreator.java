@@ -40,6 +40,7 @@ final class SubscriptionCreator {
     private final SubscriptionStartOffsetLookup startFinder;
     private final DeadLetterTopics deadLetters;
     private final StoreLayout layout;
+    private final RecordFilter.Compiler filters;
     private final RuntimeEnvironment environment;
 
     SubscriptionCreator(
@@ -48,12 +49,14 @@ final class SubscriptionCreator {
             SubscriptionStartOffsetLookup startFinder,
             DeadLetterTopics deadLetters,
             StoreLayout layout,
+            RecordFilter.Compiler filters,
             RuntimeEnvironment environment) {
         this.topics = topics;
         this.store = store;
         this.startFinder = startFinder;
         this.deadLetters = deadLetters;
         this.layout = layout;
+        this.filters = filters;
         this.environment = environment;
     }
 
@@ -83,8 +86,11 @@ final class SubscriptionCreator {
                 start,
                 request.batchSize().orElse(DEFAULT_BATCH_SIZE),
                 request.tries().orElse(DEFAULT_TRIES),
-                request.decodes().orElse(false));
+                request.decodes().orElse(false),
+                request.filters(),
+                request.batchWindow());
         return checked(settings)
+                .then(this::checkFilters)
                 .then(this::checkLayout)
                 .then(valid -> existing.isPresent() ? ResultOrError.of(valid) : checkTotal(valid, topic, maxPartitions))
                 .then(valid -> deadLetterTopic(request, name))
@@ -113,9 +119,19 @@ final class SubscriptionCreator {
         if (settings.tries() < 1 || settings.tries() > MAX_TRIES) {
             return refused("The number of tries must be 1 to " + MAX_TRIES + ", not " + settings.tries() + ".");
         }
+        if (settings.batchWindow().isNegative() || settings.batchWindow().compareTo(BatchWindow.MAX) > 0) {
+            return refused("The batch window must be 0 to " + BatchWindow.MAX.toMillis() + " ms, not "
+                    + settings.batchWindow().toMillis() + ".");
+        }
         return settings.start() < Settings.EARLIEST
                 ? refused("The start must be earliest, latest or a time from 1970 on.")
                 : ResultOrError.of(settings);
+    }
+
+    private ResultOrError<Settings> checkFilters(Settings settings) {
+        return settings.filters().isEmpty()
+                ? ResultOrError.of(settings)
+                : filters.compile(settings.filters()).map(valid -> settings);
     }
 
     private ResultOrError<Settings> checkLayout(Settings settings) {

@@ -6,8 +6,11 @@ import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.SubscriptionCursor.Lease;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.PartitionReader;
+import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.RuntimeEnvironment;
@@ -15,11 +18,15 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,16 +44,19 @@ final class SubscriptionDeliveryStarter {
     private final SubscriptionStore subscriptions;
     private final DeliveryRetryTimerStore retryTimers;
     private final PartitionHeadStore heads;
+    private final PartitionReader reader;
     private final RuntimeEnvironment environment;
 
     SubscriptionDeliveryStarter(
             SubscriptionStore subscriptions,
             DeliveryRetryTimerStore retryTimers,
             PartitionHeadStore heads,
+            PartitionReader reader,
             RuntimeEnvironment environment) {
         this.subscriptions = subscriptions;
         this.retryTimers = retryTimers;
         this.heads = heads;
+        this.reader = reader;
         this.environment = environment;
     }
 
@@ -62,27 +72,67 @@ final class SubscriptionDeliveryStarter {
     /**
      * Works like {@link #wake(List, Consumer)} for partitions that may not have changed. A partition that fails does not
      * stop the others; the next check tries it again.
+     *
+     * @return the highest age of a record at which a cursor stands that is not paused; empty if a partition has failed
      */
-    void check(List<PartitionId> partitions, Consumer<SubscriptionAndPartition> start) {
+    Optional<Duration> check(List<PartitionId> partitions, Consumer<SubscriptionAndPartition> start) {
         List<Map.Entry<PartitionId, PartitionHead>> found =
                 List.copyOf(heads.readAll(partitions).entrySet());
-        ParallelTaskRunner.map(environment.executor(), PARALLEL, found, entry -> {
+        List<Optional<Duration>> lags = ParallelTaskRunner.map(environment.executor(), PARALLEL, found, entry -> {
             try {
-                wake(entry.getKey(), entry.getValue(), start);
-                return true;
+                return Optional.of(
+                        highestLag(entry.getKey(), entry.getValue(), wake(entry.getKey(), entry.getValue(), start)));
             } catch (StoreUnavailableException | UnreadableItemException e) {
                 LOG.warn("cannot check for undelivered records, partition={} reason={}", entry.getKey(), e.toString());
-                return false;
+                return Optional.<Duration>empty();
             }
         });
+        // A damaged head is not among those that were found.
+        return found.size() < partitions.size() || lags.contains(Optional.<Duration>empty())
+                ? Optional.empty()
+                : Optional.of(highest(lags.stream().flatMap(Optional::stream)));
     }
 
-    private void wake(PartitionId partition, PartitionHead head, Consumer<SubscriptionAndPartition> start) {
+    /** Returns the cursors that are behind. */
+    private List<SubscriptionCursor> wake(
+            PartitionId partition, PartitionHead head, Consumer<SubscriptionAndPartition> start) {
+        List<SubscriptionCursor> behind = new ArrayList<>();
         subscriptions.cursors(partition).forEach((id, cursor) -> {
             if (isBehind(cursor, head)) {
                 startUnlessBusy(id, cursor, start);
+                behind.add(cursor);
             }
         });
+        return behind;
+    }
+
+    private Duration highestLag(PartitionId partition, PartitionHead head, List<SubscriptionCursor> behind) {
+        Instant now = environment.clock().instant();
+        return reader.read(
+                        partition,
+                        head,
+                        snapshot -> highest(behind.stream().flatMap(cursor -> lag(cursor, snapshot, now).stream())))
+                .orElse(Duration.ZERO);
+    }
+
+    private static Duration highest(Stream<Duration> lags) {
+        return lags.max(Duration::compareTo).orElse(Duration.ZERO);
+    }
+
+    /**
+     * Returns the age of the next batch of a cursor; empty if there is none, or it has no timestamp. Reads no object,
+     * because the function that starts deliveries has no access to the bucket.
+     */
+    static Optional<Duration> lag(SubscriptionCursor cursor, PartitionSnapshot snapshot, Instant now) {
+        long next = Math.max(cursor.next(), snapshot.logStartOffset());
+        if (next >= cursor.end(snapshot.head())) {
+            return Optional.empty();
+        }
+        Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(next);
+        long timestampMs = ranges.hasNext() ? ranges.next().maxTimestampMs() : -1;
+        return timestampMs < 0
+                ? Optional.empty()
+                : Optional.of(Duration.ofMillis(Math.max(0, now.toEpochMilli() - timestampMs)));
     }
 
     private void startUnlessBusy(

@@ -1,6 +1,8 @@
 package io.tidemark.delivery;
 
 import io.tidemark.topic.TopicName;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,6 +16,8 @@ import java.util.Optional;
  * @param deadLetters whether records that the function cannot handle are stored in another topic. Otherwise such a
  *     record blocks delivery.
  * @param decodes whether the function gets JSON for each key and value that has a schema
+ * @param filters patterns as JSON, of which a record must match one; only a server or a function accepts them
+ * @param batchWindow how long a delivery waits for a full batch
  */
 public record SubscriptionRequest(
         TopicName topic,
@@ -23,7 +27,22 @@ public record SubscriptionRequest(
         Optional<Integer> batchSize,
         Optional<Integer> tries,
         Optional<Boolean> deadLetters,
-        Optional<Boolean> decodes) {
+        Optional<Boolean> decodes,
+        List<String> filters,
+        Duration batchWindow) {
+
+    /** Creates a request for a subscription that gets each record at once. */
+    public SubscriptionRequest(
+            TopicName topic,
+            String name,
+            String function,
+            Optional<Long> start,
+            Optional<Integer> batchSize,
+            Optional<Integer> tries,
+            Optional<Boolean> deadLetters,
+            Optional<Boolean> decodes) {
+        this(topic, name, function, start, batchSize, tries, deadLetters, decodes, List.of(), Duration.ZERO);
+    }
 
     /** Creates a request for a subscription that gets the stored bytes. */
     public SubscriptionRequest(

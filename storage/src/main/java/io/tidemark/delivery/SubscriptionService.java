@@ -11,7 +11,6 @@ import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.log.EndOfRecordsFinder;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.log.PartitionFetcher;
-import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
@@ -34,7 +33,6 @@ import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,25 +93,36 @@ public final class SubscriptionService {
     }
 
     public SubscriptionService(ItemStore items, LogAccess log, RuntimeEnvironment environment) {
-        this(items, log, new DeliveryPools(), environment);
+        this(items, log, new DeliveryPools(), RecordFilter.Compiler.NONE, environment);
     }
 
-    public SubscriptionService(ItemStore items, LogAccess log, DeliveryPools pools, RuntimeEnvironment environment) {
+    public SubscriptionService(
+            ItemStore items,
+            LogAccess log,
+            DeliveryPools pools,
+            RecordFilter.Compiler filters,
+            RuntimeEnvironment environment) {
         DeliveryRetryTimerStore retryTimers = new DeliveryRetryTimerStore(items);
         DeadLetterTopics deadLetters = new DeadLetterTopics(log.topics(), log.produce());
         this.topics = log.topics();
         this.store = new SubscriptionStore(items, environment);
         this.startFinder = new SubscriptionStartOffsetLookup(log.listOffsets());
         this.creation = new SubscriptionCreator(
-                topics, store, startFinder, deadLetters, new StoreLayout(items, environment.clock()), environment);
+                topics,
+                store,
+                startFinder,
+                deadLetters,
+                new StoreLayout(items, environment.clock()),
+                filters,
+                environment);
         this.delivery = new PartitionDeliveryWorker(
                 store,
                 retryTimers,
                 deadLetters,
-                new PartitionDeliveryWorker.Reader(log.partitions(), log.fetch(), log.decoders()),
+                new PartitionDeliveryWorker.Reader(log.partitions(), log.heads(), log.fetch(), log.decoders(), filters),
                 pools,
                 environment);
-        this.starter = new SubscriptionDeliveryStarter(store, retryTimers, log.heads(), environment);
+        this.starter = new SubscriptionDeliveryStarter(store, retryTimers, log.heads(), log.reader(), environment);
         this.reader = log.reader();
         this.environment = environment;
     }
@@ -185,13 +194,10 @@ public final class SubscriptionService {
         long next = Math.max(cursor.next(), snapshot.logStartOffset());
         long end = cursor.end(head);
         long lag = next < end ? Math.max(0, EndOfRecordsFinder.find(partition, snapshot, end) - next) : 0;
-        Optional<Duration> behind = Optional.empty();
-        if (lag > 0) {
-            Iterator<BatchByteRange> ranges = snapshot.batchRangesFrom(next);
-            long timestampMs = ranges.hasNext() ? ranges.next().maxTimestampMs() : -1;
-            long ageMs = Math.max(0, environment.clock().millis() - timestampMs);
-            behind = timestampMs < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(ageMs));
-        }
+        Optional<Duration> behind = lag > 0
+                ? SubscriptionDeliveryStarter.lag(
+                        cursor, snapshot, environment.clock().instant())
+                : Optional.empty();
         return new SubscriptionStatus.Progress(partition.partition(), cursor, lag, behind);
     }
 
@@ -383,12 +389,16 @@ public final class SubscriptionService {
 
     /** Starts to deliver the undelivered records of all subscriptions. Call this at startup to catch up. */
     public void wakeAll(Consumer<SubscriptionAndPartition> start) {
+        checkAll(start);
+    }
+
+    private Optional<Duration> checkAll(Consumer<SubscriptionAndPartition> start) {
         List<PartitionId> partitions = store.list(Optional.empty()).stream()
                 .filter(subscription -> !store.deleteIfOrphan(subscription) && !subscription.paused())
                 .flatMap(this::partitionsOf)
                 .distinct()
                 .toList();
-        starter.check(partitions, start);
+        return starter.check(partitions, start);
     }
 
     private Stream<PartitionId> partitionsOf(Subscription subscription) {
@@ -402,6 +412,17 @@ public final class SubscriptionService {
      * {@link #wake} was never called, because the notice of a change was lost. Call this every minute.
      */
     public void wakeDue(Consumer<SubscriptionAndPartition> start) {
+        wakeDueAndMeasureLag(start);
+    }
+
+    /**
+     * Works like {@link #wakeDue}. It measures the lag from the stored positions, so it also sees a subscription whose
+     * deliveries do not run at all.
+     *
+     * @return the highest age of the next record, among all subscriptions that are not paused; empty if a partition
+     *     could not be checked
+     */
+    public Optional<Duration> wakeDueAndMeasureLag(Consumer<SubscriptionAndPartition> start) {
         Set<SubscriptionAndPartition> started = ConcurrentHashMap.newKeySet();
         Consumer<SubscriptionAndPartition> once = partition -> {
             if (started.add(partition)) {
@@ -409,7 +430,7 @@ public final class SubscriptionService {
             }
         };
         starter.wakeDue(once);
-        wakeAll(once);
+        return checkAll(once);
     }
 
     /**
@@ -418,6 +439,15 @@ public final class SubscriptionService {
      * @param deadline no new invocation starts after this time
      */
     public void deliver(SubscriptionAndPartition partition, SubscriberInvoker invoker, RequestDeadline deadline) {
-        delivery.run(partition, invoker, deadline);
+        deliver(partition, invoker, deadline, more -> {});
+    }
+
+    /** Delivers like the method above, and tells {@code counts} about new dead letters and skipped offsets. */
+    public void deliver(
+            SubscriptionAndPartition partition,
+            SubscriberInvoker invoker,
+            RequestDeadline deadline,
+            Consumer<SubscriptionCursor.Totals> counts) {
+        delivery.run(partition, invoker, deadline, counts);
     }
 }

@@ -13,8 +13,8 @@ public final class ItemFormatVersion {
     public static final long CURRENT = 2;
 
     /**
-     * The newest version of an item that this release reads and writes. Only heads, pages and segments can have it. The
-     * layout of the store can be higher; see {@link StoreLayout}.
+     * The newest version of heads, pages and segments. A {@link Subscription} can have a higher one, and so can the
+     * layout of the store; see {@link StoreLayout}.
      */
     public static final long NEWEST = 3;
 

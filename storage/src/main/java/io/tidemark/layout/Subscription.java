@@ -10,6 +10,7 @@ import io.tidemark.store.ItemValue;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +19,7 @@ import java.util.Optional;
  * {@link SubscriptionCursor} stores the progress of delivery.
  *
  * <p>The subscription's DynamoDB item has the partition key {@code V} and the sort key {@code <topic id>#<name>}.
+ * While it has filters, it has a version that earlier releases refuse, because they would deliver every record.
  *
  * @param deadLetters the topic for records that the function cannot handle. If there is none, such a record blocks the
  *     delivery of its partition.
@@ -45,6 +47,9 @@ public record Subscription(
     private static final AttributePath DEAD_LETTERS = AttributePath.of("dead");
     private static final AttributePath DECODES = AttributePath.of("decode");
     private static final AttributePath PAUSED = AttributePath.of("paused");
+    private static final AttributePath FILTERS = AttributePath.of("filters");
+    private static final AttributePath BATCH_WINDOW = AttributePath.of("window");
+    private static final long VERSION_WITH_FILTERS = 5;
 
     /**
      * What a user chooses for a subscription.
@@ -55,10 +60,28 @@ public record Subscription(
      * @param batchSize maximum number of records in one invocation of the function
      * @param tries maximum number of tries for a failing record
      * @param decodes whether the function gets JSON for each key and value that has a schema
+     * @param filters patterns as JSON. If there are any, the function gets only the records that match one.
+     * @param batchWindow how long a delivery waits for a full batch, in whole milliseconds
      */
-    public record Settings(String function, long start, int batchSize, int tries, boolean decodes) {
+    public record Settings(
+            String function,
+            long start,
+            int batchSize,
+            int tries,
+            boolean decodes,
+            List<String> filters,
+            Duration batchWindow) {
         public static final long LATEST = -1;
         public static final long EARLIEST = -2;
+
+        public Settings {
+            filters = List.copyOf(filters);
+        }
+
+        /** Creates the settings of a subscription that gets each record at once. */
+        public Settings(String function, long start, int batchSize, int tries, boolean decodes) {
+            this(function, start, batchSize, tries, decodes, List.of(), Duration.ZERO);
+        }
 
         /** Creates the settings of a subscription that gets the stored bytes. */
         public Settings(String function, long start, int batchSize, int tries) {
@@ -96,7 +119,8 @@ public record Subscription(
     /** Returns conditions that fail if the subscription was deleted, even if a new one has the same name. */
     public List<ItemCondition> sameSubscriptionConditions() {
         return List.of(
-                ItemFormatVersion.currentCondition(), ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId)));
+                ItemCondition.atMost(ItemFormatVersion.PATH, VERSION_WITH_FILTERS),
+                ItemCondition.equal(INCARNATION_ID, ItemValue.of(incarnationId)));
     }
 
     /**
@@ -107,17 +131,19 @@ public record Subscription(
         ItemUpdate.Builder update = ItemUpdate.builder()
                 .set(FUNCTION, ItemValue.of(settings.function()))
                 .set(BATCH_SIZE, ItemValue.of(settings.batchSize()))
-                .set(TRIES, ItemValue.of(settings.tries()));
+                .set(TRIES, ItemValue.of(settings.tries()))
+                .set(ItemFormatVersion.PATH, ItemValue.of(version()));
         sameSubscriptionConditions().forEach(update::when);
-        if (settings.decodes()) {
-            update.set(DECODES, ItemValue.of(1));
-        } else {
-            update.remove(DECODES);
+        Item item = encode();
+        for (AttributePath optional : List.of(DECODES, DEAD_LETTERS, FILTERS, BATCH_WINDOW)) {
+            item.attribute(optional.attribute())
+                    .ifPresentOrElse(value -> update.set(optional, value), () -> update.remove(optional));
         }
-        return deadLetters
-                .map(name -> update.set(DEAD_LETTERS, ItemValue.of(name.value())))
-                .orElseGet(() -> update.remove(DEAD_LETTERS))
-                .build();
+        return update.build();
+    }
+
+    private long version() {
+        return settings.filters().isEmpty() ? ItemFormatVersion.CURRENT : VERSION_WITH_FILTERS;
     }
 
     /** Returns the update that pauses or resumes the stored subscription, and changes nothing else. */
@@ -129,6 +155,7 @@ public record Subscription(
 
     public Item encode() {
         ItemBuilder item = new ItemBuilder()
+                .version(version())
                 .set(TOPIC, ItemValue.of(topic.value()))
                 .set(FUNCTION, ItemValue.of(settings.function()))
                 .set(START, ItemValue.of(settings.start()))
@@ -140,11 +167,21 @@ public record Subscription(
         if (settings.decodes()) {
             item.set(DECODES, ItemValue.of(1));
         }
+        if (!settings.filters().isEmpty()) {
+            item.set(
+                    FILTERS,
+                    new ItemValue.Sequence(
+                            settings.filters().stream().map(ItemValue::of).toList()));
+        }
+        if (!settings.batchWindow().isZero()) {
+            item.set(BATCH_WINDOW, ItemValue.of(settings.batchWindow().toMillis()));
+        }
         return item.build();
     }
 
     public static Subscription decode(ItemKey key, Item item) {
-        AttributeReader attributes = ItemFormatVersion.read("subscription " + key.sortKey(), item);
+        AttributeReader attributes =
+                ItemFormatVersion.read("subscription " + key.sortKey(), item, VERSION_WITH_FILTERS);
         return new Subscription(
                 new TopicName(attributes.text(TOPIC)),
                 TopicId.parse(key.sortKey().split(SEPARATOR, 2)[0]),
@@ -154,10 +191,25 @@ public record Subscription(
                         attributes.number(START),
                         Math.toIntExact(attributes.number(BATCH_SIZE)),
                         Math.toIntExact(attributes.number(TRIES)),
-                        item.attribute(DECODES.attribute()).isPresent()),
+                        item.attribute(DECODES.attribute()).isPresent(),
+                        attributes.version() == VERSION_WITH_FILTERS ? filters(attributes) : List.of(),
+                        item.attribute(BATCH_WINDOW.attribute())
+                                .map(present -> Duration.ofMillis(attributes.number(BATCH_WINDOW)))
+                                .orElse(Duration.ZERO)),
                 item.attribute(DEAD_LETTERS.attribute())
                         .map(present -> new TopicName(attributes.text(DEAD_LETTERS.attribute()))),
                 attributes.number(PAUSED) != 0,
                 attributes.number(INCARNATION_ID));
+    }
+
+    private static List<String> filters(AttributeReader attributes) {
+        return attributes.list(FILTERS.attribute()).stream()
+                .map(value -> {
+                    if (value instanceof ItemValue.Text pattern) {
+                        return pattern.value();
+                    }
+                    throw attributes.damaged(FILTERS.attribute(), "a list of texts");
+                })
+                .toList();
     }
 }

@@ -13,7 +13,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.HeadChangeNotifyingItemStore;
-import io.tidemark.simulation.ManualClock;
+import io.tidemark.simulation.PrefixFilter;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemStore;
@@ -49,6 +49,7 @@ final class DeliveryEnvironment {
     final List<Instant> times = new ArrayList<>();
 
     private final List<PartitionId> changed = new ArrayList<>();
+    private final List<Runnable> duringSleeps = new ArrayList<>();
     private Function<List<String>, Answer> function = values -> new Answer.Handled();
 
     DeliveryEnvironment(int partitions) {
@@ -66,9 +67,37 @@ final class DeliveryEnvironment {
                 partitions,
                 new Random(11),
                 Runnable::run);
-        ManualClock clock = log.clock();
         this.process = log.process(
-                StoreInterceptor.NONE, new RuntimeEnvironment(clock, new Random(12), clock::advance, Runnable::run));
+                StoreInterceptor.NONE, new RuntimeEnvironment(log.clock(), new Random(12), this::sleep, Runnable::run));
+        process.useFilters(PrefixFilter::compile);
+    }
+
+    /** Lets something happen during the next sleep of a delivery that has no such action yet. */
+    void duringNextSleep(Runnable action) {
+        duringSleeps.add(action);
+    }
+
+    private void sleep(Duration time) {
+        log.clock().advance(time);
+        if (!duringSleeps.isEmpty()) {
+            duringSleeps.remove(0).run();
+        }
+    }
+
+    /** @param prefixes the patterns for a {@link PrefixFilter} */
+    void subscribe(List<String> prefixes, Duration window) {
+        SubscriptionRequest request = new SubscriptionRequest(
+                TOPIC,
+                NAME,
+                "function",
+                Optional.empty(),
+                Optional.of(8),
+                Optional.of(5),
+                Optional.empty(),
+                Optional.empty(),
+                prefixes,
+                window);
+        value(process.subscriptions().put(request, 1_000));
     }
 
     static SubscriptionRequest request(Optional<Boolean> deadLetters) {

@@ -76,9 +76,11 @@ record StoredItemExample(ItemKey key, Item item) {
     }
 
     private static ItemValue element(String[] parts) {
-        return parts.length == 2
-                ? ItemValue.Sequence.EMPTY
-                : new ItemValue.Sequence(List.of(ItemValue.of(bytes(parts[2]))));
+        if (parts.length == 2) {
+            return ItemValue.Sequence.EMPTY;
+        }
+        boolean isText = parts[2].startsWith("S ");
+        return new ItemValue.Sequence(List.of(isText ? scalar("S", parts[2].substring(2)) : scalar("B", parts[2])));
     }
 
     private static ItemValue appended(ItemValue one, ItemValue other) {

@@ -8,13 +8,16 @@ import io.tidemark.layout.SubscriptionCursor.Attempts;
 import io.tidemark.layout.SubscriptionCursor.Lease;
 import io.tidemark.layout.SubscriptionCursor.State;
 import io.tidemark.layout.SubscriptionCursor.Totals;
+import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.SubscriptionName;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -136,5 +139,43 @@ final class SubscriptionTest {
                 .contains(PARTITION.partition());
         assertThat(PartitionHead.partitionOf(SubscriptionCursor.key(PARTITION))).isEmpty();
         assertThat(PartitionHead.partitionOf(SUBSCRIPTION.key())).isEmpty();
+    }
+
+    @Test
+    void subscriptionWithFiltersMatchesGoldenFile() {
+        StoredItemExample golden = StoredItemExample.read(5, "subscription.txt");
+        Subscription filtered = with(List.of("{\"value\":{\"type\":[\"paid\"]}}", "{\"key\":[\"k\"]}"));
+
+        assertThat(new StoredItemExample(filtered.key(), filtered.encode())).isEqualTo(golden);
+        assertThat(Subscription.decode(golden.key(), golden.item())).isEqualTo(filtered);
+    }
+
+    /** Earlier releases read a subscription only if it has version 2. */
+    @Test
+    void versionFollowsTheFiltersInEachUpdate() {
+        try (EmbeddedStore store = EmbeddedStore.inMemory()) {
+            store.items().put(SUBSCRIPTION.key(), SUBSCRIPTION.encode(), List.of());
+            for (Subscription next : List.of(with(List.of("{}")), with(List.of()), SUBSCRIPTION)) {
+                store.items().update(next.key(), next.settingsUpdate());
+
+                Item stored = store.items().get(next.key()).orElseThrow();
+                assertThat(stored).isEqualTo(next.encode());
+                assertThat(stored.attribute("v"))
+                        .contains(ItemValue.of(next.settings().filters().isEmpty() ? 2 : 5));
+            }
+        }
+    }
+
+    private static Subscription with(List<String> filters) {
+        Settings settings = new Settings(
+                SUBSCRIPTION.settings().function(),
+                Settings.EARLIEST,
+                100,
+                5,
+                false,
+                filters,
+                Duration.ofMillis(1_500));
+        return new Subscription(
+                SUBSCRIPTION.topic(), TOPIC, SUBSCRIPTION.name(), settings, SUBSCRIPTION.deadLetters(), false, 4_711);
     }
 }

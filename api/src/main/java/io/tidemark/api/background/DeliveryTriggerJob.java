@@ -2,6 +2,7 @@ package io.tidemark.api.background;
 
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.store.ItemKey;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
  *
  * <p>DynamoDB Streams invokes this job when the item with a partition's state (the head) changes. A schedule also
  * invokes it every minute. A scheduled run restarts deliveries that crashed, failed or never started.
+ * It also reports the highest lag. If it cannot measure the lag, it reports none, and that raises the alarm too.
  */
 public final class DeliveryTriggerJob implements Job {
     public static final String NAME = "wake";
@@ -42,9 +44,12 @@ public final class DeliveryTriggerJob implements Job {
         if (event.get(RECORDS) instanceof List<?> records) {
             service.tidemark().subscriptions().wakeForItems(changed(records), start);
         } else {
-            service.tidemark().subscriptions().wakeDue(start);
+            service.tidemark()
+                    .subscriptions()
+                    .wakeDueAndMeasureLag(start)
+                    .ifPresent(lag -> invocation.add(InvocationMetric.SUBSCRIPTION_LAG, lag.toSeconds()));
         }
-        if (started.get() == 0) {
+        if (started.get() == 0 && !invocation.has(InvocationMetric.SUBSCRIPTION_LAG)) {
             invocation.setIdle();
         }
         return Map.of("started", started.get());

@@ -1,11 +1,13 @@
 package io.tidemark.api.delivery;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.api.json.TimestampParser;
+import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
@@ -41,7 +43,15 @@ final class SubscriptionJson {
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.read(text),
-                List.of("function", "start", "batch_size", "tries", "dead_letters", "decode"));
+                List.of(
+                        "function",
+                        "start",
+                        "batch_size",
+                        "tries",
+                        "dead_letters",
+                        "decode",
+                        "filters",
+                        "batch_window_ms"));
         String function = body.required("function", body.text("function"));
         if (function.length() > MAX_FUNCTION_LENGTH) {
             throw body.invalid("function", "is longer than " + MAX_FUNCTION_LENGTH + " characters");
@@ -54,7 +64,20 @@ final class SubscriptionJson {
                 body.number("batch_size", Integer.MIN_VALUE, Integer.MAX_VALUE).map(Long::intValue),
                 body.number("tries", Integer.MIN_VALUE, Integer.MAX_VALUE).map(Long::intValue),
                 body.flag("dead_letters"),
-                body.flag("decode"));
+                body.flag("decode"),
+                body.list("filters", EventFilter.MAX_PATTERNS).stream()
+                        .map(pattern -> pattern(body, pattern))
+                        .toList(),
+                Duration.ofMillis(body.number("batch_window_ms", Integer.MIN_VALUE, Integer.MAX_VALUE)
+                        .orElse(0L)));
+    }
+
+    private static String pattern(JsonFieldReader body, JsonNode pattern) {
+        String text = StrictJsonMapper.text(pattern);
+        if (StrictUtf8Codec.encode(text).isEmpty()) {
+            throw body.invalid("filters", "has an unpaired surrogate");
+        }
+        return text;
     }
 
     private static long start(JsonFieldReader body, String text) {
@@ -112,7 +135,10 @@ final class SubscriptionJson {
                 .put("tries", settings.tries())
                 .put("dead_letters", subscription.deadLetters().isPresent())
                 .put("decode", settings.decodes())
-                .put("state", status.state().name());
+                .put("batch_window_ms", settings.batchWindow().toMillis());
+        json.putArray("filters")
+                .addAll(settings.filters().stream().map(StrictJsonMapper::read).toList());
+        json.put("state", status.state().name());
         ArrayNode partitions = json.putArray("partitions");
         status.partitions().forEach(progress -> put(partitions.addObject(), progress));
         return json;

@@ -125,6 +125,11 @@ public final class FunctionInvocation {
         }
     }
 
+    /** Returns whether any amount was added, even zero. */
+    public boolean has(InvocationMetric metric) {
+        return counts.containsKey(metric);
+    }
+
     public long count(InvocationMetric metric) {
         return counts.getOrDefault(metric, 0L);
     }

@@ -41,6 +41,11 @@ public enum InvocationMetric {
     GARBAGE_BYTES("GarbageBytes"),
     /** Number of partitions in which this maintenance run has kept records that a table has not copied yet. */
     TABLE_HOLDS("TableHolds", Unit.COUNT),
+    /** The highest {@code lag_seconds} of all subscriptions. It is also sent if it is zero: its alarm needs each value. */
+    SUBSCRIPTION_LAG("SubscriptionLag", Unit.SECONDS),
+    SUBSCRIPTION_FAILED_CALLS("SubscriptionFailedCalls", Unit.COUNT),
+    SUBSCRIPTION_DEAD_LETTERS("SubscriptionDeadLetters", Unit.COUNT),
+    SUBSCRIPTION_SKIPPED_OFFSETS("SubscriptionSkippedOffsets", Unit.COUNT),
     TABLE_ROWS("TableRows", Unit.COUNT),
     TABLE_ROWS_WITH_ERROR("TableRowsWithError", Unit.COUNT),
     TABLE_MISSED_OFFSETS("TableMissedOffsets", Unit.COUNT),

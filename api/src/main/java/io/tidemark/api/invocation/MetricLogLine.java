@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * Formats the metrics of one invocation as a log line in CloudWatch's embedded metric format.
  *
  * <p>Metrics cost money. So a value becomes a metric only if it is not zero and its {@link InvocationMetric} has a
- * unit.
+ * unit. The exception is {@link InvocationMetric#SUBSCRIPTION_LAG}.
  *
  * @param functionName the value of the dimension {@code FunctionName}, which every metric has; dashboards and alarms
  *     use it
@@ -59,7 +59,8 @@ public record MetricLogLine(String namespace, String functionName, Map<String, S
         ArrayNode metrics = directive.putArray("Metrics");
         for (InvocationMetric metric : InvocationMetric.values()) {
             long value = metric == InvocationMetric.LATENCY ? elapsed.toMillis() : invocation.count(metric);
-            if (value != 0 || metric == InvocationMetric.LATENCY) {
+            boolean isMeasuredLag = metric == InvocationMetric.SUBSCRIPTION_LAG && invocation.has(metric);
+            if (value != 0 || metric == InvocationMetric.LATENCY || isMeasuredLag) {
                 line.put(metric.fieldName(), value);
                 metric.unit()
                         .ifPresent(unit -> metrics.addObject()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.MediaType;
@@ -72,6 +73,7 @@ public final class InMemoryApiClient implements AutoCloseable {
     public InMemoryApiClient(Tidemark tidemark, Clock clock) {
         this.tidemark = tidemark;
         HandlerDependencies service = new HandlerDependencies(tidemark, CLUSTER, clock);
+        tidemark.useFilters(EventFilter::compile);
         RecordSchemas.connect(tidemark, service.schemas(), clock);
         host.start(service);
     }

@@ -127,4 +127,34 @@ abstract class SubscriptionRoutesTest {
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("message").textValue()).contains("ARN of a Lambda function");
     }
+
+    @Test
+    void filtersAndBatchWindowAreShownUntilAPutLeavesThemOut() {
+        String filters = "[{\"value\":{\"price\":[1.50]}},{\"key\":[\"k\"]}]";
+        put(",\"filters\":" + filters + ",\"batch_window_ms\":250");
+
+        JsonNode shown = api.get(SUBSCRIPTION).json();
+        assertThat(shown.at("/filters/0/value/price/0").doubleValue()).isEqualTo(1.5);
+        assertThat(shown.at("/filters/1/key/0").textValue()).isEqualTo("k");
+        assertThat(shown.path("batch_window_ms").intValue()).isEqualTo(250);
+        JsonNode plain = put("").json();
+        assertThat(plain.path("filters")).isEmpty();
+        assertThat(plain.path("batch_window_ms").intValue()).isZero();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+        "filters":{"key":["k"]}                | filters is not an array
+        "filters":[{"value":{"type":"paid"}}]  | Filter 1 is wrong: value: type: it must be an object, or a list
+        "filters":[{"key":["\\ud800"]}]        | unpaired surrogate
+        "batch_window_ms":300001               | must be 0 to 300000 ms
+        "batch_window_ms":-1                   | must be 0 to 300000 ms
+        """)
+    void wrongFilterOrBatchWindowCreatesNothing(String field, String message) {
+        HttpAnswer refused = put("," + field);
+
+        assertThat(refused.status()).isEqualTo(400);
+        assertThat(refused.json().path("message").asText()).contains(message);
+        assertThat(api.get(SUBSCRIPTION).status()).isEqualTo(404);
+    }
 }

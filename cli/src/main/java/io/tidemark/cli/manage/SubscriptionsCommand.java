@@ -3,6 +3,7 @@ package io.tidemark.cli.manage;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
         description = "manage the subscriptions that call a function with new records",
         footer = {
             "  tidemark subscriptions create orders billing --function http://127.0.0.1:9000",
+            "  tidemark subscriptions configure orders billing --filters '[{\"value\":{\"type\":[\"paid\"]}}]'",
             "  tidemark subscriptions seek orders billing --to -1h"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -76,13 +78,33 @@ public final class SubscriptionsCommand implements Runnable {
                 description = "give the function JSON for keys and values that have a schema")
         Optional<Boolean> decode = Optional.empty();
 
+        @Option(
+                names = "--filters",
+                paramLabel = "JSON",
+                description =
+                        "send only records that match one of these patterns of Lambda's event filters; [] for all")
+        Optional<String> filters = Optional.empty();
+
+        @Option(names = "--batch-window-ms", paramLabel = "N", description = "how long to wait for a full batch")
+        Optional<Integer> batchWindowMs = Optional.empty();
+
         ObjectNode putInto(ObjectNode body) {
+            filters.ifPresent(value -> body.set("filters", patterns(value)));
+            batchWindowMs.ifPresent(value -> body.put("batch_window_ms", value));
             function.ifPresent(value -> body.put("function", value));
             batchSize.ifPresent(value -> body.put("batch_size", value));
             tries.ifPresent(value -> body.put("tries", value));
             deadLetters.ifPresent(value -> body.put("dead_letters", value));
             decode.ifPresent(value -> body.put("decode", value));
             return body;
+        }
+
+        private static JsonNode patterns(String text) {
+            if (!StrictJsonMapper.isJson(text, 1) || !text.strip().startsWith("[")) {
+                throw new CommandFailure(
+                        "--filters must be a JSON list, such as '[{\"value\":{\"type\":[\"paid\"]}}]'.");
+            }
+            return StrictJsonMapper.read(text);
         }
     }
 
@@ -111,7 +133,16 @@ public final class SubscriptionsCommand implements Runnable {
     void describe(@Mixin Name name) {
         JsonNode subscription = withLag(connection.connect().json(ApiCall.get(name.path())));
         listing.print(
-                List.of(subscription), "state", "lag", "function", "batch_size", "tries", "dead_letters", "decode");
+                List.of(subscription),
+                "state",
+                "lag",
+                "function",
+                "batch_size",
+                "batch_window_ms",
+                "tries",
+                "dead_letters",
+                "decode");
+        subscription.path("filters").forEach(pattern -> listing.note("Filter: " + pattern));
         if (listing.isTable()) {
             List<JsonNode> partitions = new ArrayList<>();
             subscription.path("partitions").forEach(partitions::add);
@@ -149,7 +180,15 @@ public final class SubscriptionsCommand implements Runnable {
     void configure(@Mixin Name name, @Mixin Settings settings) {
         ApiClient api = connection.connect();
         ObjectNode current = ((ObjectNode) api.json(ApiCall.get(name.path())))
-                .retain("function", "start", "batch_size", "tries", "dead_letters", "decode");
+                .retain(
+                        "function",
+                        "start",
+                        "batch_size",
+                        "tries",
+                        "dead_letters",
+                        "decode",
+                        "filters",
+                        "batch_window_ms");
         api.bytes(ApiCall.json("PUT", name.path(), settings.putInto(current)).repeatable());
         listing.say("Changed the subscription " + name.name + ".");
     }

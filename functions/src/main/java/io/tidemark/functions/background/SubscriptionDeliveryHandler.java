@@ -46,7 +46,10 @@ public final class SubscriptionDeliveryHandler implements RequestHandler<Map<Str
             Instant lastCall = end.minus(SubscriberInvoker.CALL_TIMEOUT).minus(MARGIN);
             service.tidemark()
                     .subscriptions()
-                    .deliver(partition.get(), counted(invocation), new RequestDeadline(lastCall));
+                    .deliver(partition.get(), counted(invocation), new RequestDeadline(lastCall), more -> {
+                        invocation.add(InvocationMetric.SUBSCRIPTION_DEAD_LETTERS, more.deadLetters());
+                        invocation.add(InvocationMetric.SUBSCRIPTION_SKIPPED_OFFSETS, more.skipped());
+                    });
             return Map.of("records", invocation.count(InvocationMetric.RECORDS));
         });
     }
@@ -56,6 +59,7 @@ public final class SubscriptionDeliveryHandler implements RequestHandler<Map<Str
         return (function, records) -> {
             invocation.add(InvocationMetric.RECORDS, records.size());
             Answer answer = service.delivery().invoker().call(function, records);
+            invocation.add(InvocationMetric.SUBSCRIPTION_FAILED_CALLS, answer instanceof Answer.Handled ? 0 : 1);
             if (answer instanceof Answer.Failed) {
                 invocation.addError("FUNCTION_FAILED");
             } else if (answer instanceof Answer.Unavailable) {

@@ -3,23 +3,30 @@ package io.tidemark.functions.background;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.invocation.InvocationRunner;
+import io.tidemark.api.invocation.MetricLogLine;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.functions.FixedLambdaContext;
+import io.tidemark.functions.invocation.InvocationLogger;
+import io.tidemark.functions.invocation.JsonLogFormatter;
 import io.tidemark.layout.Subscription.Settings;
+import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.store.metered.StoreUsageCounter;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -57,6 +64,7 @@ class BackgroundHandlersTest {
             new RuntimeEnvironment(clock, new Random(3), clock::advance, Runnable::run));
     private final List<SubscriptionAndPartition> started = new ArrayList<>();
     private final List<DeliveredRecord> delivered = new ArrayList<>();
+    private final List<String> metricLines = new ArrayList<>();
     private final HandlerDependencies service = new HandlerDependencies(tidemark, "test", clock)
             .with(new SubscriberInvocationConfig(
                     function -> Optional.empty(),
@@ -139,6 +147,65 @@ class BackgroundHandlersTest {
         assertThatThrownBy(() -> wake.handleRequest(event, left(60)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("dynamodb");
+    }
+
+    @Test
+    void scheduledCheckSendsTheLagEvenIfItIsZero() throws IOException {
+        clock.advance(Duration.ofMinutes(20));
+        DeliveryTriggerHandler measuring = new DeliveryTriggerHandler(withMetrics(new Answer.Handled()));
+
+        measuring.handleRequest(Map.of(), left(60));
+        deliver.handleRequest(startEvent(), left(900));
+        measuring.handleRequest(Map.of(), left(60));
+        measuring.handleRequest(event(STREAM_EVENT.formatted(topic.id())), left(60));
+
+        assertThat(sent("SubscriptionLag")).containsExactly(1_200L, 0L);
+    }
+
+    @Test
+    void deliverySendsItsFailedCallsAndDeadLetters() throws IOException {
+        Answer failed = new Answer.Failed(Optional.empty(), "no");
+        SubscriptionDeliveryHandler failing = new SubscriptionDeliveryHandler(withMetrics(failed));
+
+        for (int run = 0; run < 3; run++) {
+            failing.handleRequest(startEvent(), left(900));
+            clock.advance(Duration.ofMinutes(3));
+        }
+
+        assertThat(sent("SubscriptionFailedCalls")).containsExactly(3L, 1L, 1L);
+        assertThat(sent("SubscriptionDeadLetters")).containsExactly(1L);
+    }
+
+    @Test
+    void deliverySendsItsSkippedOffsets() throws IOException {
+        tidemark.deleteRecords(new DeleteRecordsRequest(
+                ORDERS, List.of(new DeleteRecordsRequest.PartitionDeletion(0, Optional.of(1L)))));
+
+        new SubscriptionDeliveryHandler(withMetrics(new Answer.Handled())).handleRequest(startEvent(), left(900));
+
+        assertThat(sent("SubscriptionSkippedOffsets")).containsExactly(1L);
+    }
+
+    private HandlerDependencies withMetrics(Answer answer) {
+        Optional<MetricLogLine> metrics = Optional.of(new MetricLogLine("Tidemark", "function", Map.of()));
+        InvocationLogger logger =
+                new InvocationLogger(clock, new JsonLogFormatter(), new StoreUsageCounter(), metrics, metricLines::add);
+        InvocationRunner runner = new InvocationRunner(clock, Duration.ZERO, logger);
+        return new HandlerDependencies(tidemark, "test", clock, runner, Duration.ZERO)
+                .with(new SubscriberInvocationConfig(
+                        any -> Optional.empty(), 10, (name, records) -> answer, lost -> {}));
+    }
+
+    /** Returns the values that CloudWatch would take from the log for this metric. */
+    private List<Long> sent(String metric) throws IOException {
+        List<Long> values = new ArrayList<>();
+        for (String text : metricLines) {
+            JsonNode line = new ObjectMapper().readTree(text);
+            if (line.path("_aws").findValuesAsText("Name").contains(metric)) {
+                values.add(line.required(metric).longValue());
+            }
+        }
+        return values;
     }
 
     private Map<String, Object> startEvent() {

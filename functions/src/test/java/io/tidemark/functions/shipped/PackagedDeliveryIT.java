@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.delivery.SubscriptionRequest;
@@ -114,6 +115,7 @@ class PackagedDeliveryIT {
     private static Topic subscribedTopicWithOneRecord(AwsSettings settings) {
         try (AwsStores stores = AwsTestEndpoint.open(settings)) {
             Tidemark log = new Tidemark(stores.objects(), stores.items(), ProductionRuntimeEnvironment.create());
+            log.useFilters(EventFilter::compile);
             Topic topic = HttpErrorConverter.valueOf(
                     log.topics().create(new NewTopic(ORDERS.value(), Optional.of(1), Map.of())));
             HttpErrorConverter.valueOf(log.subscriptions()
@@ -125,7 +127,10 @@ class PackagedDeliveryIT {
                                     Optional.of(Settings.EARLIEST),
                                     Optional.empty(),
                                     Optional.empty(),
-                                    Optional.empty()),
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    List.of("{\"value\":[\"tea\",{\"numeric\":[\">\",1]}]}"),
+                                    Duration.ZERO),
                             10));
             NewRecord tea = new NewRecord(-1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of());
             log.produceRecords(new ProduceRecordsRequest(

@@ -7,6 +7,7 @@ import static io.tidemark.simulation.TopicEnvironment.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.RecordFilter.Verdict;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.layout.StoreLayout;
@@ -56,6 +57,35 @@ final class DecodedDeliveryTest {
 
         assertThat(env.requestsOf(this::deliver)).isZero();
         assertThat(calls.get(0).get(0).decodedValue()).isEmpty();
+    }
+
+    @Test
+    void filterSeesJsonAlthoughTheFunctionGetsTheStoredBytes() {
+        Optional<Bytes> wanted = Optional.of(Bytes.utf8("{\"id\":2}"));
+        env.process.useFilters(patterns -> ResultOrError.of(
+                record -> record.decodedValue().map(DeliveredRecord.Json::text).equals(wanted)
+                        ? Verdict.MATCHES
+                        : Verdict.PASSED_OVER));
+        SubscriptionRequest filtered = new SubscriptionRequest(
+                TOPIC,
+                NAME,
+                "function",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(false),
+                List.of("{}"),
+                Duration.ZERO);
+        value(env.process.subscriptions().put(filtered, 10));
+        append(tagged(id, "02"), tagged(id, "04"));
+
+        deliver();
+
+        assertThat(calls.get(0)).singleElement().satisfies(sent -> {
+            assertThat(sent.sourceOffset()).isEqualTo(1);
+            assertThat(sent.decodedValue()).isEmpty();
+        });
     }
 
     @Test

@@ -163,6 +163,25 @@ class ManageCommandsIT {
     }
 
     @Test
+    void subscriptionKeepsItsFiltersUntilTheyAreReplaced() {
+        run("topics create mixed");
+        run("subscriptions create mixed mail --function " + SERVER.url()
+                + "/nothing --filters [{\"key\":[\"k\"]}] --batch-window-ms 250");
+
+        run("subscriptions configure mixed mail --tries 2");
+
+        assertThat(run("subscriptions describe mixed mail --format table"))
+                .contains("Filter: {\"key\":[\"k\"]}", " 250 ");
+        assertThat(result("subscriptions configure mixed mail --filters paid").err())
+                .contains("must be a JSON list");
+        assertThat(result("subscriptions configure mixed mail --filters [{\"type\":[1]}]")
+                        .err())
+                .contains("Filter 1 is wrong");
+        run("subscriptions configure mixed mail --filters []");
+        assertThat(run("subscriptions describe mixed mail")).contains("\"filters\":[]", "\"batch_window_ms\":250");
+    }
+
+    @Test
     void deletionOfATopicNamesWhatStays() {
         writeThreeDays("rich");
         run("subscriptions create rich mail --function " + SERVER.url() + "/nothing");

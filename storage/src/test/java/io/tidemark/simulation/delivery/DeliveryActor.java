@@ -1,6 +1,7 @@
 package io.tidemark.simulation.delivery;
 
 import io.tidemark.record.RequestDeadline;
+import io.tidemark.simulation.PrefixFilter;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.SubscriptionAndPartition;
@@ -38,6 +39,7 @@ record DeliveryActor(
 
     private void deliver(SubscriptionAndPartition partition) {
         process.ask(log -> {
+            log.useFilters(PrefixFilter::compile);
             try {
                 log.subscriptions().deliver(partition, function.calledBy(process), RequestDeadline.NONE);
                 return true;

@@ -13,11 +13,14 @@ import io.tidemark.log.IsolationLevel;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.HeadChangeNotifyingItemStore;
+import io.tidemark.simulation.PrefixFilter;
 import io.tidemark.simulation.ReadCommittedFilter;
+import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.ActorScheduler;
 import io.tidemark.simulation.run.SimulatedProcess;
+import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
@@ -35,7 +38,7 @@ import java.util.Set;
 
 /**
  * Random simulation of one subscription. In the end, all records must be delivered, even if events from DynamoDB
- * Streams are lost.
+ * Streams are lost. The seed decides whether the subscription has a filter, and whether it has a batch window.
  */
 final class DeliverySimulation {
     static final String NAME = "billing";
@@ -50,6 +53,7 @@ final class DeliverySimulation {
     private final EmbeddedStore store = EmbeddedStore.inMemory();
     private final List<PartitionId> stream = new ArrayList<>();
     private final TopicEnvironment env;
+    private final SubscriptionRequest request;
     private final SimulatedFunction function;
     private final ActorScheduler scheduler;
     private final SimulatedProcess.FaultRates faults;
@@ -62,12 +66,13 @@ final class DeliverySimulation {
                 2,
                 new Random(seed),
                 Runnable::run);
-        this.function = new SimulatedFunction(random());
+        this.request = request(seed % 2 == 1, seed % 4 >= 2);
+        this.function = new SimulatedFunction(random(), !request.filters().isEmpty());
         this.scheduler = new ActorScheduler(random(), () -> env.clock().advance(Duration.ofMillis(7)));
         this.faults = new SimulatedProcess.FaultRates(FAULTS_ONE_IN[random.nextInt(FAULTS_ONE_IN.length)], MAX_SKEW);
     }
 
-    static SubscriptionRequest request(boolean deadLetters) {
+    private static SubscriptionRequest request(boolean hasFilter, boolean hasWindow) {
         return new SubscriptionRequest(
                 TopicEnvironment.TOPIC,
                 NAME,
@@ -75,7 +80,10 @@ final class DeliverySimulation {
                 Optional.of(Settings.EARLIEST),
                 Optional.of(5),
                 Optional.of(3),
-                Optional.of(deadLetters));
+                Optional.of(true),
+                Optional.empty(),
+                hasFilter ? List.of(SimulatedFunction.WANTED) : List.of(),
+                Duration.ofMillis(hasWindow ? 1_200 : 0));
     }
 
     /**
@@ -91,7 +99,7 @@ final class DeliverySimulation {
         }
         actors.add(new DeliveryActor(process(), function, starts, random()));
         actors.add(new DeliveryStarterActor(process(), env.clock(), stream, starts, random()));
-        actors.add(new SubscriptionUser(process(), function, env, random()));
+        actors.add(new SubscriptionUser(process(), request, function, env, random()));
         scheduler.run(actors);
         function.setBroken(false);
         deliverTheRest();
@@ -114,7 +122,10 @@ final class DeliverySimulation {
      * periodic check of subscriptions, which runs once a minute, starts these deliveries.
      */
     private void deliverTheRest() {
-        Tidemark process = env.process();
+        Tidemark process = env.process(
+                StoreInterceptor.NONE,
+                new RuntimeEnvironment(env.clock(), random(), env.clock()::advance, Runnable::run));
+        process.useFilters(PrefixFilter::compile);
         value(process.subscriptions().resume(TopicEnvironment.TOPIC, NAME));
         for (int minutes = 0; !isCaughtUp(process); minutes++) {
             assertThat(minutes).as("minutes of delivery: %s", status(process)).isLessThan(MAX_MINUTES);
@@ -146,6 +157,7 @@ final class DeliverySimulation {
             offsets.put(
                     i,
                     read(TopicEnvironment.partition(i)).stream()
+                            .filter(function::wants)
                             .map(StoredRecord::offset)
                             .toList());
         }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class DeliverySimulationTest {
     @Test
     void everyCommittedRecordIsDeliveredInOrderDespiteFaults() throws InterruptedException {
-        SeededTestRunner.forEach(10, 300, seed -> new DeliverySimulation(seed).run());
+        SeededTestRunner.forEach(16, 400, seed -> new DeliverySimulation(seed).run());
     }
 
     @Test

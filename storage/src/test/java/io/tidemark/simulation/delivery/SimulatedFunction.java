@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
+import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.StoreUnavailableException;
@@ -23,10 +24,14 @@ import java.util.stream.Collectors;
  * set to broken. It remembers the handled records, so that a test can check their order. Used by one thread at a time.
  */
 final class SimulatedFunction {
-    private static final String POISON = "poison";
+    /** The prefix of the values that pass the filter, if the subscription has one. */
+    static final String WANTED = "p";
+
+    private static final String POISON = WANTED + "oison";
 
     private final Random random;
     private final List<DeliveryOrSeek> history = new ArrayList<>();
+    private final boolean hasFilter;
     private boolean isBroken;
 
     /** A delivery of records to the subscriber, or a seek of the subscription to another offset. */
@@ -38,16 +43,21 @@ final class SimulatedFunction {
         record Moved(int partition, long offset) implements DeliveryOrSeek {}
     }
 
-    SimulatedFunction(Random random) {
+    SimulatedFunction(Random random, boolean hasFilter) {
         this.random = random;
+        this.hasFilter = hasFilter;
     }
 
     /**
      * Returns a record value. About 1 in 25 values is a poison value, which always makes the simulated subscriber
-     * function fail.
+     * function fail. A filter passes over a third of the other values.
      */
     static String value(Random random, String name) {
-        return random.nextInt(25) == 0 ? POISON + name : name;
+        return random.nextInt(25) == 0 ? POISON + name : (random.nextInt(3) == 0 ? "other" : WANTED) + name;
+    }
+
+    boolean wants(StoredRecord record) {
+        return !hasFilter || record.value().orElseThrow().utf8().startsWith(WANTED);
     }
 
     void setBroken(boolean broken) {
@@ -81,6 +91,7 @@ final class SimulatedFunction {
         int partition = records.get(0).source().partition();
         List<Long> offsets = records.stream().map(DeliveredRecord::sourceOffset).toList();
         assertThat(offsets).isSorted().doesNotHaveDuplicates();
+        assertThat(records).allMatch(delivered -> wants(delivered.record()));
         int bad = 0;
         while (!isBroken && bad < records.size() && !isPoison(records.get(bad))) {
             bad++;
@@ -102,7 +113,7 @@ final class SimulatedFunction {
      * or when it is in the dead-letter topic. Each delivery must start only after all earlier records are done. Records
      * may be skipped only if a user moved the subscription to a later offset.
      *
-     * @param committed offsets of all committed records, by partition
+     * @param committed offsets of all committed records that pass the filter, by partition
      * @param dead offsets of all records that went to the dead-letter topic, by partition
      */
     void check(Map<Integer, List<Long>> committed, Map<Integer, Set<Long>> dead) {

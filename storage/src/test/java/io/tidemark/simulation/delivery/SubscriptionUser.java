@@ -1,7 +1,9 @@
 package io.tidemark.simulation.delivery;
 
 import io.tidemark.Tidemark;
+import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.PrefixFilter;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.StoreUnavailableException;
@@ -14,7 +16,12 @@ import java.util.function.Function;
  * Simulated user who creates the subscription, changes its offsets and pauses it. Also adds partitions to the topic,
  * and makes the subscriber's function fail for a while. Repeats each request until it succeeds. Used by one thread.
  */
-record SubscriptionUser(SimulatedProcess process, SimulatedFunction function, TopicEnvironment env, Random random)
+record SubscriptionUser(
+        SimulatedProcess process,
+        SubscriptionRequest subscription,
+        SimulatedFunction function,
+        TopicEnvironment env,
+        Random random)
         implements Runnable {
     private static final TopicName TOPIC = TopicEnvironment.TOPIC;
     private static final String NAME = DeliverySimulation.NAME;
@@ -24,7 +31,7 @@ record SubscriptionUser(SimulatedProcess process, SimulatedFunction function, To
 
     @Override
     public void run() {
-        repeat(log -> log.subscriptions().put(DeliverySimulation.request(true), 100));
+        repeat(log -> log.subscriptions().put(subscription, 100));
         for (int i = 0; i < STEPS; i++) {
             for (int pause = random.nextInt(20); pause > 0; pause--) {
                 process.idle();
@@ -35,7 +42,7 @@ record SubscriptionUser(SimulatedProcess process, SimulatedFunction function, To
                 case 2 -> repeat(log -> log.subscriptions().resume(TOPIC, NAME));
                 case 3 -> grow();
                 case 4 -> function.setBroken(random.nextBoolean());
-                default -> repeat(log -> log.subscriptions().put(DeliverySimulation.request(true), 100));
+                default -> repeat(log -> log.subscriptions().put(subscription, 100));
             }
         }
     }
@@ -61,6 +68,7 @@ record SubscriptionUser(SimulatedProcess process, SimulatedFunction function, To
     private void repeat(Function<Tidemark, ResultOrError<?>> request) {
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             Optional<Boolean> answer = process.ask(log -> {
+                log.useFilters(PrefixFilter::compile);
                 try {
                     return request.apply(log) instanceof ResultOrError.Success;
                 } catch (StoreUnavailableException e) {

@@ -155,6 +155,21 @@ class SubscriptionsPageIT extends PageWithLogins {
         return userWho(ResourceType.TOPIC, topic, AclOperation.READ, AclOperation.ALTER);
     }
 
+    @Test
+    void filtersAreShownAsTextWithTheBatchWindow() throws IOException {
+        String filters = "[{'value':{'type':['<b>paid</b>']}},{'headers':{'source':[{'prefix':'shop'}]}}]";
+        admin.json(
+                "PUT",
+                path,
+                "{'function':'http://127.0.0.1:%d/','batch_window_ms':500,'filters':%s}"
+                        .formatted(function.getAddress().getPort(), filters));
+
+        open(operator(), view);
+
+        assertThat(user.sees("main", "Filters")).contains("{\"value\":{\"type\":[\"<b>paid</b>\"]}}", "500 ms");
+        user.looksAt("subscription-filters");
+    }
+
     private void subscribe(boolean keepsDeadLetters) {
         admin.json(
                 "PUT",

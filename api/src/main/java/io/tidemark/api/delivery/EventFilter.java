@@ -1,0 +1,363 @@
+package io.tidemark.api.delivery;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.delivery.FilterCondition.AllOf;
+import io.tidemark.api.delivery.FilterCondition.AnyOf;
+import io.tidemark.api.delivery.FilterCondition.Field;
+import io.tidemark.api.delivery.FilterCondition.Leaf;
+import io.tidemark.api.delivery.FilterCondition.Nested;
+import io.tidemark.api.http.ErrorTextShortener;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.concurrent.LruCache;
+import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.RecordFilter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.ResultOrError;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Tests records against patterns in the syntax of Lambda's event filters. It reads the JSON of a record once, and builds
+ * no tree. Used by one thread.
+ *
+ * <p>As in Lambda's Kafka trigger, a condition counts as met if the data has another format than the condition expects:
+ * JSON instead of text, text instead of JSON, or bytes that are not UTF-8.
+ */
+public final class EventFilter implements RecordFilter {
+    static final int MAX_PATTERNS = 10;
+    private static final int MAX_CHARS = 4_096;
+    private static final int MAX_STARS = 10;
+    private static final int MAX_OPERATORS = 32;
+
+    /** Work is counted in steps of about the time that one byte of JSON needs. */
+    private static final long MAX_STEPS_PER_RECORD = 100_000_000;
+
+    private static final int STEPS_PER_COMPARISON = 1_000;
+    private static final int STEPS_PER_OPERATOR = 200;
+    private static final int STEPS_PER_CHAR_AND_STATE = 25;
+    private static final int STEPS_PER_NAME = 4;
+
+    /** Bytes of memory for each byte of a part: its text, a copy of one string, and that string in UTF-8. */
+    private static final int MEMORY_PER_BYTE = 8;
+
+    private static final String HEADERS = "headers";
+    private static final List<String> PARTS = List.of("key", "value", HEADERS);
+    private static final Pattern NUMBER = Pattern.compile("-?\\d{1,100}(\\.\\d{1,100})?([eE][-+]?\\d{1,3})?");
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+
+    private static final int MAX_CACHED = 1_000;
+    private static final int BYTES_PER_CHAR = 100;
+    private static final int BYTES_PER_OPERATOR = 20_000;
+
+    /** Each call to a subscriber needs its filters, and a range of numbers takes milliseconds to compile. */
+    private static final LruCache<List<String>, Compiled> COMPILED =
+            LruCache.ofVaryingEntries(MAX_CACHED, Compiled::sizeBytes);
+
+    private final FilterCondition patterns;
+    private final List<Field> onParts;
+    private long stepsOfEarlierRecords;
+    private long steps;
+
+    private record Compiled(FilterCondition patterns, int sizeBytes) {}
+
+    /** A condition whose name has dots also looks into objects. Then only the rest of its name is still to be found. */
+    private record Search(Field condition, String rest) {}
+
+    /** Says for the fields of one object which conditions they meet. A condition whose field is missing has no entry. */
+    private static final class Findings {
+        private final IdentityHashMap<Field, Boolean> met = new IdentityHashMap<>(4);
+
+        /** A field can have several values, as in an array. One that meets the condition is enough. */
+        void add(Field condition, boolean isMet) {
+            met.merge(condition, isMet, Boolean::logicalOr);
+        }
+
+        boolean meet(FilterCondition condition) {
+            if (condition instanceof AllOf all) {
+                return all.parts().stream().allMatch(this::meet);
+            }
+            if (condition instanceof AnyOf any) {
+                return any.parts().stream().anyMatch(this::meet);
+            }
+            Boolean isMet = met.get(condition);
+            if (isMet != null) {
+                return isMet;
+            }
+            return condition instanceof Nested nested ? meet(nested.content()) : ((Leaf) condition).allowsAbsence();
+        }
+    }
+
+    private EventFilter(FilterCondition patterns) {
+        this.patterns = patterns;
+        this.onParts = patterns.fields().toList();
+    }
+
+    /** Returns a filter for the records that match at least one pattern, or INVALID_REQUEST. */
+    public static ResultOrError<RecordFilter> compile(List<String> patterns) {
+        return COMPILED.get(patterns)
+                .map(ResultOrError::of)
+                .orElseGet(() -> compileAndCache(patterns))
+                .map(compiled -> new EventFilter(compiled.patterns()));
+    }
+
+    private static ResultOrError<Compiled> compileAndCache(List<String> patterns) {
+        if (patterns.size() > MAX_PATTERNS) {
+            return refused("There are " + patterns.size() + " filters, the limit is " + MAX_PATTERNS + ".");
+        }
+        long chars = patterns.stream().mapToLong(String::length).sum();
+        if (chars > MAX_CHARS) {
+            return refused("The filters have " + chars + " characters together, the limit is " + MAX_CHARS + ".");
+        }
+        List<FilterCondition> conditions = new ArrayList<>();
+        int stars = 0;
+        int operators = 0;
+        for (String text : patterns) {
+            try {
+                JsonNode pattern = StrictJsonMapper.read(text);
+                stars += FilterCondition.stars(pattern);
+                if (stars > MAX_STARS) {
+                    return refused("The wildcards of the filters have more than " + MAX_STARS + " stars together.");
+                }
+                operators += FilterCondition.operators(pattern);
+                if (operators > MAX_OPERATORS) {
+                    return refused(
+                            "The filters have more than " + MAX_OPERATORS + " operators together, such as prefix.");
+                }
+                conditions.add(onRecord(FilterCondition.of(pattern)));
+            } catch (IllegalArgumentException | HttpErrorException e) {
+                return refused("Filter " + (conditions.size() + 1) + " is wrong: " + e.getMessage() + ".");
+            }
+        }
+        Compiled compiled =
+                new Compiled(new AnyOf(conditions), BYTES_PER_CHAR * (int) chars + BYTES_PER_OPERATOR * operators);
+        COMPILED.put(List.copyOf(patterns), compiled);
+        return ResultOrError.of(compiled);
+    }
+
+    private static FilterCondition onRecord(FilterCondition pattern) {
+        for (Field field : pattern.fields().toList()) {
+            if (!PARTS.contains(field.name())) {
+                throw new IllegalArgumentException("it has the field \"" + ErrorTextShortener.text(field.name())
+                        + "\", but a record has only " + String.join(", ", PARTS));
+            }
+            if (field.name().equals(HEADERS) && field instanceof Leaf) {
+                throw new IllegalArgumentException("headers must be an object, such as {\"source\":[\"shop\"]}");
+            }
+        }
+        return pattern;
+    }
+
+    private static ResultOrError<Compiled> refused(String message) {
+        return ResultOrError.failure(KafkaError.INVALID_REQUEST, message);
+    }
+
+    @Override
+    public Verdict test(DeliveredRecord delivered) {
+        stepsOfEarlierRecords += steps;
+        steps = STEPS_PER_COMPARISON + delivered.maxJsonBytes();
+        Findings found = new Findings();
+        try {
+            Optional<Bytes> key =
+                    jsonOr(delivered.decodedKey(), delivered.record().key());
+            Optional<Bytes> value =
+                    jsonOr(delivered.decodedValue(), delivered.record().value());
+            if (key.isPresent()) {
+                testPart(named(onParts, "key"), key.get(), found);
+            }
+            if (value.isPresent()) {
+                testPart(named(onParts, "value"), value.get(), found);
+            }
+            for (Field headers : named(onParts, HEADERS)) {
+                found.add(headers, meets((Nested) headers, delivered.record().headers()));
+            }
+            return found.meet(patterns) ? Verdict.MATCHES : Verdict.PASSED_OVER;
+        } catch (StreamConstraintsException e) {
+            return Verdict.TOO_COSTLY;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public boolean isExhausted() {
+        return stepsOfEarlierRecords + steps > MAX_STEPS_PER_RECORD;
+    }
+
+    private static Optional<Bytes> jsonOr(Optional<DeliveredRecord.Json> decoded, Optional<Bytes> stored) {
+        return decoded.map(DeliveredRecord.Json::text).or(() -> stored);
+    }
+
+    private boolean meets(Nested condition, List<RecordHeader> headers) throws IOException {
+        Findings found = new Findings();
+        for (RecordHeader header : headers) {
+            List<Field> conditions = named(condition.inner(), header.name());
+            if (header.value().isPresent()) {
+                testPart(conditions, header.value().get(), found);
+            } else {
+                compare(conditions, "null", found);
+            }
+        }
+        return found.meet(condition.content());
+    }
+
+    private List<Field> named(List<Field> conditions, String name) throws StreamConstraintsException {
+        spend((long) STEPS_PER_NAME * conditions.size());
+        return conditions.stream().filter(field -> field.name().equals(name)).toList();
+    }
+
+    /** Tests a key, a value, or the value of a header. */
+    private void testPart(List<Field> conditions, Bytes part, Findings found) throws IOException {
+        if (conditions.isEmpty()) {
+            return;
+        }
+        spend(STEPS_PER_COMPARISON + part.size());
+        try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
+            memory.growTo((long) MEMORY_PER_BYTE * part.size());
+            Optional<String> text = utf8(part);
+            List<Field> nested =
+                    conditions.stream().filter(Nested.class::isInstance).toList();
+            Optional<String> plain = text.isPresent() ? scanOrReturnText(nested, text.get(), found) : Optional.empty();
+            boolean isJson = text.isPresent() && plain.isEmpty();
+            for (Field condition : conditions) {
+                if (condition instanceof Leaf leaf && plain.isPresent()) {
+                    boolean isNumber =
+                            leaf.hasNumber() && NUMBER.matcher(text.get()).matches();
+                    compare(List.of(leaf), isNumber ? text.get() : quoted(plain.get()), found);
+                } else if (condition instanceof Leaf leaf) {
+                    found.add(leaf, !leaf.allowsOnlyAbsence());
+                } else if (!isJson) {
+                    found.add(condition, true);
+                }
+            }
+        }
+    }
+
+    private static Optional<String> utf8(Bytes bytes) {
+        try {
+            return Optional.of(StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(bytes.asByteBuffer())
+                    .toString());
+        } catch (CharacterCodingException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns empty for a JSON object or array, which it scans. Returns any other text, a JSON string without quotes. */
+    private Optional<String> scanOrReturnText(List<Field> conditions, String text, Findings found) throws IOException {
+        String start = text.stripLeading();
+        if (!start.startsWith("{") && !start.startsWith("[") && !start.startsWith("\"")) {
+            return Optional.of(text);
+        }
+        try (JsonParser json = JSON.createParser(text)) {
+            Optional<String> string =
+                    json.nextToken() == JsonToken.VALUE_STRING ? Optional.of(json.getText()) : Optional.empty();
+            scan(json, conditions.stream().map(field -> new Search(field, "")).toList(), found);
+            return json.nextToken() == null ? string : Optional.of(text);
+        } catch (JsonParseException e) {
+            return Optional.of(text);
+        }
+    }
+
+    /** Reads the current JSON value to its end. */
+    private void scan(JsonParser json, List<Search> searches, Findings found) throws IOException {
+        if (searches.isEmpty()) {
+            json.skipChildren();
+        } else if (json.currentToken() == JsonToken.START_ARRAY) {
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                scan(json, searches, found);
+            }
+        } else if (json.currentToken() == JsonToken.START_OBJECT) {
+            scanObject(json, searches, found);
+        } else {
+            spend(STEPS_PER_COMPARISON / 10L * searches.size());
+            String value = json.currentToken() == JsonToken.VALUE_STRING ? quoted(json.getText()) : json.getText();
+            for (Search search : searches) {
+                if (search.rest().isEmpty() && search.condition() instanceof Leaf) {
+                    compare(List.of(search.condition()), value, found);
+                }
+            }
+        }
+    }
+
+    private void scanObject(JsonParser json, List<Search> searches, Findings found) throws IOException {
+        List<Nested> entered = new ArrayList<>();
+        List<Search> inner = new ArrayList<>();
+        for (Search search : searches) {
+            if (!search.rest().isEmpty()) {
+                inner.add(search);
+            } else if (search.condition() instanceof Nested nested) {
+                entered.add(nested);
+                nested.inner().forEach(field -> inner.add(new Search(field, field.name())));
+            }
+        }
+        spend(STEPS_PER_COMPARISON / 5L * (searches.size() + inner.size()));
+        Findings inObject = new Findings();
+        while (json.nextToken() != JsonToken.END_OBJECT) {
+            List<Search> inField = into(inner, json.currentName());
+            json.nextToken();
+            scan(json, inField, inObject);
+        }
+        entered.forEach(nested -> found.add(nested, inObject.meet(nested.content())));
+        for (Search search : searches) {
+            Boolean isMet = inObject.met.get(search.condition());
+            if (isMet != null) {
+                found.add(search.condition(), isMet);
+            }
+        }
+    }
+
+    /** Returns the searches that go on in the field with this name. */
+    private List<Search> into(List<Search> searches, String name) throws StreamConstraintsException {
+        spend((long) STEPS_PER_NAME * searches.size());
+        List<Search> next = new ArrayList<>();
+        for (Search search : searches) {
+            String rest = search.rest();
+            if (rest.equals(name)) {
+                next.add(new Search(search.condition(), ""));
+            } else if (rest.startsWith(name) && rest.startsWith(".", name.length())) {
+                next.add(new Search(search.condition(), rest.substring(name.length() + 1)));
+            }
+        }
+        return next;
+    }
+
+    private void compare(List<Field> conditions, String value, Findings found) throws StreamConstraintsException {
+        for (Field condition : conditions) {
+            if (condition instanceof Leaf leaf) {
+                long perChar = 1 + (long) STEPS_PER_CHAR_AND_STATE * leaf.wildcardStates();
+                spend(STEPS_PER_COMPARISON + (long) STEPS_PER_OPERATOR * leaf.operators() + perChar * value.length());
+                found.add(leaf, leaf.matches(value));
+            }
+        }
+    }
+
+    private static String quoted(String text) {
+        return '"' + text + '"';
+    }
+
+    private void spend(long more) throws StreamConstraintsException {
+        steps += more;
+        if (steps > MAX_STEPS_PER_RECORD) {
+            throw new StreamConstraintsException("the filters need too many steps for this record");
+        }
+    }
+}

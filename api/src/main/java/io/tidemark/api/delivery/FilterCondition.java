@@ -1,0 +1,176 @@
+package io.tidemark.api.delivery;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.http.ErrorTextShortener;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import software.amazon.event.ruler.Machine;
+import software.amazon.event.ruler.MachineComplexityEvaluator;
+
+/**
+ * A part of a pattern in the syntax of Lambda's event filters. Event Ruler compares the single values. It does not get
+ * whole patterns, because it would expand each {@code $or}, and try each combination of the elements of arrays.
+ */
+sealed interface FilterCondition {
+    String OR = "$or";
+
+    /** Returns the conditions that name a field of the object at which this condition applies. */
+    Stream<Field> fields();
+
+    /** An object of a pattern. */
+    record AllOf(List<FilterCondition> parts) implements FilterCondition {
+        @Override
+        public Stream<Field> fields() {
+            return parts.stream().flatMap(FilterCondition::fields);
+        }
+    }
+
+    /** The list of {@code $or}, or of all patterns. */
+    record AnyOf(List<FilterCondition> parts) implements FilterCondition {
+        @Override
+        public Stream<Field> fields() {
+            return parts.stream().flatMap(FilterCondition::fields);
+        }
+    }
+
+    /** A condition for the value of one field. */
+    sealed interface Field extends FilterCondition {
+        String name();
+
+        @Override
+        default Stream<Field> fields() {
+            return Stream.of(this);
+        }
+    }
+
+    /** A field whose value must be an object that meets {@code content}. */
+    record Nested(String name, FilterCondition content, List<Field> inner) implements Field {}
+
+    /**
+     * A field with a list of allowed values and operators.
+     *
+     * @param allowed the list, as the pattern has it
+     * @param operators how many entries of the list are operators. They slow each comparison.
+     * @param wildcardStates these slow the comparison of each character
+     */
+    record Leaf(String name, JsonNode allowed, Machine machine, int operators, int wildcardStates) implements Field {
+        private static final int MAX_WILDCARD_STATES = 20;
+        private static final String FIELD = "v";
+
+        /** @param value a JSON literal, or a string in quotes but without escapes */
+        boolean matches(String value) {
+            return !machine.rulesForEvent(new String[] {FIELD, value}).isEmpty();
+        }
+
+        boolean allowsAbsence() {
+            return allowed.valueStream().anyMatch(Leaf::asksForAbsence);
+        }
+
+        boolean allowsOnlyAbsence() {
+            return allowed.valueStream().allMatch(Leaf::asksForAbsence);
+        }
+
+        boolean hasNumber() {
+            return hasNumber(allowed);
+        }
+
+        private static boolean hasNumber(JsonNode node) {
+            return node.isNumber() || node.valueStream().anyMatch(Leaf::hasNumber);
+        }
+
+        private static boolean asksForAbsence(JsonNode operator) {
+            return !operator.path("exists").asBoolean(true);
+        }
+    }
+
+    /** @throws IllegalArgumentException if the pattern is wrong; the message says where and why */
+    static FilterCondition of(JsonNode pattern) {
+        if (!pattern.isObject() || pattern.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "it must be an object with a field, such as {\"value\":{\"type\":[\"paid\"]}}");
+        }
+        List<FilterCondition> parts = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> field : pattern.properties()) {
+            try {
+                parts.add(of(field.getKey(), field.getValue()));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(ErrorTextShortener.text(field.getKey()) + ": " + e.getMessage(), e);
+            }
+        }
+        return new AllOf(parts);
+    }
+
+    private static FilterCondition of(String name, JsonNode value) {
+        if (name.isEmpty() || name.endsWith(".")) {
+            throw new IllegalArgumentException("a name must not be empty, or end with a dot");
+        }
+        if (name.equals(OR)) {
+            if (!value.isArray() || value.size() < 2) {
+                throw new IllegalArgumentException("it must be a list of at least two objects");
+            }
+            return new AnyOf(value.valueStream().map(FilterCondition::of).toList());
+        }
+        if (value.isObject()) {
+            FilterCondition content = of(value);
+            return new Nested(name, content, content.fields().toList());
+        }
+        if (!value.isArray()) {
+            throw new IllegalArgumentException("it must be an object, or a list of values such as [\"paid\"]");
+        }
+        Machine machine = machine(value);
+        return new Leaf(name, value, machine, operators(value), wildcardStates(value, machine));
+    }
+
+    private static Machine machine(JsonNode allowed) {
+        try {
+            Machine machine = Machine.builder().build();
+            machine.addRule(Leaf.FIELD, "{\"" + Leaf.FIELD + "\":" + allowed + "}");
+            return machine;
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(e.getOriginalMessage(), e);
+        } catch (IOException | RuntimeException e) {
+            throw new IllegalArgumentException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Returns how many places of the wildcards a comparison may have to follow at once. */
+    private static int wildcardStates(JsonNode allowed, Machine machine) {
+        int states = stars(allowed) == 0
+                ? 0
+                : machine.evaluateComplexity(new MachineComplexityEvaluator(Leaf.MAX_WILDCARD_STATES + 1));
+        if (states > Leaf.MAX_WILDCARD_STATES) {
+            throw new IllegalArgumentException(
+                    "its wildcards are too complex: use fewer stars, and repeat less after them");
+        }
+        return states;
+    }
+
+    /** Counts the operators of a pattern, such as {@code prefix}. */
+    static int operators(JsonNode pattern) {
+        return pattern.isArray()
+                ? (int) pattern.valueStream().filter(JsonNode::isObject).count()
+                : pattern.propertyStream()
+                        .mapToInt(field -> field.getKey().equals(OR)
+                                ? field.getValue()
+                                        .valueStream()
+                                        .mapToInt(FilterCondition::operators)
+                                        .sum()
+                                : operators(field.getValue()))
+                        .sum();
+    }
+
+    /** Counts the stars in the wildcards of a pattern. */
+    static int stars(JsonNode pattern) {
+        int stars = pattern.valueStream().mapToInt(FilterCondition::stars).sum();
+        return stars
+                + (int) pattern.path("wildcard")
+                        .toString()
+                        .chars()
+                        .filter(each -> each == '*')
+                        .count();
+    }
+}

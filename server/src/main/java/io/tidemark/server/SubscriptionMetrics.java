@@ -1,0 +1,71 @@
+package io.tidemark.server;
+
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.tidemark.api.background.Job;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.delivery.SubscriberInvoker;
+import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.layout.SubscriptionCursor;
+import java.util.Map;
+
+/** The metrics of a server that delivers records. The functions on Lambda send the same to CloudWatch. Thread-safe. */
+final class SubscriptionMetrics {
+    private final Gauge lag = Gauge.builder()
+            .name("tidemark_subscription_lag_seconds")
+            .help("The highest lag of a subscription that is not paused; NaN if it could not be measured")
+            .build();
+    private final Counter failedCalls =
+            counter("failed_calls", "Calls of subscribers that failed or found no function");
+    private final Counter deadLetters = counter("dead_letters", "Records that became dead letters");
+    private final Counter skipped = counter("skipped_offsets", "Offsets that were deleted before their delivery");
+
+    private static Counter counter(String name, String help) {
+        return Counter.builder()
+                .name("tidemark_subscription_" + name + "_total")
+                .help(help)
+                .build();
+    }
+
+    void addTo(PrometheusRegistry registry) {
+        registry.register(lag);
+        registry.register(failedCalls);
+        registry.register(deadLetters);
+        registry.register(skipped);
+    }
+
+    /** Returns a job that runs {@code wake}, and keeps the lag that it has measured. */
+    Job measuring(Job wake) {
+        return new Job() {
+            @Override
+            public String name() {
+                return wake.name();
+            }
+
+            @Override
+            public Map<String, Object> run(Map<String, Object> event, FunctionInvocation invocation) {
+                try {
+                    return wake.run(event, invocation);
+                } finally {
+                    InvocationMetric metric = InvocationMetric.SUBSCRIPTION_LAG;
+                    lag.set(invocation.has(metric) ? (double) invocation.count(metric) : Double.NaN);
+                }
+            }
+        };
+    }
+
+    SubscriberInvoker counting(SubscriberInvoker invoker) {
+        return (function, records) -> {
+            Answer answer = invoker.call(function, records);
+            failedCalls.inc(answer instanceof Answer.Handled ? 0 : 1);
+            return answer;
+        };
+    }
+
+    void add(SubscriptionCursor.Totals more) {
+        deadLetters.inc(more.deadLetters());
+        skipped.inc(more.skipped());
+    }
+}

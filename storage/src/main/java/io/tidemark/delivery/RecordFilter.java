@@ -1,0 +1,36 @@
+package io.tidemark.delivery;
+
+import io.tidemark.record.ResultOrError;
+import java.util.List;
+
+/** Chooses the records of one call to a subscriber. It is internal, and may change. Used by one thread. */
+@FunctionalInterface
+public interface RecordFilter {
+    /** Stands for a subscription without filters. */
+    RecordFilter ALL = record -> Verdict.MATCHES;
+
+    enum Verdict {
+        MATCHES,
+        PASSED_OVER,
+        /** The test would take too long. The record is treated like one that is too large for an event. */
+        TOO_COSTLY
+    }
+
+    /** Makes a filter from the patterns of a subscription. The host has the JSON parser for that. Thread-safe. */
+    @FunctionalInterface
+    interface Compiler {
+        /** Refuses all patterns, so that a process that cannot apply them delivers nothing past them. */
+        Compiler NONE = patterns -> SubscriptionCreator.refused("Only a server or a function can apply filters.");
+
+        /** Returns the filter, or an error that says which pattern is wrong. */
+        ResultOrError<RecordFilter> compile(List<String> patterns);
+    }
+
+    /** @param record has the JSON of each part that can be decoded */
+    Verdict test(DeliveredRecord record);
+
+    /** Returns whether this filter has done so much work that the delivery should store its progress first. */
+    default boolean isExhausted() {
+        return false;
+    }
+}

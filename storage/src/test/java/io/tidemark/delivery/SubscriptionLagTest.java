@@ -1,0 +1,78 @@
+package io.tidemark.delivery;
+
+import static io.tidemark.delivery.DeliveryEnvironment.NAME;
+import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
+import static io.tidemark.simulation.TestEnvironment.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.store.Item;
+import io.tidemark.topic.SubscriptionAndPartition;
+import io.tidemark.topic.SubscriptionName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the lag that the check of each minute measures for the alarm. */
+final class SubscriptionLagTest {
+    private final DeliveryEnvironment env = new DeliveryEnvironment(2);
+    private final FaultInjector faults = new FaultInjector();
+
+    @BeforeEach
+    void appendWithoutDelivery() {
+        env.subscribe();
+        for (int i = 0; i < 40; i++) {
+            env.append(1, "old");
+        }
+        env.log.passes(Duration.ofMinutes(20));
+        env.append(0, "new");
+        env.log.passes(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void lagOfDeliveriesThatNeverRunIsMeasuredWithoutTheBucket() {
+        assertThat(measure()).contains(Duration.ofMinutes(21));
+        assertThat(faults.calls()).noneMatch(StoreCall::isForObjects);
+        assertThat(env.progress(1).behind()).contains(Duration.ofMinutes(21));
+    }
+
+    @Test
+    void lagIsZeroAfterTheDelivery() {
+        env.deliver();
+
+        assertThat(measure()).contains(Duration.ZERO);
+    }
+
+    @Test
+    void pausedSubscriptionHasNoLagForTheAlarm() {
+        value(env.process.subscriptions().pause(TOPIC, NAME));
+
+        assertThat(measure()).contains(Duration.ZERO);
+    }
+
+    @Test
+    void lagIsUnknownIfACursorIsDamaged() {
+        SubscriptionAndPartition id =
+                new SubscriptionAndPartition(env.log.topic().partition(1), new SubscriptionName(NAME));
+        env.log.items().put(SubscriptionCursor.key(id), new Item(Map.of()), List.of());
+
+        assertThat(measure()).isEmpty();
+    }
+
+    @Test
+    void lagIsUnknownIfAHeadIsDamaged() {
+        env.log.items().put(PartitionHead.key(env.log.topic().partition(1)), new Item(Map.of()), List.of());
+
+        assertThat(measure()).isEmpty();
+    }
+
+    private Optional<Duration> measure() {
+        return env.log.process(faults).subscriptions().wakeDueAndMeasureLag(lost -> {});
+    }
+}
