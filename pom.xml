@@ -4,7 +4,7 @@
 
   <groupId>io.tidemark</groupId>
   <artifactId>tidemark-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Tidemark</name>
   <description>A serverless durable log with Apache Kafka's semantics.</description>
@@ -35,6 +35,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- The version of Tidemark. All modules and scripts take it from here. -->
+    <revision>0.5.0</revision>
     <!-- Most tests run for a short time, so the optimizing JIT compiler costs more than it saves. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- Large memory pages make the tests faster. If the system has none, Java must not fail or print a warning. -->
@@ -611,6 +613,37 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Scripts and class paths find the packages with a wildcard, which would match those of an earlier version too. -->
+            <id>other-versions</id>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>tidemark-*.jar</include>
+                    <include>tidemark-*.tar.gz</include>
+                    <include>lib/tidemark-*.jar</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/*-${project.version}.*</exclude>
+                    <exclude>**/*-${project.version}-tests.jar</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.15.0</version>
         <configuration>
@@ -682,6 +715,27 @@
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <executions>
+          <execution>
+            <!-- Puts the number in the place of "revision". Other projects could not use the installed POMs otherwise. -->
+            <id>version</id>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <flattenedPomFilename>installed-pom.xml</flattenedPomFilename>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <updatePomFile>true</updatePomFile>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: Tidemark
-  version: 0.1.0
+  version: 0.5.0
   summary: A durable, ordered log with Apache Kafka's semantics, over HTTP.
   description: |
     The API follows the conventions of Confluent's REST Proxy v3. Resources have `kind` and `metadata`, lists are in
@@ -2614,6 +2614,7 @@ components:
       properties:
         kind: {const: ServerList}
         metadata: {type: object}
+        version: {type: string, description: "the release of the server that answers, as in `tidemark --version`"}
         certificate_expiry:
           type: string
           format: date-time

@@ -18,7 +18,8 @@ export async function showOverview(main, isCurrent) {
   const [servers, cost] = await Promise.all([get('/servers'),
     get('/cost').then(costCards, (error) => card(h('h2', {}, 'Cost'), h('p', { class: 'problem' }, error.message)))]);
   if (isCurrent()) {
-    redraw(main, title('Overview', { tools: button('Refresh', () => showOverview(main, isCurrent)) }),
+    redraw(main, title('Overview', { subtitle: `This server runs Tidemark ${servers.version}`,
+      tools: button('Refresh', () => showOverview(main, isCurrent)) }),
       h('div', { class: 'columns' }, serversCard(servers.data), certificateCard(servers.certificate_expiry)), cost);
   }
 }

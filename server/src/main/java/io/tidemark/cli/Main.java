@@ -89,7 +89,7 @@ public final class Main {
             description = "print this and exit")
     boolean help;
 
-    @Option(names = "--version", versionHelp = true, description = "print the version and exit")
+    @Option(names = "--version", versionHelp = true, description = "print the version and the newest layout, and exit")
     boolean version;
 
     private Main() {}

@@ -1,12 +1,14 @@
 package io.tidemark.server.http;
 
 import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.route.Route;
 import io.tidemark.record.Bytes;
+import io.tidemark.server.runtime.Release;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,6 +31,12 @@ final class RequestMetrics {
 
     RequestMetrics() {
         JvmMetrics.builder().register(registry);
+        Info.builder()
+                .name("tidemark_build_info")
+                .help("The release that runs")
+                .labelNames("version")
+                .register(registry)
+                .addLabelValues(Release.VERSION);
     }
 
     /** Counts a request. The routes that only a server has are counted together with unknown paths. */

@@ -14,6 +14,7 @@ import io.tidemark.server.access.CertificateFiles;
 import io.tidemark.server.kafka.admin.AuthorizedOperations;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
+import io.tidemark.server.runtime.Release;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +71,7 @@ public final class OverviewRoutes {
     private ApiReply listServers() {
         List<ObjectNode> live = servers.all().stream().map(this::server).toList();
         ObjectNode json = cluster.list("servers", "ServerList", Optional.empty(), live);
+        json.put("version", Release.VERSION);
         certificate.ifPresent(
                 files -> json.put("certificate_expiry", files.current().expiry().toString()));
         return ApiReply.json(200, json);

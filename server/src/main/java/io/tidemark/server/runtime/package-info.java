@@ -1,4 +1,4 @@
-/** The time and the threads that the parts of the server get from outside. */
+/** The time, the threads and the version that the parts of the server get from outside. */
 @NullMarked
 package io.tidemark.server.runtime;
 

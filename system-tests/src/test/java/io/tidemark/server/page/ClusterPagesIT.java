@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.server.access.TestCertificates;
 import io.tidemark.server.cost.CostRoute;
 import io.tidemark.server.http.SecureHttpClient;
+import io.tidemark.server.runtime.Release;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -152,7 +153,8 @@ class ClusterPagesIT extends PageWithLogins {
         user.click("Overview");
 
         assertThat(user.sees("main", secure.server().kafkaAddress()))
-                .contains("Ends in 89 days", "you pay nothing", "Total $")
+                .contains(
+                        "This server runs Tidemark " + Release.VERSION, "Ends in 89 days", "you pay nothing", "Total $")
                 .doesNotContain("Renew");
 
         // The key stays, because the browser trusts only that.

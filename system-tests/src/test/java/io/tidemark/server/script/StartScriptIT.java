@@ -3,6 +3,7 @@ package io.tidemark.server.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.tidemark.migration.Migration;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.ServerProcess;
 import io.tidemark.server.http.RawHttpClient;
@@ -16,7 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
+import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -221,7 +222,8 @@ class StartScriptIT {
     @Test
     void versionIsThatOfThePom() throws Exception {
         assertThat(run(List.of(builtScript.toString(), "--version"), JAVA))
-                .isEqualTo(new ScriptResult(0, "tidemark " + VERSION_OF_CLONE + "\n"));
+                .isEqualTo(new ScriptResult(
+                        0, "tidemark " + VERSION_OF_CLONE + "\nnewest layout " + Migration.NEWEST_LAYOUT + "\n"));
     }
 
     @Test
@@ -243,6 +245,11 @@ class StartScriptIT {
             assertThat(http.send("GET /v3/clusters/local/topics HTTP/1.0\r\n\r\n")
                             .status())
                     .hasValue(200);
+            assertThat(http.send("GET /metrics HTTP/1.0\r\n\r\n").text())
+                    .contains("\ntidemark_build_info{version=\"" + versionInPom() + "\"} 1\n");
+            assertThat(http.send("GET /v3/clusters/local/servers HTTP/1.0\r\n\r\n")
+                            .text())
+                    .contains("\"version\":\"" + versionInPom() + "\"");
             assertThat(server.errors()).hasLineCount(1).contains("there are no logins");
         }
         assertThat(librariesIn(directory))
@@ -307,14 +314,10 @@ class StartScriptIT {
         }
         // With a version of its own, the clone cannot print the one in these jars by mistake.
         Path pom = PROJECT.resolve("pom.xml");
-        String version = XPathFactory.newInstance()
-                .newXPath()
-                .evaluate(
-                        "/*/*[local-name()='version']",
-                        new InputSource(pom.toUri().toString()));
+        String version = versionInPom();
         Files.writeString(
                 script.resolveSibling("pom.xml"),
-                Files.readString(pom).replaceFirst(Pattern.quote(version), VERSION_OF_CLONE));
+                Files.readString(pom).replace("<revision>" + version, "<revision>" + VERSION_OF_CLONE));
         executable(script.resolveSibling("mvnw"), """
             '%1$s/mvnw' "$@"
             for module in %2$s; do
@@ -322,6 +325,11 @@ class StartScriptIT {
             done\
             """.formatted(PROJECT, String.join(" ", MODULES), version));
         return script;
+    }
+
+    private static String versionInPom() throws XPathExpressionException {
+        InputSource pom = new InputSource(PROJECT.resolve("pom.xml").toUri().toString());
+        return XPathFactory.newInstance().newXPath().evaluate("//*[local-name()='revision']", pom);
     }
 
     /** Creates a clone without sources, whose Maven does nothing. Returns its start script. */
