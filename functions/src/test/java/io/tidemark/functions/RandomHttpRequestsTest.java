@@ -22,7 +22,7 @@ class RandomHttpRequestsTest {
 
     @Test
     void randomRequestsNeverCauseServerErrors() {
-        long seed = Long.getLong("tidemark.seed", 1);
+        long seed = SeededTestRunner.firstSeed(1);
         System.out.println("tidemark.seed=" + seed);
         Random random = new Random(seed);
         InMemoryApiClient api = new InMemoryApiClient(new Random(seed));

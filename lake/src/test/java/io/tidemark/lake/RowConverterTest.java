@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.topic.TableColumns;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -124,7 +125,7 @@ class RowConverterTest {
 
     @Test
     void timesEqualThoseOfJava() {
-        Random random = new Random(1);
+        Random random = new Random(SeededTestRunner.firstSeed(1));
         for (int i = 0; i < 2_000; i++) {
             long step = (long) Math.pow(10, random.nextInt(9));
             long micros = random.nextLong(-60_000_000_000_000_000L, 250_000_000_000_000_000L) / step * step;
@@ -206,7 +207,7 @@ class RowConverterTest {
 
     @Test
     void noDamagedValueThrows() {
-        Random random = new Random(1);
+        Random random = new Random(SeededTestRunner.firstSeed(1));
         byte[] json =
                 "{\"a\":-1.5e10,\"b\":{\"c\":[true,\"2026-01-01T00:00:00+01:00\",null,\"\\u00e4\"]}}".getBytes(UTF_8);
         RowConverter converter = new RowConverter(value(TableColumns.parse(

@@ -3,6 +3,7 @@ package io.tidemark.lake;
 import static io.tidemark.lake.LakeFixture.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.topic.TopicConfig;
 import java.io.IOException;
@@ -78,7 +79,7 @@ class RowExpiryTest {
 
     @Test
     void unorderedRowsGoNeitherEarlyNorMoreThanATenthLate() {
-        Random random = new Random(Long.getLong("tidemark.seed", 1));
+        Random random = new Random(SeededTestRunner.firstSeed(1));
         for (int i = 0; i < (Boolean.getBoolean("tidemark.thorough") ? 600 : 24); i++) {
             long from = hoursAgo(random.nextInt(150));
             append(random.longs(20, from, from + (random.nextBoolean() ? 8 : 200) * HOUR_MS)

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Sends damaged requests to the server. They must not cause a server error, and the server must still answer valid
@@ -111,8 +111,12 @@ class DamagedRequestsIT {
                 + "\r\n\r\n" + body;
     }
 
+    static long[] seeds() {
+        return SeededTestRunner.seeds(3);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void damagedRequestNeverCausesAServerError(long seed) throws Exception {
         Random random = new Random(seed);
         List<String> requests = Stream.generate(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.server.SampleLogFile.Line;
+import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * through the whole file.
  */
 class ProduceSampleLogFileIT {
-    private static final long SEED = 20_250_624;
+    private static final long SEED = SeededTestRunner.firstSeed(20_250_624);
     private static final int LOOKUPS = 50;
     private static final int MAX_REQUEST_LINES = 1500;
 

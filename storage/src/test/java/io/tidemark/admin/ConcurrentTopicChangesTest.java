@@ -109,7 +109,10 @@ final class ConcurrentTopicChangesTest {
     }
 
     private List<Long> seeds() {
-        return new Random(1).longs(SCHEDULES).boxed().toList();
+        return new Random(SeededTestRunner.firstSeed(1))
+                .longs(SCHEDULES)
+                .boxed()
+                .toList();
     }
 
     private static StoreCallScheduler scheduler(TopicAdminEnvironment env, long seed, int stopOneIn) {

@@ -98,7 +98,7 @@ final class TopicConfigUpdaterTest {
 
     @Test
     void concurrentAlterConfigsRequestsAreAllApplied() throws InterruptedException {
-        Random seeds = new Random(1);
+        Random seeds = new Random(SeededTestRunner.firstSeed(1));
         for (int i = 0; i < SCHEDULES; i++) {
             long seed = seeds.nextLong();
             TopicAdminEnvironment fresh = new TopicAdminEnvironment(seed);

@@ -3,6 +3,7 @@ package io.tidemark.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.SeededTestRunner;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -40,7 +41,7 @@ final class KeyOffsetTableTest {
 
     @Test
     void keyTableKeepsHighestOffsetOfEachKey() {
-        Random random = new Random(3);
+        Random random = new Random(SeededTestRunner.firstSeed(3));
         Map<Integer, Long> model = new HashMap<>();
         KeyOffsetTable keys = new KeyOffsetTable(2_000, MIB);
         for (int i = 0; i < 10_000; i++) {

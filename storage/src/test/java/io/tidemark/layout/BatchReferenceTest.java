@@ -9,6 +9,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.TimestampType;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.record.TransactionResult;
+import io.tidemark.store.SeededTestRunner;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,7 @@ final class BatchReferenceTest {
 
     @Test
     void randomBatchReferenceSurvivesEncodingRoundTrip() {
-        Random random = new Random(19);
+        Random random = new Random(SeededTestRunner.firstSeed(19));
         for (int i = 0; i < 5_000; i++) {
             BatchReference reference = new SingleBatch(
                     ObjectId.create(Instant.ofEpochMilli(random.nextLong() >>> 16), random),

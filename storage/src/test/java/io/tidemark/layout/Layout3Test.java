@@ -10,6 +10,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.TimestampType;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.time.Instant;
@@ -139,7 +140,7 @@ final class Layout3Test {
 
     @Test
     void randomRunAndBlockSurviveEncoding() {
-        Random random = new Random(3);
+        Random random = new Random(SeededTestRunner.firstSeed(3));
         for (int i = 0; i < 5_000; i++) {
             long[] times = random.longs(3)
                     .map(n -> (n >>> (1 + random.nextInt(63))) - 1)

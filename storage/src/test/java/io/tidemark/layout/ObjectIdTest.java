@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.time.Instant;
@@ -53,7 +54,7 @@ final class ObjectIdTest {
 
     @Test
     void objectIdsAreSortedByTimeAsTextAndAsBytes() {
-        Random random = new Random(11);
+        Random random = new Random(SeededTestRunner.firstSeed(11));
         List<ObjectId> ids = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             ids.add(ObjectId.create(Instant.ofEpochMilli(random.nextLong() >>> (17 + random.nextInt(40))), random));
@@ -69,7 +70,7 @@ final class ObjectIdTest {
 
     @Test
     void objectIdCanBeReadFromTheObjectKey() {
-        Random random = new Random(13);
+        Random random = new Random(SeededTestRunner.firstSeed(13));
         for (int i = 0; i < 1_000; i++) {
             ObjectId id = ObjectId.create(Instant.ofEpochMilli(random.nextLong() >>> 16), random);
             assertThat(ObjectId.parse(id.ulid())).contains(id);

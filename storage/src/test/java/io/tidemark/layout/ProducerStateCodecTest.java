@@ -6,6 +6,7 @@ import io.tidemark.producer.ProducerState;
 import io.tidemark.producer.ProducerState.Batch;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ final class ProducerStateCodecTest {
 
     @Test
     void randomProducerStatesAreDecodedUnchanged() {
-        Random random = new Random(23);
+        Random random = new Random(SeededTestRunner.firstSeed(23));
         Map<Long, ProducerState> producers = new HashMap<>();
         for (long id = 0; id < 500; id++) {
             List<Batch> batches = new ArrayList<>();

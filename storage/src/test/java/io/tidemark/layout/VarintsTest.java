@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.SeededTestRunner;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -38,7 +39,7 @@ final class VarintsTest {
         for (long edge : List.of(0L, 1L, -1L, 127L, 128L, Long.MAX_VALUE, Long.MIN_VALUE, 1L << 62, 1L << 63)) {
             assertRoundTrip(edge);
         }
-        Random random = new Random(7);
+        Random random = new Random(SeededTestRunner.firstSeed(7));
         for (int i = 0; i < 10_000; i++) {
             assertRoundTrip(random.nextLong() >> random.nextInt(Long.SIZE));
         }

@@ -19,6 +19,7 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.SeededTestRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests everything that reads runs: fetch, lookups, merge, compaction, sweep and audit. */
 final class RunReadingTest {
@@ -36,8 +37,12 @@ final class RunReadingTest {
 
     private final RunTestTopic log = new RunTestTopic(1, KEPT);
 
+    static long[] seeds() {
+        return SeededTestRunner.seeds(3);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void runsAnswerLikeTheSameBatchesInLayout2(long seed) {
         Random random = new Random(seed);
         RunTestTopic singles = new RunTestTopic(2, KEPT);

@@ -6,6 +6,7 @@ import io.tidemark.producer.ProducerState.Batch;
 import io.tidemark.producer.SequenceRules.Verdict;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class KafkaSequenceRulesTest {
 
     @Test
     void randomSequencesAreAcceptedOrRejectedAsInKafka() throws IOException {
-        for (long seed = 1; seed <= HISTORIES; seed++) {
+        for (long seed : SeededTestRunner.seeds(HISTORIES)) {
             compare(seed);
         }
     }

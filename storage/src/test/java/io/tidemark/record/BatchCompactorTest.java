@@ -2,6 +2,7 @@ package io.tidemark.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.store.SeededTestRunner;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +105,7 @@ final class BatchCompactorTest {
      */
     @Test
     void randomBatchesAreCompactedAsInKafka() {
-        Random random = new Random(7);
+        Random random = new Random(SeededTestRunner.firstSeed(7));
         for (int i = 0; i < 200; i++) {
             CompressionCodec codec = CODECS.get(random.nextInt(CODECS.size()));
             StoredBatch batch =

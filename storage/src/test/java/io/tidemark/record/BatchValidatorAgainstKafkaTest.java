@@ -2,6 +2,7 @@ package io.tidemark.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.store.SeededTestRunner;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 class BatchValidatorAgainstKafkaTest {
     private static final int CASES = 5_000;
-    private static final long SEED = Long.getLong("tidemark.seed", 20260101L);
+    private static final long SEED = SeededTestRunner.firstSeed(20260101L);
 
     private final BatchValidator validator = new BatchValidator(16 << 20);
     private final Map<Difference, Integer> differences = new EnumMap<>(Difference.class);

@@ -8,6 +8,7 @@ import static io.tidemark.record.HandmadeBatchBuilder.PAYLOAD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.HandmadeBatchBuilder.ForgedRecord;
+import io.tidemark.store.SeededTestRunner;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,7 +27,7 @@ import org.xerial.snappy.Snappy;
  * memory limit.
  */
 class DamagedBatchValidationTest {
-    private static final long SEED = Long.getLong("tidemark.seed", 4711L);
+    private static final long SEED = SeededTestRunner.firstSeed(4711L);
     private static final int MIB = 1 << 20;
 
     @ParameterizedTest

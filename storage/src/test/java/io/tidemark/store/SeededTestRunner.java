@@ -1,11 +1,15 @@
 package io.tidemark.store;
 
+import java.util.Optional;
+import java.util.stream.LongStream;
+
 /**
  * Runs a random test once for each seed. These system properties choose the seeds:
  *
  * <ul>
  *   <li>{@code tidemark.seed=42}: runs only this seed, to repeat a failure
- *   <li>{@code tidemark.seeds=3000}: runs 3,000 seeds. The first one is {@code tidemark.firstSeed}, or 1
+ *   <li>{@code tidemark.firstSeed=5000}: begins with this seed. Without it, each run has the same seeds
+ *   <li>{@code tidemark.seeds=3000}: runs 3,000 seeds
  *   <li>{@code tidemark.thorough=true}: runs as many seeds as CI
  * </ul>
  */
@@ -44,16 +48,30 @@ public final class SeededTestRunner {
      * @param thorough number of seeds in CI
      */
     public static void forEach(int quick, int thorough, RandomTest test) throws InterruptedException {
-        Long chosen = Long.getLong("tidemark.seed");
-        if (chosen != null) {
-            test.run(chosen);
-            return;
-        }
-        int seeds = Integer.getInteger("tidemark.seeds", size(quick, thorough));
-        long first = Long.getLong("tidemark.firstSeed", 1);
-        for (long seed = first; seed < first + seeds; seed++) {
+        for (long seed : seeds(size(quick, thorough))) {
             run(seed, test);
         }
+    }
+
+    /** Returns the seeds of a test that runs {@code count} times, unless a property says otherwise. */
+    public static long[] seeds(int count) {
+        long first = firstSeed(1);
+        long chosenCount = property("tidemark.seed").isPresent()
+                ? 1
+                : property("tidemark.seeds").orElse((long) count);
+        return LongStream.range(0, chosenCount).map(i -> first + i).toArray();
+    }
+
+    /** Returns the seed of a test that takes all its cases from one. Without a property, that is {@code fixed}. */
+    public static long firstSeed(long fixed) {
+        return property("tidemark.seed")
+                .or(() -> property("tidemark.firstSeed"))
+                .orElse(fixed);
+    }
+
+    /** Fails for a value that is no number. {@link Long#getLong} would run the fixed seeds without a word. */
+    private static Optional<Long> property(String name) {
+        return Optional.ofNullable(System.getProperty(name)).map(Long::valueOf);
     }
 
     private static void run(long seed, RandomTest test) throws InterruptedException {

@@ -63,7 +63,7 @@ final class KafkaTopicConfigTest {
 
     @Test
     void randomConfigsAreValidatedAndParsedAsInKafka() {
-        long seed = Long.getLong("tidemark.seed", 1);
+        long seed = SeededTestRunner.firstSeed(1);
         Random random = new Random(seed);
         List<String> names = LogConfig.nonInternalConfigNames();
         List<String> values = values();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +28,7 @@ final class KafkaTopicNameTest {
 
     @Test
     void randomTopicNamesAreValidatedAsInKafka() {
-        long seed = Long.getLong("tidemark.seed", 1);
+        long seed = SeededTestRunner.firstSeed(1);
         Random random = new Random(seed);
         for (int i = 0; i < RANDOM_NAMES; i++) {
             compare(randomName(random), "seed " + seed);

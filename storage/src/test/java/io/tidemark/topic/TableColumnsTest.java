@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.ResultOrError;
+import io.tidemark.store.SeededTestRunner;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,7 @@ final class TableColumnsTest {
     @Test
     void acceptedDeclarationIsTheSameAfterPrintingAndParsing() {
         String[] pieces = {"/", "/", "\"", "\"\"", " ", ",", "(", ")", "~0", "a", "\n", "\u2003", ", b long "};
-        Random random = new Random(1);
+        Random random = new Random(SeededTestRunner.firstSeed(1));
         int accepted = 0;
         for (int i = 0; i < 50_000; i++) {
             String path = random.ints(random.nextInt(6), 0, pieces.length)

@@ -9,6 +9,7 @@ import io.tidemark.lake.FuzzedTableRow;
 import io.tidemark.schemas.record.FuzzedRecordValues;
 import io.tidemark.server.http.FuzzedHttpApi;
 import io.tidemark.server.kafka.network.FuzzedProduceOutline;
+import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ final class FuzzedParsersIT {
                         "--target_class=" + FuzzTarget.class.getName(),
                         "--instrumentation_includes=io.tidemark.**",
                         "--custom_hook_includes=io.tidemark.**",
-                        "-seed=" + Long.getLong("tidemark.seed", 1),
+                        "-seed=" + SeededTestRunner.firstSeed(1),
                         "-max_total_time=" + SECONDS,
                         "-timeout=" + HANG_SECONDS,
                         "-max_len=8192",

@@ -10,6 +10,7 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.store.ConditionWaiter;
+import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -158,7 +159,7 @@ class CompactionMatchesKafkaIT {
 
     @Test
     void compactionOfRandomBatchesKeepsTheSameRecordsAsTheBroker() {
-        for (int seed = 1; seed <= 5; seed++) {
+        for (long seed : SeededTestRunner.seeds(5)) {
             Random random = new Random(seed);
             ComparedCompactedTopic pair = new ComparedCompactedTopic(
                     both,
@@ -168,11 +169,11 @@ class CompactionMatchesKafkaIT {
                             "delete.retention.ms",
                             seed % 2 == 0 ? "0" : "31536000000",
                             "message.timestamp.type",
-                            seed == 5 ? "LogAppendTime" : "CreateTime"));
+                            seed % 5 == 0 ? "LogAppendTime" : "CreateTime"));
             int sequence = 0;
             int[] sizeBytes = {0};
             for (int i = 0; i < 40; i++) {
-                Bytes batch = randomBatch(random, seed == 3 ? Optional.of(sequence) : Optional.empty());
+                Bytes batch = randomBatch(random, seed % 5 == 3 ? Optional.of(sequence) : Optional.empty());
                 sequence += count(batch);
                 if (sizeBytes[0] + batch.size() > 1_200) {
                     pair.compactBefore(batch);

@@ -3,6 +3,7 @@ package io.tidemark.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
+import io.tidemark.store.SeededTestRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,7 +103,8 @@ class RetentionMatchesKafkaIT {
     @Test
     void retentionMatchesKafkaForRandomBatches() {
         List<Long> cut = new ArrayList<>();
-        for (int seed = 1; seed <= SEEDS; seed++) {
+        long first = SeededTestRunner.firstSeed(1);
+        for (long seed = first; seed < first + SEEDS; seed++) {
             Random random = new Random(seed);
             ComparedRetentionTopic pair = new ComparedRetentionTopic(
                     both,
@@ -128,7 +130,7 @@ class RetentionMatchesKafkaIT {
                 }
             }
         }
-        assertThat(cut).as("seeds 1 to %d", SEEDS).anyMatch(low -> low > 0 && low < 12);
+        assertThat(cut).as("%d seeds from %d", SEEDS, first).anyMatch(low -> low > 0 && low < 12);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.oracle.ReadCommittedResult.Aborted;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
+import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -173,7 +174,7 @@ class TransactionReadsMatchKafkaIT {
      */
     @Test
     void fetchOfOverlappingTransactionsReturnsTheSameAsTheBroker() {
-        Random random = new Random(77);
+        Random random = new Random(SeededTestRunner.firstSeed(77));
         for (int round = 0; round < 3; round++) {
             String topic = both.topic();
             List<KafkaAndTidemarkProducer> producers = List.of(both.other(), both.other(), both.other());

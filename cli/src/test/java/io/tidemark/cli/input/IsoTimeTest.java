@@ -2,6 +2,7 @@ package io.tidemark.cli.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.topic.IsoTime;
 import java.time.ZoneId;
 import java.util.List;
@@ -18,7 +19,7 @@ class IsoTimeTest {
     @Test
     void timeEqualsThatOfThePatternsWhateverFollowsIt() {
         TimeSpellings spellings = new TimeSpellings(new InputOptions(), new ZoneSpellings(ZoneId.of("Europe/Berlin")));
-        Random random = new Random(1);
+        Random random = new Random(SeededTestRunner.firstSeed(1));
         int quick = 0;
         for (int i = 0; i < 50_000; i++) {
             String date = "%04d-%02d-%02d".formatted(random.nextInt(10_000), random.nextInt(14), random.nextInt(33));

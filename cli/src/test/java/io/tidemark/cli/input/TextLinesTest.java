@@ -2,6 +2,7 @@ package io.tidemark.cli.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -18,7 +19,7 @@ class TextLinesTest {
 
     @Test
     void linesEqualThoseOfJavaHoweverTheTextArrives() throws IOException {
-        Random random = new Random(1);
+        Random random = new Random(SeededTestRunner.firstSeed(1));
         for (int i = 0; i < 2_000; i++) {
             String text = random.ints(random.nextInt(10), 0, PARTS.size())
                     .mapToObj(PARTS::get)

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.util.NetUtil;
 import io.tidemark.access.AccessStore;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.SeededTestRunner;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -35,7 +36,8 @@ final class GuardedAccessStoreTest {
     @ValueSource(booleans = {false, true})
     void changeIsRefusedExactlyIfKafkasAuthorizerWouldThenDenyEverybody(boolean acceptsTokens) {
         int refusals = 0;
-        for (int seed = 0; seed < 40; seed++) {
+        long first = SeededTestRunner.firstSeed(0);
+        for (long seed = first; seed < first + 40; seed++) {
             Random random = new Random(seed);
             AccessRules guarded = newRules(acceptsTokens);
             AccessRules free = newRules(acceptsTokens);

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.server.kafka.network.NetworkLimits;
+import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -141,7 +142,7 @@ final class BadInputIT {
 
     @Test
     void randomBytesCloseTheConnection() throws IOException {
-        Random random = new Random(1);
+        Random random = new Random(SeededTestRunner.firstSeed(1));
         for (int i = 0; i < 300; i++) {
             byte[] bytes = new byte[random.nextInt(200)];
             random.nextBytes(bytes);
@@ -154,7 +155,7 @@ final class BadInputIT {
 
     @Test
     void damagedRequestsGetAnErrorOrCloseTheConnection() throws IOException {
-        Random random = new Random(2);
+        Random random = new Random(SeededTestRunner.firstSeed(2));
         for (int i = 0; i < 300; i++) {
             ByteBuffer message = metadata().serializeWithHeader(RawClient.header(ApiKeys.METADATA, 9));
             byte[] bytes = new byte[message.remaining()];

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -118,8 +117,8 @@ class LostAwsRepliesIT {
         assertThat(log.all()).extracting(FetchedValue::value).containsExactly("first", "second");
     }
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, SeededTestRunner.size(1, 4));
+    static long[] seeds() {
+        return SeededTestRunner.seeds(SeededTestRunner.size(1, 4));
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.embedded.ItemStoreDiskRecorder.ItemDiskEvent;
 import io.tidemark.store.embedded.ItemStoreDiskRecorder.StoreFile;
 import io.tidemark.store.embedded.files.Manifest;
@@ -34,7 +35,7 @@ class CrashAfterEachFileChangeTest {
     private static final int UPDATES = 180;
     private static final int KEYS = 9;
     private static final int MAX_FILLING_BYTES = 2_000;
-    private static final int SEED = 20_261_130;
+    private static final long SEED = SeededTestRunner.firstSeed(20_261_130);
     private static final int SECTOR = 512;
 
     @TempDir

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -21,7 +22,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 class ItemCodecTest {
-    private static final int SEED = 81;
+    private static final long SEED = SeededTestRunner.firstSeed(81);
     private static final int ITEMS = 2_000;
 
     private static final Item GOLDEN = new Item(Map.of(

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * this several times with the same directory.
  */
 class KilledStoreProcessTest {
-    private static final int SEED = 7_201;
+    private static final long SEED = SeededTestRunner.firstSeed(7_201);
     private static final int KILLS = SeededTestRunner.size(2, 4);
     private static final int THREADS = 8;
     private static final int MAX_LINES_BEFORE_KILL = 400;

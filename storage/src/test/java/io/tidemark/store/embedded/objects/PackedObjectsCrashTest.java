@@ -3,6 +3,7 @@ package io.tidemark.store.embedded.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.Bytes;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.objects.ObjectStoreDiskRecorder.Change;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * must stay deleted.
  */
 class PackedObjectsCrashTest {
-    private static final int SEED = 20_261_222;
+    private static final long SEED = SeededTestRunner.firstSeed(20_261_222);
     private static final int CALLS = 120;
     private static final int MAX_OBJECT_BYTES = 1_500;
 
