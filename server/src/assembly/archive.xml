@@ -45,6 +45,8 @@
         <include>localstack/*.sh</include>
         <include>localstack/stack/main.tf</include>
         <include>storage/src/test/releases/README.md</include>
+        <!-- The reading order in architecture.md links to the sources of the log. -->
+        <include>storage/src/main/java/**/*.java</include>
       </includes>
     </fileSet>
     <fileSet>

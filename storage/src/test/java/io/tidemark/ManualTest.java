@@ -1,0 +1,48 @@
+package io.tidemark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks that the manual names files that exist, and the version that is built. */
+final class ManualTest {
+    private static final Path DOCS = RepositoryFiles.ROOT.resolve("docs");
+
+    @Test
+    void eachFileOfTheReadingOrderExists() throws IOException {
+        List<String> files = find("]\\(([^)]+\\.java)\\)", DOCS.resolve("architecture.md"));
+
+        assertThat(files)
+                .hasSizeGreaterThan(30)
+                .doesNotHaveDuplicates()
+                .allSatisfy(file -> assertThat(DOCS.resolve(file))
+                        .as("a file of the reading order in docs/architecture.md")
+                        .isRegularFile());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"java.md, <version>(.*)</version>", "openapi.yaml, (?m)^  version: (.*)"})
+    void pageHasTheVersionOfThePom(String page, String pattern) throws IOException {
+        List<String> version = find("<revision>(.*)</revision>", RepositoryFiles.ROOT.resolve("pom.xml"));
+
+        assertThat(find(pattern, DOCS.resolve(page)))
+                .as("the version in docs/%s", page)
+                .hasSize(1)
+                .isEqualTo(version);
+    }
+
+    private static List<String> find(String pattern, Path file) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(file))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+}
