@@ -2,7 +2,7 @@
 # Applies the module of a release with a mock of AWS, and plans the upgrade to this module. Fails if the plan destroys a
 # resource, other than the alarms and the dashboard that the changelog names. Needs the git history.
 #
-#   infra/check-upgrade.sh [COMMIT...]
+#   infra/check-upgrade.sh [VERSION...]
 #
 # Without arguments, it checks each release in .ci/releases.txt.
 set -euo pipefail
@@ -21,11 +21,12 @@ projects=$(mktemp -d)
 trap 'rm -rf "$projects"' EXIT
 
 for release in "$@"; do
+    commit=$(../.ci/release-commit "$release")
     project=$projects/$release
     mkdir -p "$project/released"
     cp -R modules/tidemark/*.tf modules/tidemark/*.json modules/tidemark/scripts "$project"
     cp -R modules/tidemark/tests/mocks modules/tidemark/tests/function.zip "$project"
-    git -C .. archive "$release:infra/modules/tidemark" | tar -x -C "$project/released"
+    git -C .. archive "$commit:infra/modules/tidemark" | tar -x -C "$project/released"
     cat >"$project/upgrade.tftest.hcl" <<'END'
 mock_provider "aws" {
   source = "./mocks"

@@ -1,6 +1,6 @@
 """Compares what DuckDB and pyiceberg read with a consumer: after changed schemas, kills, compaction and an upgrade.
 
-usage: tables_over_time.py DIRECTORY RELEASE     RELEASE is the start script of 7f21046a
+usage: tables_over_time.py DIRECTORY RELEASE     RELEASE is the start script of 0.3.0
 """
 
 import io
@@ -313,7 +313,7 @@ def check_release() -> None:
                 server.write(topic, [{"value": json.dumps({"id": i}), "partition": i % PARTITIONS} for i in range(5)])
                 server.update(topic)
             server.assert_rows(topic, server.consume(topic), lambda record: json.loads(record.value()))
-    print("tables: a table of 7f21046a is exact after an upgrade, the way back, a rollback and a lost entry")
+    print("tables: a table of 0.3.0 is exact after an upgrade, the way back, a rollback and a lost entry")
 
 
 with Server("current") as current:

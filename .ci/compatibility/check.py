@@ -44,10 +44,10 @@ def main(full: bool) -> int:
 
 def releases_to_compare(listing: str, full: bool) -> list[str]:
     lines = [line.split() for line in listing.splitlines() if line.strip() and not line.startswith("#")]
-    for release, *marks in lines:
-        if marks not in ([], ["upgrade-only"]):
-            sys.exit(f'compatibility: in .ci/releases.txt, only "upgrade-only" can follow {release}')
-    releases = [release for release, *marks in lines if not marks]
+    for release, *rest in lines:
+        if not rest or rest[1:] not in ([], ["upgrade-only"]):
+            sys.exit(f'compatibility: in .ci/releases.txt, {release} needs its commit, and then at most "upgrade-only"')
+    releases = [release for release, _, *marks in lines if not marks]
     if not releases:
         sys.exit("compatibility: .ci/releases.txt has no release to compare with")
     return releases if full else releases[-1:]
@@ -89,7 +89,7 @@ def command_line(tree: Path) -> Iterator[Callable[..., str]]:
     with zipfile.ZipFile(tree / JAR) as jar:
         has_main = "io/tidemark/cli/Main.class" in jar.namelist()
     if not has_main:
-        # In release e2b9b7cb, the script chooses the class of a command.
+        # In release 0.2.0, the script chooses the class of a command.
         yield cache(run_script)
         return
     java = [java_api.tool("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
@@ -111,10 +111,10 @@ def command_line(tree: Path) -> Iterator[Callable[..., str]]:
 
 def unpack(release: str) -> Path:
     """Returns a folder with the files of a release. It is kept, so that a release is built once."""
-    resolve = ["git", "rev-parse", "--quiet", "--verify", release + "^{commit}"]
-    commit = subprocess.run(resolve, cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False).stdout.strip()
+    resolve = [str(ROOT / ".ci/release-commit"), release]
+    commit = subprocess.run(resolve, stdout=subprocess.PIPE, text=True, check=False).stdout.strip()
     if not commit:
-        sys.exit(f"compatibility: this clone lacks the release {release}: run git fetch --unshallow --tags")
+        sys.exit(f"compatibility: cannot unpack the release {release}")
     tree = ROOT / "target/compatibility" / commit
     if not (tree / "unpacked").exists():
         tree.mkdir(parents=True, exist_ok=True)

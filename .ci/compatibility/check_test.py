@@ -223,12 +223,12 @@ class CompatibilityTest(unittest.TestCase):
             self.assertIn("io.tidemark.Store can no longer be reached", message)
 
     def test_only_the_full_check_compares_with_older_releases(self) -> None:
-        listing = "# oldest first\nv1 upgrade-only\nv2\n\nv3\n"
-        self.assertEqual(check.releases_to_compare(listing, full=False), ["v3"])
-        self.assertEqual(check.releases_to_compare(listing, full=True), ["v2", "v3"])
+        listing = "# oldest first\n1 v1 upgrade-only\n2 v2\n\n3 v3\n"
+        self.assertEqual(check.releases_to_compare(listing, full=False), ["3"])
+        self.assertEqual(check.releases_to_compare(listing, full=True), ["2", "3"])
 
     def test_list_of_releases_with_an_unknown_mark_or_nothing_to_compare_is_refused(self) -> None:
-        for listing in ("v1\nv2 new\n", "v1 upgrade-only\n"):
+        for listing in ("1 v1\n2 v2 new\n", "1 v1\n2\n", "1 v1 upgrade-only\n"):
             with self.subTest(listing=listing), self.assertRaisesRegex(SystemExit, "releases.txt"):
                 check.releases_to_compare(listing, full=False)
 

@@ -36,7 +36,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** Writes the sample of layout 1 with release 23637b25, whose types have other names. Argument: the sample's directory. */
+/** Writes the sample of layout 1 with release 0.1.0, whose types have other names. Argument: the sample's directory. */
 public record WriteLayout1(Tidemark log) implements ReleaseApi {
 
     public static void main(String[] arguments) throws Exception {

@@ -18,7 +18,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Writes the sample of layout 2 with release e2b9b7cb. Arguments: the sample's directory, and the release's script. */
+/** Writes the sample of layout 2 with release 0.2.0. Arguments: the sample's directory, and the release's script. */
 public final class WriteLayout2 {
 
     public static void main(String[] arguments) throws Exception {

@@ -36,7 +36,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Writes the sample of layout 3 with release 7f21046a. Arguments: the sample's directory, and the release's script. */
+/** Writes the sample of layout 3 with release 0.3.0. Arguments: the sample's directory, and the release's script. */
 public final class WriteLayout3 {
     private static int visits;
 

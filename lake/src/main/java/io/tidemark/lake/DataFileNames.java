@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.iceberg.DataFile;
 
-/** A data file is named by a UUID and the time from which its rows without a timestamp age. 7f21046a wrote no time. */
+/** A data file is named by a UUID and the time from which its rows without a timestamp age. 0.3.0 wrote no time. */
 final class DataFileNames {
     private static final Pattern NAME =
             Pattern.compile("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}(?:-at-([0-9]{1,18}))?\\.parquet");

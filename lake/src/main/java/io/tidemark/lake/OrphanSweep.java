@@ -69,7 +69,7 @@ final class OrphanSweep {
         return true;
     }
 
-    /** Release 7f21046a created a new table over one whose entry was lost. A restore can also mix two tables. */
+    /** Release 0.3.0 created a new table over one whose entry was lost. A restore can also mix two tables. */
     private static void refuseSharedFolder(TableMetadata own, Stream<TableMetadata> others) {
         others.filter(other -> !own.uuid().equals(other.uuid()) && other.currentSnapshot() != null)
                 .max(Comparator.comparingLong(TableMetadata::lastUpdatedMillis))

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the {@link CopyPosition} in the summary of each snapshot, so that a rollback takes it back with the rows.
  *
- * <p>The table's properties have the position of the last commit too. Release 7f21046a reads and writes only those. They
+ * <p>The table's properties have the position of the last commit too. Release 0.3.0 reads and writes only those. They
  * also count if another program has expired all of our snapshots.
  */
 final class SnapshotPositions {

@@ -36,7 +36,7 @@ class RollbackTest {
         return lake.table().currentSnapshot().snapshotId();
     }
 
-    /** Leaves a snapshot without a position, as release 7f21046a does. */
+    /** Leaves a snapshot without a position, as release 0.3.0 does. */
     private long copyAsLayout3(int partition, String value) throws IOException {
         long id = copy(partition, value);
         File file = new File(lake.progress(ORDERS).metadataLocation().orElseThrow());

@@ -126,7 +126,7 @@ class ReleasedDirectoriesTest {
         assertThat(DirectoryContent.of(data)).isEqualTo(before);
     }
 
-    /** Release e2b9b7cb raised the file format of each directory that it opened, but left the items as they were. */
+    /** Release 0.2.0 raised the file format of each directory that it opened, but left the items as they were. */
     @Test
     void maintenanceOfUnconvertedItemsDestroysNothing() throws IOException {
         ReleasedSample sample = ReleasedSample.stopped(1, directory);

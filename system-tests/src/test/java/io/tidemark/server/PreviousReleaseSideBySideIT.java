@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Runs a server of release e2b9b7cb, which knows only layout 2, beside a server of today's code on the same stores. */
+/** Runs a server of release 0.2.0, which knows only layout 2, beside a server of today's code on the same stores. */
 @NeedsAws
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 class PreviousReleaseSideBySideIT {
@@ -47,7 +47,7 @@ class PreviousReleaseSideBySideIT {
     @Test
     void bothWorkUntilTheLayoutIsRaisedAndThenTheOldOneRefusesPartitionsWithRuns() throws Exception {
         List<String> oldCommand =
-                new ArrayList<>(List.of(PublishedRelease.script("e2b9b7cb").toString(), "local"));
+                new ArrayList<>(List.of(PublishedRelease.script("0.2.0").toString(), "local"));
         oldCommand.addAll(options());
         try (ServerProcess oldServer = ServerProcess.run(oldCommand);
                 AwsStores opened = AwsTestEndpoint.open(stores)) {

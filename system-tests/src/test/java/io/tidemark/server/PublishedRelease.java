@@ -12,8 +12,10 @@ import java.util.List;
 final class PublishedRelease {
     private PublishedRelease() {}
 
-    /** Returns the start script of the release with this commit id. */
-    static Path script(String commit) throws IOException, InterruptedException {
+    /** Returns the start script of the release with this version. */
+    static Path script(String version) throws IOException, InterruptedException {
+        String commit =
+                run(Path.of(".."), "bash", ".ci/release-commit", version).strip();
         Path directory = Path.of("target", "releases", commit).toAbsolutePath();
         if (!Files.exists(directory)) {
             // An interrupted run must not leave a directory that looks complete.
@@ -30,7 +32,7 @@ final class PublishedRelease {
         return script;
     }
 
-    private static void run(Path directory, String... command) throws IOException, InterruptedException {
+    private static String run(Path directory, String... command) throws IOException, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
@@ -39,5 +41,6 @@ final class PublishedRelease {
         assertThat(process.waitFor())
                 .as("status of %s, which needs a clone with the whole history: %s", List.of(command), output)
                 .isZero();
+        return output;
     }
 }

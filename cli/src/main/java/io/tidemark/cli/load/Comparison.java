@@ -132,7 +132,7 @@ final class Comparison {
      */
     boolean repeatsNamesake() {
         if (namesake.isEmpty()) {
-            // A note of release 7f21046a has too little to tell the two cases apart.
+            // A note of release 0.3.0 has too little to tell the two cases apart.
             return loaded.isEmpty() && isNameKnown;
         }
         // The logs of two machines can have one name, and some equal lines.

@@ -45,9 +45,9 @@ final class LoadHistory {
     /**
      * The newest part of a file name.
      *
-     * @param part empty for a note of release 7f21046a
+     * @param part empty for a note of release 0.3.0
      * @param fileBytes how much of the file was read for it
-     * @param times empty for a note of release 7f21046a
+     * @param times empty for a note of release 0.3.0
      */
     record LastLoad(Optional<Part> part, long fileBytes, Optional<TimeSpan> times) {}
 
@@ -152,7 +152,7 @@ final class LoadHistory {
         return Optional.ofNullable(parts.get(hash));
     }
 
-    /** Returns the loads of release 7f21046a by their hash. Their notes do not say how many records they have. */
+    /** Returns the loads of release 0.3.0 by their hash. Their notes do not say how many records they have. */
     Map<String, Part.Producer> wholeFiles() {
         return wholeFiles;
     }

@@ -85,7 +85,7 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
 
     ObjectNode encode() {
         ObjectNode note = JsonNodeFactory.instance.objectNode();
-        // Release 7f21046a writes a whole file for a note with records_sha256, so a later part must not have it.
+        // Release 0.3.0 writes a whole file for a note with records_sha256, so a later part must not have it.
         from.ifPresentOrElse(prefix -> note.set("from", prefix.encode()), () -> note.put("records_sha256", to.hash()));
         note.set("to", to.encode());
         ObjectNode hashes = note.putObject("milestones");

@@ -76,7 +76,7 @@ public final class CostCommand implements Runnable {
                 throw e;
             }
             throw new CommandFailure(e.getMessage()
-                    + " Only a server reports its cost. An API Gateway does not, nor do the releases up to 7f21046a.");
+                    + " Only a server reports its cost. An API Gateway does not, nor do the releases up to 0.3.0.");
         }
     }
 

@@ -44,7 +44,7 @@ class GrowingLogIT {
     private static final String LOG = "app.log";
     private static final String TIME = "2024-03-09 08:15:00 ";
 
-    /** What release 7f21046a notes for the lines 1 to 3, read in UTC. */
+    /** What release 0.3.0 notes for the lines 1 to 3, read in UTC. */
     private static final String OLD_HASH = "2b7017605090b3d60fba8f177f0787d50e0b0ce79cd676b865f0a715c389330b";
 
     @AutoClose
@@ -455,8 +455,8 @@ class GrowingLogIT {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 3})
-    void loadOfRelease7f21046aIsCompletedAndContinued(int stored) {
-        loadAsRelease7f21046a(stored);
+    void loadOfRelease030IsCompletedAndContinued(int stored) {
+        loadAsRelease030(stored);
         rig.append(LOG, text(1, 3));
 
         assertThat(rig.load(LOG).out()).contains("Wrote " + (3 - stored) + " record");
@@ -466,8 +466,8 @@ class GrowingLogIT {
     }
 
     @Test
-    void otherFileWithANameOfRelease7f21046aNeedsAgain() {
-        loadAsRelease7f21046a(3);
+    void otherFileWithANameOfRelease030NeedsAgain() {
+        loadAsRelease030(3);
         rig.append(LOG, text(2, 4));
 
         assertThat(rig.load(LOG).err()).contains("older release", "new topic", "--again");
@@ -638,7 +638,7 @@ class GrowingLogIT {
         assertThat(rig.follow(pause -> false, LOG).err()).endsWith("there is no such file.");
     }
 
-    private void loadAsRelease7f21046a(int stored) {
+    private void loadAsRelease030(int stored) {
         long producer = rig.api()
                 .json(ApiCall.json("POST", "/producers", JsonNodeFactory.instance.objectNode()))
                 .path("producer_id")

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The Java API of release e2b9b7cb, and so of every later one. */
+/** The Java API of release 0.2.0, and so of every later one. */
 public record JavaApi(Tidemark log) implements ReleaseApi {
 
     @Override
