@@ -18,7 +18,7 @@ sources=("$shared"/{ReleaseApi,SampleWriter,Answers}.java "$here/WriteLayout$lay
 if ((layout > 1)); then
   sources+=("$shared/JavaApi.java")
 fi
-javac -proc:none -cp "$class_path" -d "$work/classes" "${sources[@]}"
+javac -proc:none -cp "$class_path" -sourcepath "$here" -d "$work/classes" "${sources[@]}"
 mkdir "$work/sample"
 java -cp "$work/classes:$class_path" "WriteLayout$layout" "$work/sample" "$@"
 jar --create --no-manifest --file "$here/../resources/releases/layout-$layout.zip" -C "$work/sample" .

@@ -18,12 +18,15 @@ import java.util.stream.IntStream;
 import org.apache.iceberg.BaseTable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the Iceberg table that a release has written. It has 12 of the 15 records of its topic. */
+/** Opens the Iceberg tables that the releases have written. That of the visits has 12 of the 15 records of its topic. */
 class ReleasedTableTest {
-    @Test
-    void tableOfLayout3KeepsItsRowsAndGetsTheMissingOnesOnce(@TempDir Path directory) throws IOException {
-        ReleasedSample sample = ReleasedSample.stopped(3, directory);
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void tableKeepsItsRowsAndGetsTheMissingOnesOnce(int layout, @TempDir Path directory) throws IOException {
+        ReleasedSample sample = ReleasedSample.stopped(layout, directory);
         DirectoryCatalog catalog = new DirectoryCatalog(sample.data().resolve("tables"));
         assertThat(rows(catalog)).containsExactlyInAnyOrderElementsOf(firstRows(12));
 
@@ -38,6 +41,19 @@ class ReleasedTableTest {
             assertThat(report.rows()).isEqualTo(3);
         }
         assertThat(rows(catalog)).containsExactlyInAnyOrderElementsOf(firstRows(15));
+    }
+
+    @Test
+    void tableOfLayout4KeepsItsColumnsFromTwoSchemas(@TempDir Path directory) throws IOException {
+        DirectoryCatalog catalog =
+                new DirectoryCatalog(ReleasedSample.stopped(4, directory).data().resolve("tables"));
+        List<String> rows = new ArrayList<>();
+
+        LakeFixture.forEachRow(
+                new BaseTable(catalog.open("offers"), "offers", report -> {}),
+                row -> rows.add(row.getField("id") + " " + row.getField("city") + " " + row.getField("note")));
+
+        assertThat(rows).containsExactlyInAnyOrder("1 Oslo null", "2 Bern null", "3 Riga new");
     }
 
     /** Returns offset, timestamp, id and city of each row. */

@@ -22,7 +22,7 @@ import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
-/** Checks what the sample of layout 3 has beyond its answers. The expected values are those in its writer. */
+/** Checks what the samples from layout 3 on have beyond their answers. The expected values are those in the writer. */
 final class Layout3Content {
     private static final TopicName VISITS = new TopicName(SampleWriter.VISITS);
 

@@ -51,7 +51,7 @@ final class MigratedSample {
     /** A later release may know more configs, so it may give more answers. */
     void assertAnswersLikeItsRelease() {
         assertThat(Answers.of(api, clock.millis())).containsAll(sample.answers());
-        if (sample.layout() == 3) {
+        if (sample.layout() >= 3) {
             Layout3Content.assertIsIn(api.log(), items);
         }
         assertAudited();

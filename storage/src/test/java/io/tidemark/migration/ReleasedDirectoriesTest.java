@@ -37,7 +37,7 @@ class ReleasedDirectoriesTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"1,false", "1,true", "2,false", "2,true", "3,false", "3,true"})
+    @CsvSource({"1,false", "1,true", "2,false", "2,true", "3,false", "3,true", "4,false", "4,true"})
     void migratedDirectoryAnswersLikeItsReleaseAndWorkGoesOn(int layout, boolean killed) throws IOException {
         ReleasedSample sample =
                 killed ? ReleasedSample.killed(layout, directory) : ReleasedSample.stopped(layout, directory);
@@ -86,6 +86,13 @@ class ReleasedDirectoriesTest {
                 .contains("T", "X", "D", "V", "U", "L")
                 .contains("N layout", "N due", "N purge", "N producer-ids", "N run", "N sweep")
                 .contains("P H", "P B", "P S", "P I1", "P A", "P C", "P Y", "P V");
+    }
+
+    @Test
+    void sampleOfLayout4AddsTheItemsOfTheRegistry() throws IOException {
+        assertThat(AllItems.in(ReleasedSample.stopped(4, directory).data()).keySet())
+                .extracting(ItemKey::partitionKey)
+                .contains("R", "RS", "RG");
     }
 
     @Test

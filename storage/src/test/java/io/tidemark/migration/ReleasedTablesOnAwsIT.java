@@ -27,7 +27,7 @@ class ReleasedTablesOnAwsIT {
 
     /** The emulator needs long to convert layout 1, so only the thorough run has it. */
     static IntStream layouts() {
-        return IntStream.rangeClosed(SeededTestRunner.size(2, 1), 3);
+        return IntStream.rangeClosed(SeededTestRunner.size(2, 1), 4);
     }
 
     @ParameterizedTest
