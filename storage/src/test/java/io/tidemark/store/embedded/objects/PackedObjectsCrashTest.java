@@ -147,7 +147,10 @@ class PackedObjectsCrashTest {
         Map<String, Bytes> found = reopen(crashed, List.of());
         Map<String, Bytes> possible = new HashMap<>(before);
         possible.putAll(attempts.get(Math.min(acknowledged, CALLS - 1)));
-        possible.putAll(attempts.get(Math.max(acknowledged - 1, 0)));
+        // The object of a failed put can stay on the disk until a later call succeeds.
+        for (int call = acknowledged - 1; call >= 0 && !attempts.get(call).equals(states.get(call + 1)); call--) {
+            possible.putAll(attempts.get(call));
+        }
         Map<String, Bytes> certain = new HashMap<>(before);
         certain.keySet().retainAll(after.keySet());
         assertThat(possible).as("seed %s, call %s", SEED, acknowledged).containsAllEntriesOf(found);
