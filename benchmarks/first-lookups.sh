@@ -22,7 +22,7 @@ cd "$(dirname "$0")/.."
 # shellcheck source=/dev/null
 . benchmarks/kafka-tools.sh
 
-release=7d95cc16dd1b9a90972e15804cb1fcf2c5f26762
+release=$(.ci/release-commit 0.4.0)
 # .ci/run-compatibility keeps the releases in the same place, so each is built once.
 release_tree=target/compatibility/$release
 declare -A http=([ours]=19290 [peer]=19291) kafka=([ours]=19292 [peer]=19294)
