@@ -34,7 +34,9 @@ def main(state: str, name: str, what: str, *variables: str) -> None:
     if volume not in (mount["containerPath"] for mount in container["mountPoints"]):
         sys.exit(f"ecs-task: the working directory of {name} is not a volume")
 
-    environment = {key: os.environ[key] for key in ("PATH", "JAVA_HOME") if key in os.environ}
+    # The task stays behind the proxy of loopback-only.py.
+    inherited = ("PATH", "JAVA_HOME", "http_proxy", "https_proxy", "no_proxy")
+    environment = {key: os.environ[key] for key in inherited if key in os.environ}
     for each in container["environment"]:
         environment[each["name"]] = os.getcwd() if each["value"] == volume else each["value"]
     environment |= dict(variable.split("=", 1) for variable in variables)

@@ -13,7 +13,12 @@ import logging
 import re
 import socket
 import sys
+from typing import Any, Callable
 
+import botocore.session
+from botocore.model import DenormalizedStructureBuilder, OperationModel, Shape
+from botocore.parsers import create_parser
+from botocore.serialize import create_serializer
 from moto.awslambda.models import LambdaBackend
 from moto.core.serialize import JSONSerializer
 from moto.dynamodb import comparisons
@@ -29,6 +34,8 @@ from moto.s3.models import S3Backend
 from moto.s3.responses import S3Response
 from moto.server import DomainDispatcherApplication, create_backend_app
 from werkzeug.serving import make_server
+from werkzeug.test import Client
+from werkzeug.wrappers import Request, Response
 
 MAX_ITEM_BYTES = 400 * 1024
 
@@ -195,6 +202,40 @@ def serialize_only_the_type_that_a_value_has():
     JSONSerializer._serialize_structure_member = serialize_member
 
 
+def with_cbor_for_cloudwatch(application: Callable[..., Any]) -> Callable[..., Any]:
+    """Translates calls of CloudWatch between CBOR, which new AWS providers of Terraform send, and moto's JSON."""
+    cbor = "smithy-rpc-v2-cbor"
+    service = botocore.session.get_session().get_service_model("cloudwatch")
+    path = f"/service/{service.metadata['targetPrefix']}/operation/"
+    error = DenormalizedStructureBuilder().with_members({name: {"type": "string"} for name in ("__type", "message")})
+
+    def decode(protocol: str, body: bytes, shape: Shape) -> dict[str, Any]:
+        values = create_parser(protocol).parse({"status_code": 200, "headers": {}, "body": body}, shape)
+        return {name: value for name, value in values.items() if name != "ResponseMetadata"}
+
+    def encode(protocol: str, values: dict[str, Any], shape: Shape, operation: OperationModel) -> dict[str, Any]:
+        # botocore encodes only requests, so an answer poses as one.
+        posing = copy.copy(operation)
+        posing.input_shape = shape
+        return dict(create_serializer(protocol, include_validation=False).serialize_to_request(values, posing))
+
+    def translate(request: Request) -> Response:
+        operation = service.operation_model(request.path.removeprefix(path))
+        call = encode("json", decode(cbor, request.get_data(), operation.input_shape), operation.input_shape, operation)
+        headers = call["headers"] | {"Authorization": request.headers["Authorization"]}
+        answer = Client(application).post("/", data=call["body"], headers=headers)
+        shape = operation.output_shape if answer.status_code == 200 else error.build_model()
+        body = encode(cbor, decode("json", answer.data, shape), shape, operation)["body"]
+        headers = {name: value for name, value in answer.headers if name.lower().startswith("x-amzn-")}
+        return Response(body, answer.status_code, headers | {"smithy-protocol": "rpc-v2-cbor"}, "application/cbor")
+
+    def serve(environ: dict[str, Any], start_response: Callable[..., Any]) -> Any:
+        target = translate(Request(environ)) if environ["PATH_INFO"].startswith(path) else application
+        return target(environ, start_response)
+
+    return serve
+
+
 def recording(application):
     """Records the calls with the access key "recorded". GET /_recorded returns a line "IAM-action resource" for each."""
     calls = set()
@@ -241,7 +282,7 @@ def main():
     run_the_tasks_of_a_service_at_once()
     query_only_the_items_of_the_partition_key()
     serialize_only_the_type_that_a_value_has()
-    application = recording(DomainDispatcherApplication(create_backend_app))
+    application = recording(with_cbor_for_cloudwatch(DomainDispatcherApplication(create_backend_app)))
     server = make_server(sys.argv[1], int(sys.argv[2]), application, threaded=False)
     if hasattr(socket, "TCP_DEFER_ACCEPT"):
         # A connection waits in the kernel until its request arrives. Otherwise, the only thread would wait for it.

@@ -33,6 +33,12 @@ for versions in modules/tidemark/examples/*/versions.tf ../localstack/stack/vers
     cmp modules/tidemark/versions.tf "$versions"
 done
 
+# Both stacks for emulators have the same endpoints. .ci/run-stack finds a service that is missing.
+endpoints() {
+    sed -n '/http_proxy/,/^  }/p' "$1"
+}
+diff <(endpoints emulator/provider_override.tf) <(endpoints ../localstack/stack/main.tf)
+
 # Functions must not start before their permissions, the table and the bucket exist.
 terraform -chdir=modules/tidemark "${init[@]}" >/dev/null
 terraform -chdir=modules/tidemark graph >"$plan"

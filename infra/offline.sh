@@ -11,7 +11,8 @@ done
 
 init=(init -backend=false -input=false)
 if [ -n "$plugins" ]; then
-    init+=("-plugin-dir=$plugins")
+    # A lock file of an earlier run may name a version that this directory does not have.
+    init+=("-plugin-dir=$plugins" -upgrade)
     # Ignore the user's settings, because terraform would still ask a mirror that is set there.
     export TF_CLI_CONFIG_FILE=/dev/null
 fi

@@ -17,6 +17,8 @@ case $(uname -m) in
     *) architecture=x86_64 ;;
 esac
 export TF_VAR_endpoint=$endpoint TF_VAR_architecture=$architecture
+# A later provider may call a service that stack/main.tf does not list. This variable is the endpoint of all others.
+export AWS_ENDPOINT_URL=$endpoint
 
 fail() {
     echo "localstack: $1" >&2

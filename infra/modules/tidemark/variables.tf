@@ -98,7 +98,7 @@ variable "package_file" {
 
   validation {
     condition     = var.package_file == null ? true : endswith(var.package_file, ".zip") && fileexists(var.package_file)
-    error_message = "package_file must be the path of an existing .zip file: build it with ./mvnw -B package -DskipTests."
+    error_message = "package_file must be the path of an existing .zip file: take tidemark-functions-VERSION.zip of a release, or build it with ./mvnw -B package -DskipTests."
   }
 
   validation {
@@ -256,7 +256,7 @@ variable "environment" {
 }
 
 variable "tracing" {
-  description = "Send traces to X-Ray."
+  description = "Send traces to X-Ray. With few requests, this doubles the price of a small write."
   type        = bool
   default     = true
 }

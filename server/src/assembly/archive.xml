@@ -39,11 +39,12 @@
         <include>infra/modules/tidemark/tables_permissions.json</include>
         <include>infra/modules/tidemark/examples/*/*.tf</include>
         <include>infra/modules/tidemark/scripts/*.sh</include>
+        <include>infra/offline.sh</include>
         <include>infra/policy/check.py</include>
         <include>localstack/README.md</include>
         <include>localstack/compose.yaml</include>
         <include>localstack/*.sh</include>
-        <include>localstack/stack/main.tf</include>
+        <include>localstack/stack/*.tf</include>
         <include>storage/src/test/releases/README.md</include>
         <!-- The reading order in architecture.md links to the sources of the log. -->
         <include>storage/src/main/java/**/*.java</include>

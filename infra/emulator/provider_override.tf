@@ -8,6 +8,11 @@ provider "aws" {
   skip_metadata_api_check     = true
   skip_region_validation      = true
 
+  # S3 Control puts the account's number before the host name, and no such name is known on every machine. So its host
+  # is one that never exists, and the emulator gets these requests as their proxy.
+  http_proxy = var.endpoint
+
+  # Without an entry, the provider takes the address of AWS for a service.
   endpoints {
     apigatewayv2     = var.endpoint
     cloudwatch       = var.endpoint
@@ -17,21 +22,14 @@ provider "aws" {
     ecs              = var.endpoint
     glue             = var.endpoint
     iam              = var.endpoint
+    kms              = var.endpoint
     lambda           = var.endpoint
     s3               = var.endpoint
+    s3control        = "http://emulator.invalid"
     scheduler        = var.endpoint
     servicediscovery = var.endpoint
     sns              = var.endpoint
     sqs              = var.endpoint
     sts              = var.endpoint
-  }
-}
-
-# Also creates what the example leaves out. The emulator does not check whether the key exists.
-module "tidemark" {
-  dashboard = true
-  kms_key_arns = {
-    for use in ["table", "bucket", "logs", "queue"] :
-    use => "arn:aws:kms:eu-central-1:123456789012:key/1234abcd-12ab-34cd-56ef-1234567890ab"
   }
 }
