@@ -26,6 +26,7 @@ from moto.dynamodb.exceptions import InvalidUpdateExpressionInvalidDocumentPath,
 from moto.dynamodb.models import DynamoDBBackend, dynamo_type
 from moto.dynamodb.models.table import Table
 from moto.ecs import models as ecs
+from moto.ecs.responses import EC2ContainerServiceResponse
 from moto.glue.exceptions import GlueClientError
 from moto.glue.responses import GlueResponse
 from moto.iam import access_control
@@ -178,6 +179,22 @@ def run_the_tasks_of_a_service_at_once():
     ecs.Service.__init__ = created
 
 
+def report_the_deployments_of_a_service_as_successful() -> None:
+    # New AWS providers wait for a service with these two calls, which moto lacks.
+    def list_deployments(request: EC2ContainerServiceResponse) -> str:
+        named = json.loads(request.body)
+        (service,), _ = request.ecs_backend.describe_services(named["cluster"], [named["service"]])
+        arns = [f"{service.arn}/{deployment['id']}" for deployment in service.deployments]
+        return json.dumps({"serviceDeployments": [{"serviceDeploymentArn": arn, "targetServiceRevisionArn": arn} for arn in arns]})
+
+    def describe_deployments(request: EC2ContainerServiceResponse) -> str:
+        arns = json.loads(request.body)["serviceDeploymentArns"]
+        return json.dumps({"serviceDeployments": [{"serviceDeploymentArn": arn, "status": "SUCCESSFUL"} for arn in arns]})
+
+    EC2ContainerServiceResponse.list_service_deployments = list_deployments
+    EC2ContainerServiceResponse.describe_service_deployments = describe_deployments
+
+
 def query_only_the_items_of_the_partition_key():
     query = Table.query
 
@@ -280,6 +297,7 @@ def main():
     ignore_changes_of_tables_with_a_stream()
     reject_updates_of_outdated_glue_tables()
     run_the_tasks_of_a_service_at_once()
+    report_the_deployments_of_a_service_as_successful()
     query_only_the_items_of_the_partition_key()
     serialize_only_the_type_that_a_value_has()
     application = recording(with_cbor_for_cloudwatch(DomainDispatcherApplication(create_backend_app)))
