@@ -181,6 +181,7 @@ public final class LocalServer implements AutoCloseable {
             groups.ifPresent(endpoints -> dispatcher.add(endpoints.handlers()));
             maintain.addMetricsTo(dispatcher.registry());
             delivery.addMetricsTo(dispatcher.registry());
+            system.failures().addMetricsTo(dispatcher.registry());
             storeMetrics.start(dispatcher.registry());
             CostRoute cost = startCost(stores, system, options, storeMetrics, kafka);
             dispatcher.add(cost.byId(CLUSTER_ID));

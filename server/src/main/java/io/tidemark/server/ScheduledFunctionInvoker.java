@@ -41,17 +41,12 @@ final class ScheduledFunctionInvoker implements AutoCloseable {
         interval.ifPresent(pause -> timer.repeat(pause, this::run));
     }
 
-    /** Invokes the function once. Catches and logs failures, so that the schedule continues. */
     private void run() {
         String requestId = UUID.randomUUID().toString();
-        try {
             CallContext call = new CallContext(requestId, Caller.ANONYMOUS, TIME_LIMIT);
             Map<String, Object> answer =
                     invocations.run(function.name(), call, invocation -> function.run(Map.of(), invocation));
             LOG.debug("scheduled function={} request={} answer={}", function.name(), requestId, answer);
-        } catch (RuntimeException | Error e) {
-            LOG.error("scheduled function failed function={} request={}", function.name(), requestId, e);
-        }
     }
 
     /** Stops the schedule. If the function is running, waits until it has ended, but at most 30 seconds. */

@@ -1,5 +1,6 @@
 package io.tidemark.server;
 
+import io.tidemark.server.runtime.BackgroundFailures;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.concurrent.DaemonThreadFactory;
 import io.tidemark.concurrent.Scheduler;
@@ -17,7 +18,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Time;
 
 /** The environment of a real server: the system's clocks, and real threads. */
-public record SystemEnvironment(RuntimeEnvironment storage) implements ServerEnvironment {
+public record SystemEnvironment(RuntimeEnvironment storage, BackgroundFailures failures) implements ServerEnvironment {
+
+    public SystemEnvironment(RuntimeEnvironment storage) {
+        this(storage, new BackgroundFailures(System::nanoTime));
+    }
 
     public static SystemEnvironment create() {
         return new SystemEnvironment(ProductionRuntimeEnvironment.create());
@@ -40,7 +45,7 @@ public record SystemEnvironment(RuntimeEnvironment storage) implements ServerEnv
 
     @Override
     public ServerScheduler newScheduler(String threadName, int threads) {
-        return new PoolScheduler(threads, threads(threadName));
+        return new PoolScheduler(threadName, threads, failures);
     }
 
     @Override
@@ -50,26 +55,39 @@ public record SystemEnvironment(RuntimeEnvironment storage) implements ServerEnv
 
     @Override
     public ThreadFactory threads(String name) {
-        return new DaemonThreadFactory(name);
+        return task -> {
+            Thread thread = new DaemonThreadFactory(name).newThread(task);
+            thread.setUncaughtExceptionHandler((ended, failure) -> failures.report(name, failure));
+            return thread;
+        };
     }
 
     private static final class PoolScheduler implements ServerScheduler {
+        private final String name;
+        private final BackgroundFailures failures;
         private final ScheduledThreadPoolExecutor pool;
 
-        PoolScheduler(int threads, ThreadFactory factory) {
-            this.pool = new ScheduledThreadPoolExecutor(threads, factory, new ThreadPoolExecutor.DiscardPolicy());
+        PoolScheduler(String name, int threads, BackgroundFailures failures) {
+            this.name = name;
+            this.failures = failures;
+            this.pool = new ScheduledThreadPoolExecutor(threads, new DaemonThreadFactory(name), new ThreadPoolExecutor.DiscardPolicy());
             pool.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         }
 
         @Override
         public void schedule(Duration delay, Runnable task) {
-            ScheduledFuture<?> unused = pool.schedule(task, nanos(delay), TimeUnit.NANOSECONDS);
+            ScheduledFuture<?> unused = pool.schedule(guard(task), nanos(delay), TimeUnit.NANOSECONDS);
         }
 
         @Override
         public void repeat(Duration firstDelay, Duration pause, Runnable task) {
             ScheduledFuture<?> unused =
-                    pool.scheduleWithFixedDelay(task, nanos(firstDelay), nanos(pause), TimeUnit.NANOSECONDS);
+                    pool.scheduleWithFixedDelay(guard(task), nanos(firstDelay), nanos(pause), TimeUnit.NANOSECONDS);
+        }
+
+        @Override
+        public Runnable guard(Runnable task) {
+            return failures.guard(name, pool::isShutdown, task);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.tidemark.benchmarks.bill;
 
+import io.tidemark.server.runtime.BackgroundFailures;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.runtime.ServerEnvironment;
@@ -69,5 +70,10 @@ final class SlowServerEnvironment implements ServerEnvironment {
     @Override
     public ThreadFactory threads(String name) {
         return real.threads(name);
+    }
+
+    @Override
+    public BackgroundFailures failures() {
+        return real.failures();
     }
 }

@@ -54,7 +54,6 @@ public final class AccessRules {
     private final Plugin<Authorizer> plugin;
     private volatile AccessStore.Contents contents = NOTHING;
     private Instant loaded = Instant.MIN;
-    private boolean isFailing;
 
     /** Loads the users and ACLs, or throws the store's exception. */
     AccessRules(AccessStore store, InstantSource clock, AccessLog log, boolean acceptsTokens) {
@@ -139,22 +138,18 @@ public final class AccessRules {
         return matches;
     }
 
-    /** Loads what other processes have changed. Usually that takes one read of a small item. Never throws. */
+    /** Loads what other processes have changed. Usually that takes one read of a small item. */
     synchronized void refresh() {
         try {
             if (isOlderThan(RELOAD_AFTER) || store.version() != contents.version()) {
                 load();
             }
-            isFailing = false;
         } catch (RuntimeException e) {
-            if (!isFailing) {
-                LOG.warn("cannot read the users and ACLs; this server goes on with those that it has", e);
-            }
-            isFailing = true;
             if (isOlderThan(EXPIRE_AFTER) && !contents.equals(NOTHING)) {
                 LOG.error("this server refuses all requests until it can read the users and ACLs again", e);
                 use(NOTHING);
             }
+            throw e;
         }
     }
 

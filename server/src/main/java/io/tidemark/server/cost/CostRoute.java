@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
 public final class CostRoute implements AutoCloseable {
     private static final int SAMPLES_BETWEEN_CLEANUPS = 60;
 
-    private static final Logger LOG = LoggerFactory.getLogger(CostRoute.class);
 
     private final Cluster cluster;
     private final Optional<SharedUsage> shared;
@@ -83,22 +82,9 @@ public final class CostRoute implements AutoCloseable {
             return;
         }
         boolean cleansUp = published++ % SAMPLES_BETWEEN_CLEANUPS == 0;
-        guarded(() -> {
-            table.publish(ownUsage().encode());
-            if (cleansUp) {
-                table.deleteOutdated();
-            }
-        });
-    }
-
-    /** A failure must neither end the samples, nor the stop of the server. */
-    private static void guarded(Runnable action) {
-        try {
-            action.run();
-        } catch (StoreUnavailableException e) {
-            LOG.info("cannot update this server's usage in the table, reason={}", e.toString());
-        } catch (RuntimeException e) {
-            LOG.error("cannot update this server's usage in the table", e);
+        table.publish(ownUsage().encode());
+        if (cleansUp) {
+            table.deleteOutdated();
         }
     }
 
@@ -109,7 +95,8 @@ public final class CostRoute implements AutoCloseable {
         synchronized (this) {
             isClosed = true;
             if (published > 0) {
-                shared.ifPresent(table -> guarded(table::withdraw));
+                // A failure must not end the stop of the server. The others ignore an old usage.
+                shared.ifPresent(table -> timer.guard(table::withdraw).run());
             }
         }
     }

@@ -80,9 +80,6 @@ public final class LagMonitor implements Runnable {
             LOG.debug("the consumer groups cannot be listed", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
-            // If this were thrown, the timer would never measure again.
-            LOG.warn("the lag of consumer groups cannot be measured", e);
         }
     }
 

@@ -366,9 +366,9 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         }
         flush();
         connections.close();
+        timer.stopNow();
         groups.close();
         servers.close();
-        timer.stopNow();
         workers.shutdown();
         try {
             for (Thread thread : threads) {

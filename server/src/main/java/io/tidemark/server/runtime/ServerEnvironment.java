@@ -50,4 +50,7 @@ public interface ServerEnvironment {
 
     /** Returns a factory for threads that have this name, and do not keep the process alive. */
     ThreadFactory threads(String name);
+
+    /** Returns where the failures of these schedulers and threads go. */
+    BackgroundFailures failures();
 }

@@ -3,7 +3,10 @@ package io.tidemark.server.runtime;
 import io.tidemark.concurrent.Scheduler;
 import java.time.Duration;
 
-/** A scheduler that can repeat tasks, and that its owner stops. After the stop, it ignores new tasks. Thread-safe. */
+/**
+ * A scheduler that can repeat tasks, and that its owner stops. After the stop, it ignores new tasks. What a task throws
+ * goes to the {@link BackgroundFailures}, so a task need not catch it. Thread-safe.
+ */
 public interface ServerScheduler extends Scheduler {
 
     @Override
@@ -11,13 +14,16 @@ public interface ServerScheduler extends Scheduler {
         schedule(Duration.ZERO, task);
     }
 
-    /** Runs the task again and again, with a pause before each run. If the task throws, it does not run again. */
+    /** Runs the task again and again, with a pause before each run. It also runs again after it has thrown. */
     default void repeat(Duration pause, Runnable task) {
         repeat(pause, pause, task);
     }
 
     /** Does the same as {@link #repeat(Duration, Runnable)}, with another delay before the first run. */
     void repeat(Duration firstDelay, Duration pause, Runnable task);
+
+    /** Returns a task for another thread, whose failures are treated like those of this scheduler. */
+    Runnable guard(Runnable task);
 
     /** Drops the tasks that wait for their time. Running tasks go on. */
     void stop();

@@ -93,11 +93,11 @@ final class AccessRulesTest {
         calls.fail(call -> true);
 
         env.passes(AccessRules.EXPIRE_AFTER.minusSeconds(1));
-        rules.refresh();
+        assertThatThrownBy(rules::refresh).isInstanceOf(StoreUnavailableException.class);
         assertThat(app.allowsQuietly(READ, TOPIC, "orders")).isTrue();
 
         env.passes(Duration.ofSeconds(1));
-        rules.refresh();
+        assertThatThrownBy(rules::refresh).isInstanceOf(StoreUnavailableException.class);
         assertThat(app.allowsQuietly(READ, TOPIC, "orders")).isFalse();
         assertThat(rules.credential("app")).isEmpty();
         assertThat(rules.isCurrent()).isFalse();

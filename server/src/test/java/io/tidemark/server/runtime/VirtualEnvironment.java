@@ -1,5 +1,6 @@
 package io.tidemark.server.runtime;
 
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.concurrent.DaemonThreadFactory;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.simulation.ManualClock;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.utils.Time;
 /**
  * A server's environment in {@link VirtualTime}. Time passes only when the test calls {@link #advance}, or when code
  * sleeps on the test's thread. Scheduled tasks then run one at a time, always in the same order. A task that sleeps
- * lets the others run, and a task that throws fails the test.
+ * lets the others run, and a task that throws fails the test, unless a store has failed it.
  *
  * <p>Several servers and their {@link #storage} can share one instance. It does not suit code that waits for sockets.
  */
@@ -31,6 +32,7 @@ public final class VirtualEnvironment implements ServerEnvironment {
     private final ManualClock clock = new ManualClock(TestEnvironment.START.toEpochMilli());
     private final VirtualTime time = new VirtualTime(clock::advance);
     private final RuntimeEnvironment storage = new RuntimeEnvironment(clock, new Random(1), time, Runnable::run);
+    private final BackgroundFailures failures = new BackgroundFailures(this::nanoTime);
 
     /** Lets the time pass, and runs the tasks that become due. */
     public void advance(Duration duration) {
@@ -91,7 +93,7 @@ public final class VirtualEnvironment implements ServerEnvironment {
 
     @Override
     public ServerScheduler newScheduler(String threadName, int threads) {
-        return new VirtualScheduler(threads);
+        return new VirtualScheduler(threadName, threads);
     }
 
     /** Returns a scheduler that does not use the pool, because the pool's threads would run in real time. */
@@ -106,16 +108,23 @@ public final class VirtualEnvironment implements ServerEnvironment {
         return new DaemonThreadFactory(name);
     }
 
+    @Override
+    public BackgroundFailures failures() {
+        return failures;
+    }
+
     /** As in a real pool, a task that is due waits while all threads are busy. No task is ever interrupted. */
     private final class VirtualScheduler implements ServerScheduler {
         private static final Duration STOP_POLL = Duration.ofMillis(10);
 
+        private final String name;
         private final int threads;
         private final Queue<Runnable> due = new ArrayDeque<>();
         private int busyThreads;
         private boolean isStopped;
 
-        VirtualScheduler(int threads) {
+        VirtualScheduler(String name, int threads) {
+            this.name = name;
             this.threads = threads;
         }
 
@@ -123,7 +132,7 @@ public final class VirtualEnvironment implements ServerEnvironment {
         public void schedule(Duration delay, Runnable task) {
             time.schedule(delay, () -> {
                 if (!isStopped) {
-                    due.add(task);
+                    due.add(guard(task));
                     runDueTasks();
                 }
             });
@@ -143,9 +152,20 @@ public final class VirtualEnvironment implements ServerEnvironment {
         @Override
         public void repeat(Duration firstDelay, Duration pause, Runnable task) {
             schedule(firstDelay, () -> {
-                task.run();
+                guard(task).run();
                 repeat(pause, task);
             });
+        }
+
+        @Override
+        public Runnable guard(Runnable task) {
+            return () -> {
+                try {
+                    task.run();
+                } catch (StoreUnavailableException e) {
+                    failures.report(name, e);
+                }
+            };
         }
 
         @Override

@@ -114,9 +114,10 @@ public final class ClusterMembership implements AutoCloseable {
             StartupRetry.run(shared.environment(), this::updateOthers);
         } catch (StoreUnavailableException e) {
             // The registration may be stored. The other servers would send clients to this one for 15 seconds.
-            guarded(() -> shared.registry().all().stream()
+            Runnable removal = () -> shared.registry().all().stream()
                     .filter(server -> server.incarnationId().equals(incarnationId))
-                    .forEach(shared.registry()::remove));
+                    .forEach(shared.registry()::remove);
+            shared.timer().guard(removal).run();
             throw e;
         }
     }
@@ -165,23 +166,9 @@ public final class ClusterMembership implements AutoCloseable {
         Duration pause = interval.minusNanos(shared.nanoTime() - lastStartNanos);
         shared.timer().schedule(pause, () -> {
             long startNanos = shared.nanoTime();
-            guarded(action);
+            shared.timer().guard(action).run();
             repeat(shared, interval, action, startNanos);
         });
-    }
-
-    private void guarded(Runnable action) {
-        try {
-            action.run();
-        } catch (StoreUnavailableException e) {
-            if (isClosed) {
-                LOG.debug("the stop has interrupted a call to the table", e);
-            } else {
-                LOG.warn("cannot read or update the server list in the table, reason={}", e.toString());
-            }
-        } catch (RuntimeException e) {
-            LOG.error("a heartbeat or membership check failed", e);
-        }
     }
 
     private void updateOthers() {
@@ -359,7 +346,7 @@ public final class ClusterMembership implements AutoCloseable {
     public synchronized void leave() {
         if (hasJoined && !hasLeft) {
             hasLeft = true;
-            membership.ifPresent(shared -> guarded(shared.own()::leave));
+            membership.ifPresent(shared -> shared.timer().guard(shared.own()::leave).run());
         }
     }
 

@@ -58,7 +58,6 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
 
     private static final Duration COORDINATOR_POLL_INTERVAL = Duration.ofMillis(100);
 
-    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedGroupCoordinator.class);
 
     private final Tidemark tidemark;
     private final ClusterMembership servers;
@@ -109,7 +108,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         this.writer = new CoordinatorLogWriter(tidemark, leaderElection, environment.clock());
         if (settings.hasGroups()) {
             servers.onHeartbeatResumed(leaderElection::resignAll);
-            servers.onChange(() -> workers.execute(guarded(this::runElection)));
+            servers.onChange(() -> workers.execute(timer.guard(this::runElection)));
             repeat(timer, ELECTION_INTERVAL, this::runElection);
             repeat(
                     timer,
@@ -125,25 +124,8 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     }
 
     private void repeat(ServerScheduler timer, Duration interval, Runnable action) {
-        timer.repeat(Duration.ZERO, interval, () -> workers.execute(guarded(action)));
-    }
-
-    private Runnable guarded(Runnable action) {
-        return () -> {
-            try {
-                action.run();
-            } catch (RuntimeException e) {
-                if (isClosed()) {
-                    LOG.debug("the stop has ended a periodic update of the group coordinator", e);
-                } else {
-                    LOG.warn("a periodic update of the group coordinator failed", e);
-                }
-            }
-        };
-    }
-
-    private synchronized boolean isClosed() {
-        return isClosed;
+        Runnable guarded = timer.guard(action);
+        timer.repeat(Duration.ZERO, interval, () -> workers.execute(guarded));
     }
 
     private synchronized Optional<RunningCoordinator> current() {

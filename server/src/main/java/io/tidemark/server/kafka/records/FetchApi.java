@@ -30,7 +30,6 @@ public final class FetchApi {
     /** Maximum size of the records in one response. The client gets more records with its next request. */
     static final int MAX_ANSWER_BYTES = 16 << 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger(FetchApi.class);
 
     private final Tidemark tidemark;
     private final Executor workers;
@@ -64,21 +63,12 @@ public final class FetchApi {
                 traffic,
                 environment.schedulerOn(workers),
                 environment);
-        timer.repeat(NewRecordsWatcher.POLL_TICK, () -> guarded(this::checkRegularly));
+        timer.repeat(NewRecordsWatcher.POLL_TICK, this::checkRegularly);
     }
 
     private void checkRegularly() {
         tidemark.prefetcher().removeExpired();
         watcher.poll();
-    }
-
-    private static void guarded(Runnable look) {
-        try {
-            look.run();
-        } catch (RuntimeException e) {
-            // Only log the exception. If it were rethrown, the timer would cancel this periodic task.
-            LOG.warn("cannot check whether waiting fetches have new records", e);
-        }
     }
 
     public CompletableFuture<KafkaReply> handle(FetchRequest request, ClientRequestContext source) {
