@@ -33,6 +33,7 @@ import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.pacing.Timing;
+import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.RecentObjectCache;
@@ -61,6 +62,8 @@ import io.tidemark.record.ValueCheck;
 import io.tidemark.registry.RegistryStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RetryingItemStore;
+import io.tidemark.store.RetryingObjectReads;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.table.TableAdmin;
 import io.tidemark.table.TableRegistry;
@@ -133,16 +136,21 @@ public final class Tidemark {
         this(objects, items, environment, TidemarkSettings.DEFAULT);
     }
 
-    public Tidemark(ObjectStore bucket, ItemStore items, RuntimeEnvironment environment, TidemarkSettings settings) {
-        ObjectStore objects = SizeRoutingObjectStore.of(bucket, items, environment.executor());
+    public Tidemark(ObjectStore bucket, ItemStore table, RuntimeEnvironment environment, TidemarkSettings settings) {
+        // Appends, maintenance and heartbeats must see throttling, because they adapt to it. They get the stores
+        // as they are. For all other work, a throttled call is repeated.
+        ItemStore items = new RetryingItemStore(table, environment);
+        ObjectStore objects = SizeRoutingObjectStore.of(bucket, table, environment.executor());
+        ObjectStore readable = new RetryingObjectReads(objects, environment);
         TopicCache topicCache = new TopicCache(items, environment.clock());
         TopicAndPartitionFinder partitions = new TopicAndPartitionFinder(topicCache);
         PartitionHeadStore heads = new PartitionHeadStore(items, environment.clock());
+        PartitionHeadStore directHeads = new PartitionHeadStore(table, heads);
         // Local objects need no cache. They are in memory, or the operating system caches their files.
-        ObjectStore cached = objects.isLocal() ? objects : new RecentObjectCache(objects, settings.cacheBytes());
+        ObjectStore cached = objects.isLocal() ? readable : new RecentObjectCache(readable, settings.cacheBytes());
         PartitionReader partitionReader = new PartitionReader(heads, cached);
         this.topics = new TopicAdmin(items, environment, topicCache, settings.topicDefaults());
-        this.tails = new TailWriter(heads, environment, settings.sealsInBackground(), topicCache::lastSeen);
+        this.tails = new TailWriter(directHeads, environment, settings.sealsInBackground(), topicCache::lastSeen);
         this.transactions = new TransactionCoordinator(
                 items,
                 new TransactionMarkerWriter(topicCache, tails, environment),
@@ -158,7 +166,10 @@ public final class Tidemark {
                 environment.clock());
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);
         this.userKeys = new UserIdempotencyKeys(
-                partitions, partitionReader, tails.offloadedProducers(), environment.executor());
+                partitions,
+                partitionReader,
+                new IdleProducerStore(heads, environment.executor()),
+                environment.executor());
         // A local read takes less time than a switch of threads.
         Executor lookups = objects.isLocal() ? Runnable::run : environment.executor();
         this.listOffsets = new ListOffsetsService(partitions, partitionReader, lookups, environment.sleeper());
@@ -170,8 +181,8 @@ public final class Tidemark {
         this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment, objects.isLocal());
         this.multiPartitionFetch = new MultiPartitionFetcher(prefetcher, descriptions, partitionReader, environment);
         this.readableRanges = new ReadableRangeReader(partitions, partitionReader, environment.executor());
-        this.deleteRecords = new DeleteRecordsService(partitions, tails, environment.executor());
-        this.servers = new ServerRegistry(items);
+        this.deleteRecords = new DeleteRecordsService(partitions, heads, tails, environment.executor());
+        this.servers = new ServerRegistry(table);
         this.registryStore = new RegistryStore(items, environment);
         this.internalTopicWriter = new InternalTopicWriter(partitions, heads, append, transactions);
         this.subscriptions = new SubscriptionService(
@@ -190,7 +201,8 @@ public final class Tidemark {
                 environment);
         this.tables = new TableRegistry(items, topics, environment.clock());
         this.tableAdmin = new TableAdmin(tables, topics, readableRanges, environment.executor());
-        this.maintenance = new MaintenanceRunner(objects, heads.observedItems(), environment, settings.maintenance());
+        this.maintenance =
+                new MaintenanceRunner(objects, directHeads.observedItems(), environment, settings.maintenance());
     }
 
     /** Returns the object that creates, deletes, describes, lists and configures topics. */

@@ -24,6 +24,7 @@ import io.tidemark.server.overview.OverviewRoutes;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerHeap;
 import io.tidemark.server.runtime.ServerPool;
+import io.tidemark.store.RetryingItemStore;
 import io.tidemark.store.StoreUnavailableException;
 import java.io.IOException;
 import java.net.BindException;
@@ -108,8 +109,10 @@ public final class LocalServer implements AutoCloseable {
     private static LocalServer start(ItemAndObjectStores stores, ServerEnvironment system, ServerOptions options)
             throws StartupException {
         StoreMetrics storeMetrics = new StoreMetrics(system);
-        Optional<Security> security =
-                SecuritySetup.start(options, new AccessStore(storeMetrics.metered(stores.items())), system);
+        Optional<Security> security = SecuritySetup.start(
+                options,
+                new AccessStore(new RetryingItemStore(storeMetrics.metered(stores.items()), system.storage())),
+                system);
         ServerHeap heap = options.heap(security.isPresent());
         Tidemark tidemark = new Tidemark(
                 storeMetrics.metered(stores.objects()),
@@ -220,7 +223,7 @@ public final class LocalServer implements AutoCloseable {
         Optional<SharedUsage> shared = options.hasLocalStores()
                 ? Optional.empty()
                 : Optional.of(new SharedUsage(
-                        metrics.metered(stores.items()),
+                        new RetryingItemStore(metrics.metered(stores.items()), system.storage()),
                         system.clock(),
                         UUID.randomUUID().toString()));
         return new CostRoute(metrics.meter(), kafka, shared, system);

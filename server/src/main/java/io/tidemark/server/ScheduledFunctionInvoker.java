@@ -43,10 +43,10 @@ final class ScheduledFunctionInvoker implements AutoCloseable {
 
     private void run() {
         String requestId = UUID.randomUUID().toString();
-            CallContext call = new CallContext(requestId, Caller.ANONYMOUS, TIME_LIMIT);
-            Map<String, Object> answer =
-                    invocations.run(function.name(), call, invocation -> function.run(Map.of(), invocation));
-            LOG.debug("scheduled function={} request={} answer={}", function.name(), requestId, answer);
+        CallContext call = new CallContext(requestId, Caller.ANONYMOUS, TIME_LIMIT);
+        Map<String, Object> answer =
+                invocations.run(function.name(), call, invocation -> function.run(Map.of(), invocation));
+        LOG.debug("scheduled function={} request={} answer={}", function.name(), requestId, answer);
     }
 
     /** Stops the schedule. If the function is running, waits until it has ended, but at most 30 seconds. */

@@ -1,9 +1,9 @@
 package io.tidemark.server;
 
-import io.tidemark.server.runtime.BackgroundFailures;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.concurrent.DaemonThreadFactory;
 import io.tidemark.concurrent.Scheduler;
+import io.tidemark.server.runtime.BackgroundFailures;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
 import io.tidemark.store.RuntimeEnvironment;
@@ -70,7 +70,8 @@ public record SystemEnvironment(RuntimeEnvironment storage, BackgroundFailures f
         PoolScheduler(String name, int threads, BackgroundFailures failures) {
             this.name = name;
             this.failures = failures;
-            this.pool = new ScheduledThreadPoolExecutor(threads, new DaemonThreadFactory(name), new ThreadPoolExecutor.DiscardPolicy());
+            this.pool = new ScheduledThreadPoolExecutor(
+                    threads, new DaemonThreadFactory(name), new ThreadPoolExecutor.DiscardPolicy());
             pool.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         }
 

@@ -166,7 +166,7 @@ class ServerSentEventStreamIT {
                 .contains("tidemark_http_request_duration_seconds_count{operation=\"createTopic\",status=\"201\"}")
                 .containsPattern("tidemark_store_requests_total\\{kind=\"item_update\"} [1-9]")
                 .contains("tidemark_store_units_total{kind=\"write\"}", "tidemark_store_cost_dollars_per_month ")
-                .contains("jvm_memory_used_bytes");
+                .contains("tidemark_background_failures_total 0", "jvm_memory_used_bytes");
     }
 
     private static String allowedOrigin(HttpRequest.Builder request) throws IOException, InterruptedException {

@@ -33,10 +33,11 @@ public final class DeleteRecordsService {
     private final PartitionHeadStore heads;
     private final Executor executor;
 
-    public DeleteRecordsService(TopicAndPartitionFinder partitions, TailWriter tails, Executor executor) {
+    public DeleteRecordsService(
+            TopicAndPartitionFinder partitions, PartitionHeadStore heads, TailWriter tails, Executor executor) {
         this.partitions = partitions;
         this.tails = tails;
-        this.heads = tails.heads();
+        this.heads = heads;
         this.executor = executor;
     }
 

@@ -16,6 +16,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.store.ThrottlingRetry;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -135,24 +136,17 @@ final class PacedItemStore extends ForwardingItemStore {
 
     /** Makes the call. If it is not idempotent, repeats it only after an attempt that surely had no effect. */
     private <T> T send(Pace pace, long units, boolean isIdempotent, Supplier<T> call) {
-        for (int attempts = 1; ; attempts++) {
+        Supplier<T> paced = () -> {
             Duration wait = pace.take(units);
             if (!wait.isZero()) {
                 environment.sleeper().sleep(wait);
             }
-            try {
-                return call.get();
-            } catch (StoreUnavailableException e) {
-                if (e.kind() != Kind.THROTTLED) {
-                    throw e;
-                }
-                pace.slowDown();
-                if (attempts == MAX_ATTEMPTS || !(isIdempotent || e.effect() == Effect.NONE)) {
-                    throw e;
-                }
-                environment.sleeper().sleep(BACKOFF.pause(attempts, environment.random()));
-            }
-        }
+            return call.get();
+        };
+        return new ThrottlingRetry(environment, BACKOFF).call(paced, (failure, failures, pause) -> {
+            pace.slowDown();
+            return failures < MAX_ATTEMPTS && (isIdempotent || ThrottlingRetry.wasRefused(failure));
+        });
     }
 
     private static long writeUnits(long bytes) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -31,11 +32,10 @@ import java.util.stream.Collectors;
 public final class PartitionHeadStore {
     private final ItemStore items;
     private final InstantSource clock;
-    private final LruCache<PartitionId, Entry> cache =
-            new LruCache<>(HeapShare.PARTITION_HEADS.bytes(), Entry::heapBytes);
-    private final AtomicLong logicalClock = new AtomicLong();
-    private final AtomicLong highestObjectCutoffMs = new AtomicLong();
-    private volatile Listener listener = (partition, head, origin) -> {};
+    private final LruCache<PartitionId, Entry> cache;
+    private final AtomicLong logicalClock;
+    private final AtomicLong highestObjectCutoffMs;
+    private final AtomicReference<Listener> listener;
 
     /** Creates a store for callers that do not ask for the age of a head. */
     public PartitionHeadStore(ItemStore items) {
@@ -45,6 +45,20 @@ public final class PartitionHeadStore {
     public PartitionHeadStore(ItemStore items, InstantSource clock) {
         this.items = items;
         this.clock = clock;
+        this.cache = new LruCache<>(HeapShare.PARTITION_HEADS.bytes(), Entry::heapBytes);
+        this.logicalClock = new AtomicLong();
+        this.highestObjectCutoffMs = new AtomicLong();
+        this.listener = new AtomicReference<>((partition, head, origin) -> {});
+    }
+
+    /** Creates a store that shares the cache and the listener of another one, but sends its calls through these items. */
+    public PartitionHeadStore(ItemStore items, PartitionHeadStore shared) {
+        this.items = items;
+        this.clock = shared.clock;
+        this.cache = shared.cache;
+        this.logicalClock = shared.logicalClock;
+        this.highestObjectCutoffMs = shared.highestObjectCutoffMs;
+        this.listener = shared.listener;
     }
 
     /** Learns of each head that was read or updated, after the head is cached. Must be fast, and must not throw. */
@@ -92,7 +106,7 @@ public final class PartitionHeadStore {
     }
 
     public void setListener(Listener newListener) {
-        listener = newListener;
+        listener.set(newListener);
     }
 
     /**
@@ -269,7 +283,7 @@ public final class PartitionHeadStore {
         } else {
             cache.remove(partition);
         }
-        listener.see(partition, received.map(Entry::seen), origin);
+        listener.get().see(partition, received.map(Entry::seen), origin);
     }
 
     /**

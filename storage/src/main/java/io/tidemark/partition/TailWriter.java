@@ -6,6 +6,7 @@ import io.tidemark.store.Backoff;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.ThrottlingRetry;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,13 +127,15 @@ public final class TailWriter {
      * more units, just when the table has too few.
      */
     private void sealWhileLong(PartitionId partition, PartitionHead head) {
-        for (int tries = 1; ; tries++) {
+        ThrottlingRetry retry = new ThrottlingRetry(environment, BACKOFF);
+        Predicate<StoreUnavailableException> repeats =
+                e -> retry.pauseAfter(e, (failure, failures, pause) -> failures < MAX_THROTTLED_TRIES);
+        while (true) {
             // The tail may have grown meanwhile, or another process may have sealed it.
             PartitionHead newest = newest(partition, head);
-            if (newest.tail().size() < SEAL_LENGTH || !trySeal(partition, newest, tries < MAX_THROTTLED_TRIES)) {
+            if (newest.tail().size() < SEAL_LENGTH || !trySeal(partition, newest, repeats)) {
                 return;
             }
-            environment.sleeper().sleep(BACKOFF.pause(tries, environment.random()));
             spread(partition, head);
         }
     }
@@ -190,18 +194,18 @@ public final class TailWriter {
      * retries.
      */
     public void seal(PartitionId partition, PartitionHead head) {
-        trySeal(partition, head, /* mayRepeat= */ false);
+        trySeal(partition, head, failure -> false);
     }
 
     /** Returns whether the seal was throttled, and must be repeated. */
-    private boolean trySeal(PartitionId partition, PartitionHead head, boolean mayRepeat) {
+    private boolean trySeal(PartitionId partition, PartitionHead head, Predicate<StoreUnavailableException> repeats) {
         try {
             if (sealer.seal(partition, head) instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                 offloadedProducers.offloadAll(
                         partition, applied.item(), environment.clock().instant());
             }
         } catch (StoreUnavailableException e) {
-            if (mayRepeat && StoreUnavailableException.isThrottling(e)) {
+            if (repeats.test(e)) {
                 return true;
             }
             LOG.warn("seal failed: the store did not answer, partition={} effect={}", partition, e.effect());

@@ -25,6 +25,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.ThrottlingRetry;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
@@ -165,7 +166,7 @@ final class BatchAppendPipeline {
                 prepare(batch).ifPresent(begun::add);
             } catch (StoreUnavailableException e) {
                 // The commit checks the batch again. There, its pauses delay no other partition.
-                if (!ThrottlingPauses.isThrottled(e)) {
+                if (!ThrottlingRetry.wasRefused(e)) {
                     throw e;
                 }
             }
@@ -322,16 +323,8 @@ final class BatchAppendPipeline {
             batch.fail(failedBefore.get());
             return;
         }
-        while (true) {
-            try {
-                prepare(batch).ifPresent(transaction -> addToTransaction(List.of(transaction)));
-                return;
-            } catch (StoreUnavailableException e) {
-                if (!pauses.pauseAfter(e, List.of(batch))) {
-                    throw e;
-                }
-            }
-        }
+        pauses.run(
+                List.of(batch), () -> prepare(batch).ifPresent(transaction -> addToTransaction(List.of(transaction))));
     }
 
     private void handle(Outcome outcome, PendingBatch batch) {

@@ -78,20 +78,15 @@ final class BatchObjectWriter {
 
     private Optional<KafkaErrorDetails> put(ObjectId object, Bytes content, List<PendingBatch> batches) {
         ThrottlingPauses pauses = new ThrottlingPauses(environment);
-        while (true) {
-            try {
-                if (objects.putIfAbsent(object.objectKey(), content)) {
-                    return Optional.empty();
-                }
-                LOG.error("an object with this new id already exists, object={}", object);
-                return notStored("Send them again.");
-            } catch (StoreUnavailableException e) {
-                if (pauses.pauseAfter(e, batches)) {
-                    continue;
-                }
-                LOG.warn("batches could not be stored, object={} reason={}", object, e.toString());
-                return notStored(e.kind().advice());
+        try {
+            if (pauses.call(batches, () -> objects.putIfAbsent(object.objectKey(), content))) {
+                return Optional.empty();
             }
+            LOG.error("an object with this new id already exists, object={}", object);
+            return notStored("Send them again.");
+        } catch (StoreUnavailableException e) {
+            LOG.warn("batches could not be stored, object={} reason={}", object, e.toString());
+            return notStored(e.kind().advice());
         }
     }
 

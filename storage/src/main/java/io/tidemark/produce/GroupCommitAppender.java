@@ -12,6 +12,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.store.ThrottlingRetry;
 import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -232,7 +233,7 @@ final class GroupCommitAppender {
                 }
             } catch (StoreUnavailableException e) {
                 LOG.debug("the store did not answer an append, partition={} effect={}", partition, e.effect());
-                if (ThrottlingPauses.isThrottled(e)) {
+                if (ThrottlingRetry.wasRefused(e)) {
                     throw e;
                 }
                 if (e.kind() == Kind.DISK && e.effect() == Effect.NONE) {

@@ -3,11 +3,15 @@ package io.tidemark.produce;
 import io.tidemark.store.Backoff;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.ThrottlingRetry;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** The pauses of one append while a store throttles it. They grow, and have jitter. Used by one thread. */
+/**
+ * Repeats the throttled calls of one append until its deadline, and tells its batches, so that the commit interval
+ * stretches. Used by one thread.
+ */
 final class ThrottlingPauses {
     /** Limit for all pauses together, for requests without a deadline. Kafka clients give up after 30 seconds. */
     static final Duration MAX_TOTAL = Duration.ofSeconds(20);
@@ -15,41 +19,43 @@ final class ThrottlingPauses {
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
 
     private final RuntimeEnvironment environment;
+    private final ThrottlingRetry retry;
     private Duration left = MAX_TOTAL;
-    private int failures;
 
     ThrottlingPauses(RuntimeEnvironment environment) {
         this.environment = environment;
+        this.retry = new ThrottlingRetry(environment, BACKOFF);
     }
 
-    /** Returns whether the store has throttled a call, which so had no effect. */
-    static boolean isThrottled(StoreUnavailableException failure) {
-        return StoreUnavailableException.isThrottling(failure)
-                && failure.effect() == StoreUnavailableException.Effect.NONE;
+    /** Makes a call for these batches. Throws if it fails for another reason, or if no batch has time left. */
+    <T> T call(List<PendingBatch> batches, Supplier<T> call) {
+        return retry.call(call, ruleFor(batches));
     }
 
-    /**
-     * Pauses before the next try of a throttled call for these batches.
-     *
-     * @return false, without a pause, if the call has failed for another reason, or if no batch has time left
-     */
+    /** Like {@link #call}, for a call without a result. */
+    void run(List<PendingBatch> batches, Runnable call) {
+        retry.run(call, ruleFor(batches));
+    }
+
+    /** Pauses before the next try of a call for these batches. Returns false where {@link #call} would throw. */
     boolean pauseAfter(StoreUnavailableException failure, List<PendingBatch> batches) {
-        if (!isThrottled(failure)) {
-            return false;
-        }
-        batches.forEach(PendingBatch::throttled);
-        Duration longest = batches.stream()
-                .map(PendingBatch::deadline)
-                .filter(deadline -> !deadline.hasPassed(environment.clock()))
-                .map(deadline -> deadline.left(environment.clock(), left))
-                .max(Comparator.naturalOrder())
-                .orElse(Duration.ZERO);
-        Duration pause = BACKOFF.pause(++failures, environment.random());
-        if (pause.compareTo(longest) >= 0) {
-            return false;
-        }
-        left = left.minus(pause);
-        environment.sleeper().sleep(pause);
-        return true;
+        return retry.pauseAfter(failure, ruleFor(batches));
+    }
+
+    private ThrottlingRetry.Rule ruleFor(List<PendingBatch> batches) {
+        return (failure, failures, pause) -> {
+            if (!ThrottlingRetry.wasRefused(failure)) {
+                return false;
+            }
+            batches.forEach(PendingBatch::throttled);
+            boolean hasTime = batches.stream()
+                    .map(PendingBatch::deadline)
+                    .filter(deadline -> !deadline.hasPassed(environment.clock()))
+                    .anyMatch(deadline -> pause.compareTo(deadline.left(environment.clock(), left)) < 0);
+            if (hasTime) {
+                left = left.minus(pause);
+            }
+            return hasTime;
+        };
     }
 }

@@ -180,7 +180,7 @@ public final class RegistryStore {
         return false;
     }
 
-    /** The store's adapter has already repeated a call that had no effect. A lost reply is ours to repeat. */
+    /** The store has already repeated a throttled call. A lost reply is ours to repeat. */
     private static void throwUnlessReplyWasLost(StoreUnavailableException failure, int attempt) {
         if (failure.effect() == StoreUnavailableException.Effect.NONE || attempt >= MAX_ATTEMPTS_WITHOUT_REPLY) {
             throw failure;

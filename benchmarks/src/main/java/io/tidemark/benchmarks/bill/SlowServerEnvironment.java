@@ -1,8 +1,8 @@
 package io.tidemark.benchmarks.bill;
 
-import io.tidemark.server.runtime.BackgroundFailures;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.server.SystemEnvironment;
+import io.tidemark.server.runtime.BackgroundFailures;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
 import io.tidemark.store.RuntimeEnvironment;

@@ -11,6 +11,8 @@ import io.tidemark.server.LogLevel;
 import io.tidemark.server.LoggingSetup;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.RetryingItemStore;
 import io.tidemark.store.StoreUnavailableException;
 import java.util.ConcurrentModificationException;
 import java.util.function.Consumer;
@@ -38,7 +40,8 @@ record AccessTarget(StorageOptions storage, ConnectionOptions connection) {
                 return;
             }
             try (ItemAndObjectStores stores = open(storage.locationOfItems(), use)) {
-                work.accept(new StoredUsersAndAcls(new AccessStore(stores.items())));
+                ItemStore items = new RetryingItemStore(stores.items(), ProductionRuntimeEnvironment.create());
+                work.accept(new StoredUsersAndAcls(new AccessStore(items)));
             }
         } catch (ApiException e) {
             throw new CommandFailure("Nothing was changed: " + e.getMessage() + ".");

@@ -6,13 +6,10 @@ import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.cost.SharedUsage;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
-import io.tidemark.store.StoreUnavailableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves the bill of all servers. For that, it samples this server's usage once a minute, and publishes it to the others.
@@ -20,7 +17,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CostRoute implements AutoCloseable {
     private static final int SAMPLES_BETWEEN_CLEANUPS = 60;
-
 
     private final Cluster cluster;
     private final Optional<SharedUsage> shared;

@@ -1,12 +1,12 @@
 package io.tidemark.server.runtime;
 
-import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.concurrent.DaemonThreadFactory;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.VirtualTime;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;

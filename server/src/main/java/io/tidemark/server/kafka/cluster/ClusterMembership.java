@@ -8,6 +8,7 @@ import io.tidemark.server.runtime.ServerScheduler;
 import io.tidemark.server.runtime.StartupRetry;
 import io.tidemark.store.Backoff;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.ThrottlingRetry;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
 import java.time.Duration;
@@ -143,22 +144,11 @@ public final class ClusterMembership implements AutoCloseable {
     /** Repeats a throttled heartbeat until the next one is due. Three missed ones would cost this server its groups. */
     private void heartbeat(Membership shared) {
         long begin = shared.nanoTime();
-        for (int failures = 1; ; failures++) {
-            try {
-                shared.own().heartbeat();
-                return;
-            } catch (StoreUnavailableException e) {
-                if (!StoreUnavailableException.isThrottling(e) || isClosed) {
-                    throw e;
-                }
-                Duration pause = THROTTLED_HEARTBEAT.pause(
-                        failures, shared.environment().storage().random());
-                if (pause.plusNanos(shared.nanoTime() - begin).compareTo(HEARTBEAT_INTERVAL) >= 0) {
-                    throw e;
-                }
-                shared.environment().sleep(pause);
-            }
-        }
+        new ThrottlingRetry(shared.environment().storage(), THROTTLED_HEARTBEAT)
+                .run(
+                        shared.own()::heartbeat,
+                        (failure, failures, pause) -> !isClosed
+                                && pause.plusNanos(shared.nanoTime() - begin).compareTo(HEARTBEAT_INTERVAL) < 0);
     }
 
     /** Starts the action once in each interval. A slow run does not add to the pause, and missed runs are not made up. */
@@ -346,7 +336,8 @@ public final class ClusterMembership implements AutoCloseable {
     public synchronized void leave() {
         if (hasJoined && !hasLeft) {
             hasLeft = true;
-            membership.ifPresent(shared -> shared.timer().guard(shared.own()::leave).run());
+            membership.ifPresent(
+                    shared -> shared.timer().guard(shared.own()::leave).run());
         }
     }
 

@@ -32,8 +32,6 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs Kafka's group coordinator inside this server. Thread-safe.
@@ -57,7 +55,6 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private static final Duration MAX_LOAD_WAIT = Duration.ofSeconds(5);
 
     private static final Duration COORDINATOR_POLL_INTERVAL = Duration.ofMillis(100);
-
 
     private final Tidemark tidemark;
     private final ClusterMembership servers;

@@ -18,8 +18,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers Fetch requests. While a request waits for new records, it blocks no thread.
@@ -29,7 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class FetchApi {
     /** Maximum size of the records in one response. The client gets more records with its next request. */
     static final int MAX_ANSWER_BYTES = 16 << 20;
-
 
     private final Tidemark tidemark;
     private final Executor workers;
