@@ -1,5 +1,6 @@
 package io.tidemark.api;
 
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.Tidemark;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.ApiRequest;
@@ -39,6 +40,9 @@ public record HandlerDependencies(
         SubscriberInvocationConfig delivery) {
     public static final Pattern CLUSTER_ID_PATTERN = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     public static final String CLUSTER_ID_RULE = "1 to 64 letters, digits, '-' or '_'";
+
+    /** What records grow by when they are encoded with a schema. Defaults can make one far larger than its JSON. */
+    static final MemoryBudget ENCODED_RECORDS = new MemoryBudget("encoded_records", HeapShare.ENCODED_RECORDS.bytes());
 
     private static final Duration DEFAULT_COMMIT_MARGIN = Duration.ofSeconds(6);
     private static final Duration DEFAULT_MAINTENANCE_MARGIN = Duration.ofSeconds(15);
@@ -107,7 +111,7 @@ public record HandlerDependencies(
 
     /** Returns the pools that limit the memory of the log and of the routes. */
     public List<MemoryBudget> memoryPools() {
-        return Stream.concat(tidemark.memoryPools().stream(), Stream.of(ProduceEncoder.GROWTH))
+        return Stream.concat(tidemark.memoryPools().stream(), Stream.of(ENCODED_RECORDS))
                 .toList();
     }
 }

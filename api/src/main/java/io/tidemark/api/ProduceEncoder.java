@@ -40,9 +40,6 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
     /** So much growth is not counted. The number of threads limits it. */
     private static final int FREE_GROWTH_BYTES = 16 << 10;
 
-    /** Defaults can make a record far larger than its JSON. */
-    static final MemoryBudget GROWTH = new MemoryBudget("encoded_records", HeapShare.ENCODED_RECORDS.bytes());
-
     private final HandlerDependencies service;
     private final ApiRequest request;
     private final boolean isServer;
@@ -154,12 +151,12 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
         if (lacking <= 0) {
             return;
         }
-        if (reservedBytes >= GROWTH.limitBytes()) {
+        if (reservedBytes >= HandlerDependencies.ENCODED_RECORDS.limitBytes()) {
             throw new HttpErrorException(new HttpError(
                     41300,
                     "The records are far larger than their JSON when they are encoded: send fewer in one request."));
         }
-        if (!GROWTH.tryReserve(lacking)) {
+        if (!HandlerDependencies.ENCODED_RECORDS.tryReserve(lacking)) {
             throw new HttpErrorException(
                     HttpError.unavailable("There is no memory now to encode the records. Send the request again."));
         }
@@ -168,6 +165,6 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
 
     @Override
     public void close() {
-        GROWTH.release(reservedBytes);
+        HandlerDependencies.ENCODED_RECORDS.release(reservedBytes);
     }
 }

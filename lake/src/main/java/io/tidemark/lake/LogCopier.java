@@ -198,7 +198,7 @@ final class LogCopier {
     private Optional<Long> write(int partition, long from, StoredBatch batch, ParquetFile file) {
         AtomicReference<Long> unwritten = new AtomicReference<>();
         try {
-            batch.visit(RowConverter.MAX_RECORD_BYTES, (record, isTooLarge) -> {
+            batch.visit(ShapeReader.MAX_RECORD_BYTES, (record, isTooLarge) -> {
                 // The position can be inside a batch.
                 if (record.offset() < from || hasExpired(record)) {
                     return true;

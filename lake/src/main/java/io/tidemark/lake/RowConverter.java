@@ -19,12 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns each record into exactly one row. What does not fit becomes NULL and a note in {@code kafka_error}. */
 final class RowConverter {
-    /** A record needs about ten times its size in the heap on its way into a file. The limit is in whole MiB. */
-    static final int MAX_RECORD_BYTES = Math.min(16 << 20, HeapShare.LARGEST_PIECE_BYTES / 2) >> 20 << 20;
-
     private static final long MAX_TIMESTAMP_MS = Long.MAX_VALUE / 1000;
 
-    private static final int READERS_BYTES = MAX_RECORD_BYTES / 4;
+    private static final int READERS_BYTES = ShapeReader.MAX_RECORD_BYTES / 4;
 
     private final Schema schema;
     private final TableColumns declared;
@@ -77,7 +74,7 @@ final class RowConverter {
     /** Returns the row for a record that is too large, of which only the offset and time were read. */
     StructLike rowOfTooLarge(int partition, StoredRecord record) {
         notes.clear();
-        notes.add("the record is larger than " + (MAX_RECORD_BYTES >> 20) + " MiB, or has more than 100,000 headers");
+        notes.add("the record is larger than " + (ShapeReader.MAX_RECORD_BYTES >> 20) + " MiB, or has more than 100,000 headers");
         return fill(partition, record);
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.lake;
 
+import io.tidemark.concurrent.HeapShare;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -21,8 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Fills the derived columns of a row from the JSON of values that have one shape. Not thread-safe. */
 final class ShapeReader {
+    /** A record needs about ten times its size in the heap on its way into a file. The limit is in whole MiB. */
+    static final int MAX_RECORD_BYTES = Math.min(16 << 20, HeapShare.LARGEST_PIECE_BYTES / 2) >> 20 << 20;
+
     /** A short text can stand for many values, such as a list of empty structs with many fields. */
-    private static final int MAX_VALUES = RowConverter.MAX_RECORD_BYTES / 32;
+    private static final int MAX_VALUES = MAX_RECORD_BYTES / 32;
 
     /** A struct counts as at least this many values, because a merge reads it with the fields that it gets later. */
     private static final int MIN_STRUCT_VALUES = 32;

@@ -63,7 +63,7 @@ public final class AccessRules {
         this.acceptsTokens = acceptsTokens;
         authorizer.configure(Map.of(
                 StandardAuthorizer.SUPER_USERS_CONFIG,
-                principal(Users.SUPER_USER).toString()));
+                Admins.principal(Users.SUPER_USER).toString()));
         // The authorizer needs the metrics that this call gives it.
         this.plugin = Plugin.wrapInstance(authorizer, new Metrics(), "authorizer.class.name");
         load();
@@ -82,16 +82,12 @@ public final class AccessRules {
                 new RequestHeader(ApiKeys.METADATA, (short) 0, "", 0),
                 "",
                 from,
-                principal(user),
+                Admins.principal(user),
                 ListenerName.normalised("https"),
                 SecurityProtocol.SASL_SSL,
                 ClientInformation.EMPTY,
                 /* fromPrivilegedListener= */ false);
         return new AclPermissions(authorizer, request, AccessLog.Port.HTTP, log);
-    }
-
-    public static KafkaPrincipal principal(String user) {
-        return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
     }
 
     /** Returns the authorizer as Kafka's group coordinator takes it. */

@@ -1,5 +1,6 @@
 package io.tidemark.server.access;
 
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -19,7 +20,7 @@ public final class Admins {
 
     /** Describes the DENY rules that apply to a user. They win over the ACLs of an admin. */
     public static List<String> rulesAgainst(String user, List<AclBinding> acls) {
-        List<String> principals = List.of(EVERYBODY, AccessRules.principal(user).toString());
+        List<String> principals = List.of(EVERYBODY, principal(user).toString());
         return acls.stream()
                 .filter(acl -> acl.entry().permissionType() == AclPermissionType.DENY
                         && principals.contains(acl.entry().principal()))
@@ -36,7 +37,7 @@ public final class Admins {
 
     public static List<AclBinding> aclsOf(String user) {
         AccessControlEntry all = new AccessControlEntry(
-                AccessRules.principal(user).toString(), "*", AclOperation.ALL, AclPermissionType.ALLOW);
+                principal(user).toString(), "*", AclOperation.ALL, AclPermissionType.ALLOW);
         return Stream.of(ResourceType.CLUSTER, ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
                 .map(type -> new ResourcePattern(
                         type,
@@ -44,5 +45,9 @@ public final class Admins {
                         PatternType.LITERAL))
                 .map(resources -> new AclBinding(resources, all))
                 .toList();
+    }
+
+    static KafkaPrincipal principal(String user) {
+        return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
     }
 }

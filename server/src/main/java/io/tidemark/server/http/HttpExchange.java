@@ -43,9 +43,6 @@ import org.slf4j.LoggerFactory;
  * connection, except for {@link #tick} and {@link #stop}.
  */
 final class HttpExchange {
-    static final HttpError NO_MEMORY =
-            HttpError.unavailable("The server is busy: it has no memory for this request now. Send it again.");
-
     /** An estimate of the objects that an open request needs, beside its head and body. */
     static final int OVERHEAD_BYTES = 2 * 1024;
 
@@ -155,7 +152,7 @@ final class HttpExchange {
         if (rejection.isPresent()) {
             reject(rejection.get());
         } else if (!headMemory.tryAdd(OVERHEAD_BYTES + 2 * RequestHeaderValidator.sizeBytes(request))) {
-            reject(NO_MEMORY);
+            reject(RequestBodyReceiver.NO_MEMORY);
         } else if (logins.isPresent() && needsLogin()) {
             logIn(logins.get(), onLogin);
         } else {
@@ -269,7 +266,7 @@ final class HttpExchange {
     /** Lets a worker thread make a reply. A large request first waits until there is memory for the largest reply. */
     private void schedule(Supplier<ApiReply> answer) {
         if (!isLarge) {
-            work(() -> replyBudget.isOverdrawn() ? NO_MEMORY.toReply() : answer.get());
+            work(() -> replyBudget.isOverdrawn() ? RequestBodyReceiver.NO_MEMORY.toReply() : answer.get());
             return;
         }
         enter(State.WAITING_FOR_MEMORY);
@@ -377,7 +374,7 @@ final class HttpExchange {
         if (request.response().headWritten()) {
             endStream();
         } else {
-            send(unfinished.orElseGet(NO_MEMORY::toReply));
+            send(unfinished.orElseGet(RequestBodyReceiver.NO_MEMORY::toReply));
         }
     }
 
@@ -487,7 +484,7 @@ final class HttpExchange {
             answered(HttpLogins.LOGIN_ENDED.toReply());
         } else if (body.waitsForMemory()) {
             if (ticksWithoutProgress > MAX_MEMORY_WAIT) {
-                reject(NO_MEMORY);
+                reject(RequestBodyReceiver.NO_MEMORY);
             }
         } else if (state == State.WAITING_FOR_MEMORY) {
             if (ticksWithoutProgress > MAX_MEMORY_WAIT) {

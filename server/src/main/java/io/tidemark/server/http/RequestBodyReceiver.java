@@ -11,6 +11,9 @@ import java.util.concurrent.Executor;
 
 /** Receives the body of one request, within the limits for memory. Runs on the event loop of the connection. */
 final class RequestBodyReceiver {
+    static final HttpError NO_MEMORY =
+            HttpError.unavailable("The server is busy: it has no memory for this request now. Send it again.");
+
     static final int SMALL_BODY_BYTES = 64 * 1024;
 
     /** What the connection of a paused upload can have read ahead. */
@@ -44,7 +47,7 @@ final class RequestBodyReceiver {
         }
         body.appendBuffer(part);
         boolean fits = wasLarge || (isLarge() ? beginUpload() : small.tryAdd(part.length()));
-        return fits ? Optional.empty() : Optional.of(HttpExchange.NO_MEMORY);
+        return fits ? Optional.empty() : Optional.of(NO_MEMORY);
     }
 
     /** Stops reading until there is memory for the whole body. Returns false if too many uploads wait already. */

@@ -3,7 +3,6 @@ package io.tidemark.store.aws;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.aws.AwsRequestSender.AwsCall;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;

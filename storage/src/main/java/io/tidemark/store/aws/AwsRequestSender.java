@@ -33,20 +33,6 @@ final class AwsRequestSender {
     }
 
     /**
-     * Describes a call to AWS. Error messages contain this description.
-     *
-     * @param permission the IAM action that the call needs, such as {@code dynamodb:UpdateItem}
-     * @param resource the table or bucket, such as {@code table tidemark}
-     * @param writes whether the call can change data
-     */
-    record AwsCall(String permission, String resource, boolean writes) {
-        @Override
-        public String toString() {
-            return permission + " on " + resource;
-        }
-    }
-
-    /**
      * Counts how many times the AWS SDK has sent one request. If the count is above 1, an earlier attempt may have
      * succeeded even if the last attempt failed.
      */

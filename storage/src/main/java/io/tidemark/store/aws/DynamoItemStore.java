@@ -14,7 +14,6 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.aws.AwsRequestSender.AwsCall;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

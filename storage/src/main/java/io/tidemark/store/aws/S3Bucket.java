@@ -1,6 +1,5 @@
 package io.tidemark.store.aws;
 
-import io.tidemark.store.aws.AwsRequestSender.AwsCall;
 import java.util.function.Supplier;
 import software.amazon.awssdk.awscore.AwsRequest;
 import software.amazon.awssdk.services.s3.S3Client;

@@ -4,7 +4,6 @@ import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoredObject;
-import io.tidemark.store.aws.AwsRequestSender.AwsCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

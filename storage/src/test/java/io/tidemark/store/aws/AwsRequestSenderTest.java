@@ -2,7 +2,6 @@ package io.tidemark.store.aws;
 
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
-import io.tidemark.store.aws.AwsRequestSender.AwsCall;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.group;
 
+import java.time.Duration;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -24,6 +25,9 @@ import org.apache.kafka.image.MetadataImage;
  * delete the offsets of deleted topics. Thread-safe.
  */
 final class CoordinatorMetadataUpdater {
+    /** How often the coordinator's topic metadata is refreshed while consumer groups are in use. */
+    static final Duration TOPIC_REFRESH_INTERVAL = Duration.ofSeconds(2);
+
     private final TopicAdmin topics;
     private final GroupCoordinator coordinator;
     private final LongSupplier nanoTime;
@@ -65,7 +69,7 @@ final class CoordinatorMetadataUpdater {
 
     /** Reloads the list of topics unless that was just done. Call this before reading all offsets of a group. */
     synchronized void refreshIfOld() {
-        if (nanoTime.getAsLong() - refreshedNanos > EmbeddedGroupCoordinator.TOPIC_REFRESH_INTERVAL.toNanos()) {
+        if (nanoTime.getAsLong() - refreshedNanos > TOPIC_REFRESH_INTERVAL.toNanos()) {
             isUsed = false;
             refresh();
         }

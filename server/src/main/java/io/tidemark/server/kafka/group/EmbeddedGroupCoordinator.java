@@ -42,9 +42,6 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     /** How often the server looks for partitions of {@code __consumer_offsets} without a leader. */
     private static final Duration ELECTION_INTERVAL = Duration.ofSeconds(1);
 
-    /** How often the coordinator's topic metadata is refreshed while consumer groups are in use. */
-    static final Duration TOPIC_REFRESH_INTERVAL = Duration.ofSeconds(2);
-
     /**
      * How often {@code __consumer_offsets} is polled for new transaction markers. Offsets that were committed in a
      * transaction take effect only when the coordinator sees the marker. A client that reads committed offsets also
@@ -109,7 +106,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
             repeat(timer, ELECTION_INTERVAL, this::runElection);
             repeat(
                     timer,
-                    TOPIC_REFRESH_INTERVAL,
+                    CoordinatorMetadataUpdater.TOPIC_REFRESH_INTERVAL,
                     () -> current().ifPresent(each -> each.topicUpdater().refreshIfUsed()));
             repeat(
                     timer,

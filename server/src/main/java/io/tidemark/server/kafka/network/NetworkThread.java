@@ -72,7 +72,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
                 tls.isPresent() ? SecurityProtocol.SASL_SSL : SecurityProtocol.PLAINTEXT,
                 budgets,
                 limits.maxRequestBytes());
-        this.memory = new RequestMemoryPool(budgets);
+        this.memory = new RequestMemoryPool(budgets.smallRequests(), budgets.largeRequests());
         this.selector = new Selector(
                 limits.maxRequestBytes(),
                 limits.maxIdle().toMillis(),

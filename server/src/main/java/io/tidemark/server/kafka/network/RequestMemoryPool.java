@@ -24,9 +24,9 @@ final class RequestMemoryPool implements MemoryPool {
     private final MemoryBudget small;
     private final MemoryBudget large;
 
-    RequestMemoryPool(NetworkMemory memory) {
-        this.small = memory.smallRequests();
-        this.large = memory.largeRequests();
+    RequestMemoryPool(MemoryBudget small, MemoryBudget large) {
+        this.small = small;
+        this.large = large;
     }
 
     /** Returns a buffer, or null if there is no free memory for a request of this size. */

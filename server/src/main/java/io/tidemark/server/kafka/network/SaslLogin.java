@@ -22,6 +22,9 @@ import org.apache.kafka.common.utils.Time;
 
 /** One login of a connection, by Kafka's authenticator. A failure is reported, and is final. */
 final class SaslLogin extends SaslServerAuthenticator {
+    /** Maximum size of a message before the login. These messages do not count in the memory for requests. */
+    static final int MAX_LOGIN_BYTES = 16 << 10;
+
     private final TransportLayer transport;
     private final LoginCallbacks callbacks;
     private final List<String> mechanisms;
@@ -40,7 +43,7 @@ final class SaslLogin extends SaslServerAuthenticator {
                         BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG,
                         mechanisms,
                         BrokerSecurityConfigs.SASL_SERVER_MAX_RECEIVE_SIZE_CONFIG,
-                        SecureChannels.MAX_LOGIN_BYTES),
+                        MAX_LOGIN_BYTES),
                 forEach(mechanisms, callbacks),
                 id,
                 forEach(mechanisms, new Subject()),

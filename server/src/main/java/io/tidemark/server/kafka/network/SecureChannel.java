@@ -100,7 +100,7 @@ final class SecureChannel extends KafkaChannel {
         ByteBuffer bytes = receive.payload();
         boolean isRenewal = login.hasToken()
                 && bytes.limit() >= Short.BYTES
-                && bytes.limit() <= SecureChannels.MAX_LOGIN_BYTES
+                && bytes.limit() <= SaslLogin.MAX_LOGIN_BYTES
                 && bytes.getShort(0) == ApiKeys.SASL_HANDSHAKE.id;
         if (isRenewal) {
             renewal = Optional.of(new NetworkReceive(id(), ByteBuffer.wrap(Utils.toArray(bytes))));

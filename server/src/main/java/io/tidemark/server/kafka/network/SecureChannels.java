@@ -26,9 +26,6 @@ import org.apache.kafka.common.utils.Time;
 
 /** Creates the connections of a port with TLS and logins. Kafka's own classes speak TLS and SASL. */
 public final class SecureChannels implements ChannelBuilder {
-    /** Maximum size of a message before the login. These messages do not count in the memory for requests. */
-    static final int MAX_LOGIN_BYTES = 16 << 10;
-
     private final TlsPort tls;
     private final Function<Short, ApiVersionsResponse> apiVersions;
     private final Time time;

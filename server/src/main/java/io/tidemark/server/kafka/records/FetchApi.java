@@ -25,9 +25,6 @@ import org.apache.kafka.common.requests.FetchResponse;
  * <p>There are no fetch sessions (KIP-227): the session id in each response is 0, so clients send complete requests.
  */
 public final class FetchApi {
-    /** Maximum size of the records in one response. The client gets more records with its next request. */
-    static final int MAX_ANSWER_BYTES = 16 << 20;
-
     private final Tidemark tidemark;
     private final Executor workers;
     private final TopicNameResolver topics;

@@ -32,6 +32,9 @@ import org.apache.kafka.common.requests.FetchResponse;
 
 /** Splits a Kafka Fetch request into one read per partition, and builds the response from the results. */
 final class FetchRequestConverter {
+    /** Maximum size of the records in one response. The client gets more records with its next request. */
+    static final int MAX_ANSWER_BYTES = 16 << 20;
+
     private static final long UNKNOWN_OFFSET = -1;
 
     private final FetchRequest request;
@@ -73,7 +76,7 @@ final class FetchRequestConverter {
 
     /** A negative limit counts as 0, here and for a partition, because a fetch reserves memory by its limits. */
     int maxBytes() {
-        return Math.max(0, Math.min(request.maxBytes(), FetchApi.MAX_ANSWER_BYTES));
+        return Math.max(0, Math.min(request.maxBytes(), MAX_ANSWER_BYTES));
     }
 
     int minBytes() {
