@@ -1,12 +1,12 @@
 package io.tidemark.api;
 
-import io.tidemark.concurrent.HeapShare;
 import io.tidemark.Tidemark;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.invocation.InvocationObserver;
 import io.tidemark.api.invocation.InvocationRunner;
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;

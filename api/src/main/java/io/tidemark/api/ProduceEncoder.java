@@ -10,8 +10,6 @@ import io.tidemark.api.json.NewPayload;
 import io.tidemark.api.json.SchemaChoice;
 import io.tidemark.api.schemas.LoggedRegistration;
 import io.tidemark.api.schemas.SubjectRights;
-import io.tidemark.concurrent.HeapShare;
-import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;

@@ -1,6 +1,5 @@
 package io.tidemark.lake;
 
-import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
@@ -74,7 +73,8 @@ final class RowConverter {
     /** Returns the row for a record that is too large, of which only the offset and time were read. */
     StructLike rowOfTooLarge(int partition, StoredRecord record) {
         notes.clear();
-        notes.add("the record is larger than " + (ShapeReader.MAX_RECORD_BYTES >> 20) + " MiB, or has more than 100,000 headers");
+        notes.add("the record is larger than " + (ShapeReader.MAX_RECORD_BYTES >> 20)
+                + " MiB, or has more than 100,000 headers");
         return fill(partition, record);
     }
 

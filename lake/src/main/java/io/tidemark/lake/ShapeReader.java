@@ -1,9 +1,9 @@
 package io.tidemark.lake;
 
-import io.tidemark.concurrent.HeapShare;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.schemas.record.Shape;
 import io.tidemark.topic.TableColumns;
 import java.io.IOException;

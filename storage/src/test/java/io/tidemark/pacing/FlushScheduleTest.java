@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -193,9 +194,9 @@ final class FlushScheduleTest {
     @ParameterizedTest
     @MethodSource("allCallers")
     void callersOnAConnectionThatHasStreamedSoonGetHalfOfTheirRate(Callers callers) throws InterruptedException {
-        forEachSetup(setup -> {
+        assertNearlyAlwaysHalf(setup -> {
             double factor = List.of(0.1, 1.0, 4.0, 0.6).get((int) (setup.seed() / 10_000 % 4));
-            assertSoonHasHalfAfterStream(callers, setup, factor, 60 * setup.intervalMs());
+            return shareAfterStream(callers, setup, factor, 60 * setup.intervalMs());
         });
     }
 
@@ -203,11 +204,24 @@ final class FlushScheduleTest {
     @ValueSource(ints = {1, 8})
     void callersOnAConnectionThatHasStreamedAtTheirRateForAnHourSoonGetHalfOfIt(int threads)
             throws InterruptedException {
-        forEachSetup(
-                setup -> assertSoonHasHalfAfterStream(new Callers(JAVA, threads, record -> 30), setup, 1, HOUR_MS));
+        assertNearlyAlwaysHalf(setup -> shareAfterStream(new Callers(JAVA, threads, record -> 30), setup, 1, HOUR_MS));
     }
 
-    private void assertSoonHasHalfAfterStream(Callers callers, Setup setup, double rateFactor, int streamMs) {
+    /**
+     * On an old connection, callers can hide their stall (decision 039). So one setup in twenty may miss, and one of the
+     * six that a single seed has. The only setup of the quick run must not.
+     */
+    private static void assertNearlyAlwaysHalf(ToDoubleFunction<Setup> shareOfRate) throws InterruptedException {
+        Map<Setup, Double> shares = new HashMap<>();
+        forEachSetup(setup -> shares.put(setup, shareOfRate.applyAsDouble(setup)));
+
+        assertThat(shares.entrySet())
+                .filteredOn(share -> share.getValue() < 0.5)
+                .as("misses among %d setups", shares.size())
+                .hasSizeLessThanOrEqualTo(shares.size() == 1 ? 0 : Math.max(1, shares.size() / 20));
+    }
+
+    private double shareAfterStream(Callers callers, Setup setup, double rateFactor, int streamMs) {
         ModelledCluster cluster = setup.start(idle -> {});
         ModelledProducer producer = new ModelledProducer(cluster, callers.library(), 6);
         double recordsPerSecond = rateFactor * callers.threads() * 1_000 / setup.intervalMs();
@@ -216,7 +230,7 @@ final class FlushScheduleTest {
 
         startCallers(cluster, producer, callers.threads(), callers.work());
 
-        assertSoonHasHalf(cluster, setup, callers.alone());
+        return shareSoon(cluster, setup, callers.alone());
     }
 
     @Test
@@ -235,14 +249,22 @@ final class FlushScheduleTest {
         return (double) new Setup(0, servers, 1).start(application).run(4_000).records / 4_000;
     }
 
-    /** @param alone what the client does now; the same in all calls of a test */
     private void assertSoonHasHalf(ModelledCluster cluster, Setup setup, Application alone) {
+        assertThat(shareSoon(cluster, setup, alone))
+                .as("share of the rate, %s", setup)
+                .isGreaterThanOrEqualTo(0.5);
+    }
+
+    /**
+     * Returns the share of its free rate that the client has after a while.
+     *
+     * @param alone what the client does now; the same in all calls of a test
+     */
+    private double shareSoon(ModelledCluster cluster, Setup setup, Application alone) {
         double freeRate = freeRates.computeIfAbsent(setup.servers(), servers -> freeRate(alone, servers));
         cluster.run(Math.max(10_000, 20 * setup.intervalMs()));
         int ms = COUNTED_INTERVALS * setup.intervalMs();
-        assertThat((double) cluster.run(ms).records / ms / freeRate)
-                .as("share of the rate, %s", setup)
-                .isGreaterThanOrEqualTo(0.5);
+        return (double) cluster.run(ms).records / ms / freeRate;
     }
 
     /** The timeout of the producer must be above the wait. librdkafka's default is five minutes. */

@@ -1,6 +1,5 @@
 package io.tidemark.server.access;
 
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -11,6 +10,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** An admin is a user with ordinary ACLs that allow everything. */
 public final class Admins {
@@ -36,8 +36,8 @@ public final class Admins {
     }
 
     public static List<AclBinding> aclsOf(String user) {
-        AccessControlEntry all = new AccessControlEntry(
-                principal(user).toString(), "*", AclOperation.ALL, AclPermissionType.ALLOW);
+        AccessControlEntry all =
+                new AccessControlEntry(principal(user).toString(), "*", AclOperation.ALL, AclPermissionType.ALLOW);
         return Stream.of(ResourceType.CLUSTER, ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
                 .map(type -> new ResourcePattern(
                         type,

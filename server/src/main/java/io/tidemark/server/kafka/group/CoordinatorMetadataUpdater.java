@@ -1,6 +1,5 @@
 package io.tidemark.server.kafka.group;
 
-import java.time.Duration;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -8,6 +7,7 @@ import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
