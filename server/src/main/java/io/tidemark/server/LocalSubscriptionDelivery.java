@@ -123,13 +123,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
 
     private void run(Runnable task) {
         try {
-            threads.execute(() -> {
-                try {
-                    task.run();
-                } catch (RuntimeException e) {
-                    LOG.error("a delivery has failed, it will be retried in a few minutes", e);
-                }
-            });
+            threads.execute(task);
         } catch (RejectedExecutionException e) {
             LOG.debug("the server is shutting down; the delivery will run after the next start");
         }

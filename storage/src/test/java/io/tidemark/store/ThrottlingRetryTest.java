@@ -9,7 +9,9 @@ import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,6 +24,11 @@ final class ThrottlingRetryTest {
     private final FaultInjector faults = new FaultInjector().withCause(Kind.THROTTLED);
     private final ItemStore items = new RetryingItemStore(
             env.items(faults), new RuntimeEnvironment(env.clock(), new Random(1), env::passes, Runnable::run));
+
+    @BeforeEach
+    void createCounter() {
+        env.items().put(KEY, new Item(Map.of("n", ItemValue.of(0))), List.of());
+    }
 
     @Test
     void refusedWriteIsRepeatedAndAppliesOnce() {
