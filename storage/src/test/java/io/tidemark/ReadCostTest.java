@@ -1,10 +1,11 @@
 package io.tidemark;
 
 import static io.tidemark.simulation.TestEnvironment.value;
+import static io.tidemark.simulation.TimedLog.BATCH_BYTES;
+import static io.tidemark.simulation.TimedLog.BLOCK_BYTES;
 import static io.tidemark.simulation.TimedLog.timeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.layout.LogSegment;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -17,22 +18,16 @@ import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.record.RequestDeadline;
-import io.tidemark.simulation.InterceptedObjectStore;
-import io.tidemark.simulation.RoundTrips;
+import io.tidemark.simulation.MeteredReader;
+import io.tidemark.simulation.MeteredReader.Cost;
 import io.tidemark.simulation.TimedLog;
-import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.SeededTestRunner;
-import io.tidemark.store.metered.MeteredItemStore;
-import io.tidemark.store.metered.MeteredObjectStore;
 import io.tidemark.store.metered.StoreUsage;
-import io.tidemark.store.metered.StoreUsageCounter;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,11 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the round trips, read units, GETs and bytes of lookups and small reads. No object is in a cache. */
 final class ReadCostTest {
-    private static final int BATCH_BYTES = 16_214;
-
-    /** A block ends with the batch that fills it. */
-    private static final int BLOCK_BYTES = (LogSegment.BLOCK_SIZE_BYTES / BATCH_BYTES + 1) * BATCH_BYTES;
-
     private static final TimedLog SEGMENT = new TimedLog(1)
             .appendBatchesOf16Kb(SeededTestRunner.size(512, 8_192))
             .merge();
@@ -54,41 +44,9 @@ final class ReadCostTest {
 
     private static final TimedLog SINGLE_WRITES = new TimedLog(1).append(1_000, 1, 130);
 
-    /** What an operation has read. The bytes are those from the bucket. */
-    private record Cost(double units, long gets, long bytes) {}
-
-    /** A process that knows only the topic. It runs the calls of a request on threads, as on AWS. */
-    private static final class Reader {
-        final RoundTrips roundTrips = new RoundTrips();
-        final StoreUsageCounter meter = new StoreUsageCounter();
-        final TimedLog log;
-        final Tidemark tidemark;
-
+    private static final class Reader extends MeteredReader {
         Reader(TimedLog log) {
-            this.log = log;
-            this.tidemark = new Tidemark(
-                    new MeteredObjectStore(new InterceptedObjectStore(log.bucket(), roundTrips), meter),
-                    new MeteredItemStore(log.items(roundTrips), meter),
-                    new RuntimeEnvironment(log.clock(), new Random(1), pause -> {}, task -> new Thread(task).start()));
-        }
-
-        Reader knowingTheTopic() {
-            value(TimedLog.list(tidemark, log.partition(0), -1));
-            return this;
-        }
-
-        Cost cost(Runnable operation) {
-            StoreUsage before = meter.reading();
-            operation.run();
-            StoreUsage used = meter.reading().minus(before);
-            return new Cost(
-                    used.itemReads().chargedUnits(),
-                    used.objectReads().gets(),
-                    used.objectReads().bytes());
-        }
-
-        Cost cost(List<Integer> callsPerRoundTrip, Supplier<?> operation) {
-            return cost(() -> roundTrips.assertThatTakes(callsPerRoundTrip, operation));
+            super(log);
         }
 
         /** Looks up the time in all partitions, and checks the answers. */
@@ -156,7 +114,9 @@ final class ReadCostTest {
     }
 
     private static Reader reader(TimedLog log) {
-        return new Reader(log).knowingTheTopic();
+        Reader reader = new Reader(log);
+        reader.learnTheTopic();
+        return reader;
     }
 
     @Test
@@ -213,7 +173,7 @@ final class ReadCostTest {
         Cost noMatch = reader.cost(List.of(1), () -> reader.lookUp(Long.MAX_VALUE, Optional.empty()));
         Cost inPages = reader.cost(List.of(1, 100, 2), () -> reader.lookUp(100));
         log.merge();
-        reader.knowingTheTopic();
+        reader.learnTheTopic();
         Cost inSegments = reader.cost(List.of(1, 100, 101), () -> reader.lookUp(100));
 
         assertThat(noMatch).isEqualTo(new Cost(100, 0, 0));

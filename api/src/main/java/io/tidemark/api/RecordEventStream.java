@@ -55,8 +55,11 @@ final class RecordEventStream {
             add(part, "event: skipped\n", nextOffset, Bytes.wrap(StrictJsonMapper.bytes(error)));
             nextOffset++;
         }
-        fetch = fetch.withOffset(nextOffset);
-        return recordsLeft == 0 ? part.reply() : part.thenAfter(Duration.ZERO, this::next);
+        if (recordsLeft == 0) {
+            return part.reply();
+        }
+        fetch = fetch.withOffset(nextOffset).wanting(recordsLeft);
+        return part.thenAfter(Duration.ZERO, this::next);
     }
 
     private void add(EventStreamPart part, String type, long offset, Bytes json) {

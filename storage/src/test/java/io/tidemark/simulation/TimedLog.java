@@ -1,6 +1,7 @@
 package io.tidemark.simulation;
 
 import io.tidemark.Tidemark;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.Places;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.maintenance.MaintenanceReport;
@@ -11,14 +12,11 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.store.ItemIterator;
-import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +31,10 @@ public final class TimedLog extends TestEnvironment {
     public static final int RECORDS_PER_BATCH = 16;
 
     public static final int RECORD_BYTES = 1_000;
+    public static final int BATCH_BYTES = 16_214;
+
+    /** A block of a segment ends with the batch that fills it. */
+    public static final int BLOCK_BYTES = (LogSegment.BLOCK_SIZE_BYTES / BATCH_BYTES + 1) * BATCH_BYTES;
 
     private final Topic topic;
     private final ObjectStore bucket;
@@ -101,10 +103,7 @@ public final class TimedLog extends TestEnvironment {
 
     /** Returns the entries of the current time index of partition 0. */
     public List<TimeIndexEntry> entries() {
-        List<TimeIndexEntry> entries = new ArrayList<>();
-        new ItemIterator(items(), TimeIndexEntry.all(topic.partition(0), indexVersion(), ItemStore.MAX_KEYS))
-                .forEachRemaining(found -> entries.add(TimeIndexEntry.decode(found.key(), found.item())));
-        return entries;
+        return StoredPlaces.entries(items(), topic.partition(0));
     }
 
     public void put(TimeIndexEntry entry) {

@@ -26,6 +26,9 @@ public abstract class ApiSuite {
     class Produce extends ProduceHandlerTest {}
 
     @Nested
+    class ReadCost extends HttpReadCostTest {}
+
+    @Nested
     class Registry extends RegistryRoutesTest {}
 
     @Nested

@@ -4,12 +4,22 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Tidemark;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.TimedLog;
+import io.tidemark.store.ConditionWaiter;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.RuntimeEnvironment;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,6 +64,30 @@ abstract class FetchStartTest {
         assertThat(String.join(",", answer.path("data").findValuesAsText("offset")))
                 .isEqualTo(offsets);
         assertThat(answer.path("next_offset").longValue()).isEqualTo(next);
+    }
+
+    @Test
+    void longPollFromATimeAfterAllRecordsWaitsForTheNextRecord() {
+        TimedLog log = new TimedLog(1).append(2, 1, 10);
+        FaultInjector calls = new FaultInjector();
+        RuntimeEnvironment reallySleeps = new RuntimeEnvironment(
+                log.clock(), new Random(1), pause -> LockSupport.parkNanos(pause.toNanos()), Runnable::run);
+        Tidemark tidemark = log.process(calls, reallySleeps);
+        String poll = TOPICS + "/timed/partitions/0/records?from=5000&max_wait_ms=";
+        try (InMemoryApiClient timed = new InMemoryApiClient(tidemark, log.clock())) {
+            CompletableFuture<HttpAnswer> waiting =
+                    CompletableFuture.supplyAsync(() -> timed.get(poll + 20_000), task -> new Thread(task).start());
+            ItemKey head = PartitionHead.key(log.topic().partition(0));
+            ConditionWaiter.until(calls::calls, made -> made.stream().anyMatch(call -> call.isFor(head)));
+
+            assertThat(timed.get(poll + 200).json().path("data")).isEmpty();
+            assertThat(waiting).isNotDone();
+            HttpAnswer appended = timed.post(TOPICS + "/timed/records", "{\"timestamp\":5000}");
+
+            assertThat(appended.text()).contains("\"offset\":2");
+            assertThat(waiting.join().json().path("data").findValuesAsText("offset"))
+                    .containsExactly("2");
+        }
     }
 
     @Test
