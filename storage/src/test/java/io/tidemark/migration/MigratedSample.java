@@ -16,10 +16,12 @@ import io.tidemark.record.StoredBatch;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.RawBatchBuilder;
+import io.tidemark.simulation.StoredPlaces;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +57,18 @@ final class MigratedSample {
             Layout3Content.assertIsIn(api.log(), items);
         }
         assertAudited();
+    }
+
+    /** Gives the release's segments their places, which must change no answer. */
+    void assertSegmentsGetPlaces() {
+        PartitionId events = JavaApi.value(api.log().topics().describe(new TopicName(SampleWriter.EVENTS)))
+                .partition(0);
+        assertThat(StoredPlaces.segmentsWithoutPlaces(items, events)).isNotEmpty();
+
+        api.maintain(List.of("add-places"), List.copyOf(api.topics().keySet()));
+
+        assertThat(StoredPlaces.segmentsWithoutPlaces(items, events)).isEmpty();
+        assertAnswersLikeItsRelease();
     }
 
     void assertWorkGoesOn() {

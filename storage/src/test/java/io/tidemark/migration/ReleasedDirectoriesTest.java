@@ -51,6 +51,7 @@ class ReleasedDirectoriesTest {
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             MigratedSample migrated = new MigratedSample(sample, store.objects(), store.items());
             migrated.assertAnswersLikeItsRelease();
+            migrated.assertSegmentsGetPlaces();
             migrated.assertWorkGoesOn();
             migrated.assertMaintenanceGoesOn();
         }
