@@ -13,9 +13,6 @@ import io.tidemark.store.aws.AwsTestEndpoint;
 import io.tidemark.store.aws.NeedsAws;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +61,8 @@ class PreviousReleaseSideBySideIT {
             try (ServerProcess server = ServerProcess.start(options().toArray(String[]::new))) {
                 HttpApiClient current = new HttpApiClient(server.url());
                 oldOneStopsAtTheFirstRun(old, current);
-                assertThat(maintain(oldUrl)).contains(REASON);
+                assertThat(PublishedRelease.maintain(oldUrl, "{\"topics\":[\"shared\"]}"))
+                        .contains(REASON);
                 assertThat(read(current, 0)).isEqualTo(acknowledged.get(0));
                 assertThat(read(current, 1)).isEqualTo(acknowledged.get(1));
             }
@@ -115,18 +113,9 @@ class PreviousReleaseSideBySideIT {
     }
 
     private List<String> options() {
-        String endpoint = stores.endpoint().orElseThrow().toString();
-        return List.of(
-                "--port",
-                "0",
-                "--kafka-port",
-                "0",
-                "--endpoint",
-                endpoint,
-                "--table",
-                stores.table(),
-                "--bucket",
-                stores.bucket());
+        List<String> options = new ArrayList<>(List.of("--port", "0", "--kafka-port", "0"));
+        options.addAll(PublishedRelease.optionsFor(stores));
+        return options;
     }
 
     private void migrate() {
@@ -182,14 +171,5 @@ class PreviousReleaseSideBySideIT {
                     record.path("offset").asLong(),
                     record.path("value").path("data").asText()));
         }
-    }
-
-    private static String maintain(URI server) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(server.resolve("/2015-03-31/functions/maintenance/invocations"))
-                .POST(HttpRequest.BodyPublishers.ofString("{\"topics\":[\"shared\"]}"))
-                .build();
-        return HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.ofString())
-                .body();
     }
 }

@@ -2,13 +2,18 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.store.aws.AwsSettings;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Builds an earlier release from the git history. The build stays in {@code target/releases}. */
+/** Builds an earlier release from the git history, and helps to run it. The build stays in {@code target/releases}. */
 final class PublishedRelease {
     private PublishedRelease() {}
 
@@ -30,6 +35,22 @@ final class PublishedRelease {
         // The script compiles the server if that is necessary.
         run(directory, script.toString(), "local", "--help");
         return script;
+    }
+
+    /** Returns the options that name these stores. All releases understand them. */
+    static List<String> optionsFor(AwsSettings stores) {
+        String endpoint = stores.endpoint().orElseThrow().toString();
+        return List.of("--endpoint", endpoint, "--table", stores.table(), "--bucket", stores.bucket());
+    }
+
+    /** Runs maintenance on a server, and returns its report or its error. */
+    static String maintain(URI server, String event) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(server.resolve("/2015-03-31/functions/maintenance/invocations"))
+                .POST(HttpRequest.BodyPublishers.ofString(event))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     private static String run(Path directory, String... command) throws IOException, InterruptedException {

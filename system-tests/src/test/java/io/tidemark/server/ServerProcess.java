@@ -125,6 +125,11 @@ public final class ServerProcess implements AutoCloseable {
         return Optional.ofNullable(out.readLine());
     }
 
+    /** Waits until standard output has ended, and returns what is left of it. */
+    String output() {
+        return String.join("\n", out.lines().toList());
+    }
+
     /** Returns everything that the server has printed to standard error until now. */
     public String errors() {
         try {
