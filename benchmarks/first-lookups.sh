@@ -53,10 +53,10 @@ start_both() {
 }
 
 load_lines() {
-    if [ ! -f $release_tree/unpacked ]; then
-        mkdir -p $release_tree
-        git archive $release | tar -xmf - -C $release_tree
-        touch $release_tree/unpacked
+    if [ ! -f "$release_tree/unpacked" ]; then
+        mkdir -p "$release_tree"
+        git archive "$release" | tar -xmf - -C "$release_tree"
+        touch "$release_tree/unpacked"
     fi
     start_both ''
     client write-lines "$work/lines.txt"
