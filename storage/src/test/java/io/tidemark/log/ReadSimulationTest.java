@@ -84,7 +84,8 @@ final class ReadSimulationTest {
 
         Run(long seed) {
             this.random = new Random(seed);
-            this.log = new RandomLog(seed, Timestamps.values()[Math.floorMod(seed, Timestamps.values().length)]);
+            List<Timestamps> kinds = List.of(Timestamps.values());
+            this.log = new RandomLog(seed, kinds.get(Math.floorMod(seed, kinds.size())));
         }
 
         void change(int round) {
