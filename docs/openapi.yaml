@@ -853,6 +853,12 @@ paths:
       operationId: listSubscriptions
       tags: [admin]
       summary: List the subscriptions of a topic
+      description: If the list is long, `metadata.next` is the URL of the next page.
+      parameters:
+        - name: page_token
+          in: query
+          description: token of the next page, from `metadata.next`
+          schema: {type: string}
       responses:
         "200":
           description: the subscriptions, sorted by name
@@ -1041,6 +1047,12 @@ paths:
       operationId: listTables
       tags: [admin]
       summary: List the Iceberg tables of all topics
+      description: If the list is long, `metadata.next` is the URL of the next page.
+      parameters:
+        - name: page_token
+          in: query
+          description: token of the next page, from `metadata.next`
+          schema: {type: string}
       responses:
         "200":
           description: the tables, sorted by topic name, also those of deleted topics

@@ -1,6 +1,6 @@
 /** The consumer groups and subscriptions that read one topic. */
 
-import { get, getIfKnown, topicPath, user } from './api.js';
+import { getIfKnown, list, topicPath, user } from './api.js';
 import { ACTIONS, h, link, numeric } from './dom.js';
 import { count, words } from './format.js';
 import { groupResetButton } from './groups.js';
@@ -30,10 +30,10 @@ export function consumersPanel(topic, allowed, selectedTime) {
   const hint = h('p', { class: 'caption', hidden: true }, 'If you select a time on the time line, a reset proposes it.');
 
   async function load() {
-    const lists = await Promise.all([
-      allowed.includes('READ') ? get(`${topicPath(topic)}/subscriptions`) : undefined,
+    const [subscriptions, groups] = await Promise.all([
+      allowed.includes('READ') ? list(`${topicPath(topic)}/subscriptions`) : [],
       getIfKnown(`${topicPath(topic)}/consumer-groups`)]);
-    await listing.show(lists.flatMap((list) => list?.data ?? []));
+    await listing.show([...subscriptions, ...(groups?.data ?? [])]);
     hint.hidden = !listing.table.querySelector('button');
   }
 

@@ -1,6 +1,6 @@
 /** Views for the Iceberg tables of topics. */
 
-import { get, getIfKnown, post, remove, topicPath, user } from './api.js';
+import { getIfKnown, list, post, remove, topicPath, user } from './api.js';
 import { ask } from './dialog.js';
 import { button, copyButton, field, h, redraw, title } from './dom.js';
 import { count } from './format.js';
@@ -20,7 +20,7 @@ const heading = (names) => h('thead', {}, h('tr', {}, names.map((name) => h('th'
 
 /** Shows all tables, also those whose topic is deleted. */
 export async function showTables(main, isCurrent) {
-  const { data: tables } = await get('/tables');
+  const tables = await list('/tables');
   if (!isCurrent()) {
     return;
   }

@@ -32,8 +32,9 @@ final class TableRoutes {
     }
 
     private ApiReply list(ApiRequest request) {
-        List<TableStatus> visible = tables.list(topic ->
-                request.permissions().allows(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.value()));
+        String after = request.query().text("page_token").orElse("");
+        List<TableStatus> visible = tables.list(topic -> topic.value().compareTo(after) > 0
+                && request.permissions().allows(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.value()));
         return ApiReply.json(200, json.list(visible));
     }
 

@@ -1,9 +1,12 @@
 package io.tidemark.functions;
 
 import com.amazonaws.services.lambda.runtime.Context;
-import com.amazonaws.services.lambda.runtime.RequestHandler;
+import com.amazonaws.services.lambda.runtime.RequestStreamHandler;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.tidemark.api.ApiFactory;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.ApiReply;
@@ -15,17 +18,31 @@ import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.functions.invocation.LambdaCalls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A Lambda handler behind API Gateway. It passes each event to the API. */
-public abstract class HttpEventHandler implements RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse> {
+/**
+ * A Lambda handler behind API Gateway. It passes each event to the API.
+ *
+ * <p>It works on streams, because Quarkus would write the response with its own escapes. The size of a page must come
+ * from the writer of the response, which is {@link GatewayResponse}.
+ */
+public abstract class HttpEventHandler implements RequestStreamHandler {
     /**
      * The event that a schedule sends once a day, only to keep the function active. Lambda deactivates a SnapStart
      * function after 14 days without an invocation.
      */
     private static final APIGatewayV2HTTPEvent EMPTY_EVENT = new APIGatewayV2HTTPEvent();
+
+    private static final ObjectReader EVENTS = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
+            .build()
+            .readerFor(APIGatewayV2HTTPEvent.class);
 
     private final HttpLambdaFunction function;
     private final InvocationRunner invocations;
@@ -38,10 +55,12 @@ public abstract class HttpEventHandler implements RequestHandler<APIGatewayV2HTT
     }
 
     @Override
-    public APIGatewayV2HTTPResponse handleRequest(APIGatewayV2HTTPEvent event, Context context) {
+    public void handleRequest(InputStream input, OutputStream output, Context context) throws IOException {
+        APIGatewayV2HTTPEvent event = EVENTS.readValue(input);
         CallContext known =
                 LambdaCalls.of(context, Optional.ofNullable(event).map(APIGatewayV2HTTPEvent::getRequestContext));
-        return invocations.run(function.handlerName(), known, call -> response(answer(event, call)));
+        output.write(
+                invocations.run(function.handlerName(), known, call -> GatewayResponse.encode(answer(event, call))));
     }
 
     private ApiReply answer(APIGatewayV2HTTPEvent event, FunctionInvocation invocation) {
@@ -49,7 +68,7 @@ public abstract class HttpEventHandler implements RequestHandler<APIGatewayV2HTT
             invocation.setIdle();
             return ApiReply.noContent();
         }
-        // If a caller sends the JSON value null as event, Lambda passes a null reference.
+        // If a caller sends the JSON value null as event, the event is a null reference.
         GatewayEvent fields = fields(Optional.ofNullable(event).orElse(EMPTY_EVENT));
         return api.answer(fields.head(function), fields::content, invocation);
     }
@@ -66,15 +85,5 @@ public abstract class HttpEventHandler implements RequestHandler<APIGatewayV2HTT
                 Objects.requireNonNullElse(event.getHeaders(), Map.of()),
                 Objects.requireNonNullElse(event.getBody(), ""),
                 event.getIsBase64Encoded());
-    }
-
-    private static APIGatewayV2HTTPResponse response(ApiReply reply) {
-        GatewayResponse fields = GatewayResponse.of(reply);
-        APIGatewayV2HTTPResponse response = new APIGatewayV2HTTPResponse();
-        response.setStatusCode(fields.statusCode());
-        response.setHeaders(fields.headers());
-        response.setBody(fields.body());
-        response.setIsBase64Encoded(fields.isBase64Encoded());
-        return response;
     }
 }

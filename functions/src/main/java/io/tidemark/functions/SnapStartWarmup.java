@@ -1,9 +1,9 @@
 package io.tidemark.functions;
 
 import com.amazonaws.services.lambda.runtime.Context;
-import com.amazonaws.services.lambda.runtime.RequestHandler;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -19,6 +19,10 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RejectedUpdate;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +41,7 @@ public final class SnapStartWarmup {
     private static final String CLUSTER = "primed";
     private static final String TOPICS = "/v3/clusters/primed/topics";
     private static final int REMAINING_TIME_MS = 25_000;
+    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     /** Handlers whose IAM role does not allow any call to the S3 bucket. */
     private static final Set<String> WITHOUT_OBJECTS =
@@ -112,16 +117,19 @@ public final class SnapStartWarmup {
         return calls;
     }
 
-    private static void call(
-            RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse> handler, APIGatewayV2HTTPEvent event) {
+    private static void call(HttpEventHandler handler, APIGatewayV2HTTPEvent event) {
         // These changes are only in memory. In the log, they would look like those of a caller.
         Logger changes = Logger.getLogger(ChangeLog.NAME);
         changes.setFilter(line -> false);
         try {
-            APIGatewayV2HTTPResponse response = handler.handleRequest(event, context());
-            if (response.getStatusCode() >= 300) {
+            ByteArrayOutputStream output = new ByteArrayOutputStream();
+            handler.handleRequest(new ByteArrayInputStream(MAPPER.writeValueAsBytes(event)), output, context());
+            JsonNode response = MAPPER.readTree(output.toByteArray());
+            if (response.path("statusCode").intValue() >= 300) {
                 throw new IllegalStateException(event.getRawPath() + " returned " + response);
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } finally {
             changes.setFilter(null);
         }

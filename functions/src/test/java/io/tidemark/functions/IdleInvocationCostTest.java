@@ -2,9 +2,6 @@ package io.tidemark.functions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.amazonaws.services.lambda.runtime.RequestHandler;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.invocation.InvocationRunner;
@@ -43,7 +40,7 @@ class IdleInvocationCostTest {
     private final StoreUsageCounter meter = new StoreUsageCounter();
     private final List<String> metricLines = new ArrayList<>();
     private final HandlerDependencies service = service();
-    private final List<RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse>> handlers = List.of(
+    private final List<HttpEventHandler> handlers = List.of(
             new ProduceHandler(service),
             new FetchHandler(service),
             new OffsetLookupHandler(service),
@@ -89,9 +86,10 @@ class IdleInvocationCostTest {
         assertThat(used.objectWrites().puts()).isZero();
     }
 
-    private static int statusOfEmptyEvent(RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse> handler) {
-        return handler.handleRequest(new APIGatewayV2HTTPEvent(), FixedLambdaContext.with(Duration.ofSeconds(25)))
-                .getStatusCode();
+    private static int statusOfEmptyEvent(HttpEventHandler handler) {
+        return LambdaApiHost.invoke(handler, Map.of(), Duration.ofSeconds(25))
+                .path("statusCode")
+                .intValue();
     }
 
     private HandlerDependencies service() {

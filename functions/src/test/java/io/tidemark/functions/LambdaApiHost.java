@@ -3,14 +3,20 @@ package io.tidemark.functions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.api.route.RouteTable;
+import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.api.suite.ApiHost;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.record.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
@@ -19,6 +25,11 @@ import java.util.TreeMap;
 
 /** Sends requests to the Lambda handlers, as the events of API Gateway. */
 public final class LambdaApiHost implements ApiHost {
+    /** Lambda's limit for an event, and for a response. */
+    public static final int MAX_PAYLOAD_BYTES = 6 << 20;
+
+    private static final ObjectMapper MAPPER = new ObjectMapper();
+
     private Map<HttpLambdaFunction, HttpEventHandler> handlers = Map.of();
 
     @Override
@@ -71,14 +82,33 @@ public final class LambdaApiHost implements ApiHost {
     }
 
     HttpAnswer answer(HttpLambdaFunction function, APIGatewayV2HTTPEvent event, Duration timeLeft) {
-        APIGatewayV2HTTPResponse response =
-                Objects.requireNonNull(handlers.get(function)).handleRequest(event, FixedLambdaContext.with(timeLeft));
-        String body = response.getBody();
-        assertThat(body).as("body of status %s", response.getStatusCode()).isNotNull();
+        JsonNode response = invoke(Objects.requireNonNull(handlers.get(function)), event, timeLeft);
+        String body = response.path("body").textValue();
+        assertThat(body).as("body of status %s", response.path("statusCode")).isNotNull();
+        Map<String, String> headers = new TreeMap<>();
+        response.path("headers").forEachEntry((name, value) -> headers.put(name, value.textValue()));
         return new HttpAnswer(
-                response.getStatusCode(),
-                new TreeMap<>(response.getHeaders()),
-                response.getIsBase64Encoded() ? Bytes.wrap(Base64.getDecoder().decode(body)) : Bytes.utf8(body));
+                response.path("statusCode").intValue(),
+                headers,
+                response.path("isBase64Encoded").booleanValue()
+                        ? Bytes.wrap(Base64.getDecoder().decode(body))
+                        : Bytes.utf8(body));
+    }
+
+    /** Gives an event to a handler as JSON. Like Lambda, fails if the handler writes too many bytes. */
+    public static JsonNode invoke(HttpEventHandler handler, Object event, Duration timeLeft) {
+        try {
+            ByteArrayOutputStream response = new ByteArrayOutputStream();
+            handler.handleRequest(
+                    new ByteArrayInputStream(MAPPER.writeValueAsBytes(event)),
+                    response,
+                    FixedLambdaContext.with(timeLeft));
+            assertThat(response.size()).as("bytes of the response").isLessThanOrEqualTo(MAX_PAYLOAD_BYTES);
+            return MAPPER.readTree(
+                    StrictUtf8Codec.decode(response.toByteArray()).orElseThrow());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

@@ -2,9 +2,7 @@ package io.tidemark.functions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
@@ -64,9 +62,8 @@ class NoContentReplyTest {
 
     /** Sends a request to the admin Lambda handler. Returns the response as the JSON that API Gateway would get. */
     private JsonNode send(String method, String path, String body) {
-        APIGatewayV2HTTPResponse response = admin.handleRequest(
-                LambdaApiHost.event(method, path, JSON, body, false), FixedLambdaContext.with(Duration.ofSeconds(25)));
-        return new ObjectMapper().valueToTree(response);
+        return LambdaApiHost.invoke(
+                admin, LambdaApiHost.event(method, path, JSON, body, false), Duration.ofSeconds(25));
     }
 
     private static AdminHandler admin() {

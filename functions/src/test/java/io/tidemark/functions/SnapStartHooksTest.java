@@ -3,7 +3,7 @@ package io.tidemark.functions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
@@ -123,16 +123,14 @@ class SnapStartHooksTest {
     }
 
     private static long producerId(HandlerDependencies service) {
-        APIGatewayV2HTTPResponse response = new TransactionsHandler(service)
-                .handleRequest(
-                        LambdaApiHost.event(
-                                "POST",
-                                "/v3/clusters/test/producers",
-                                Map.of("content-type", "application/json"),
-                                "{}",
-                                false),
-                        FixedLambdaContext.with(Duration.ofSeconds(25)));
-        return StrictJsonMapper.read(response.getBody()).path("producer_id").longValue();
+        JsonNode response = LambdaApiHost.invoke(
+                new TransactionsHandler(service),
+                LambdaApiHost.event(
+                        "POST", "/v3/clusters/test/producers", Map.of("content-type", "application/json"), "{}", false),
+                Duration.ofSeconds(25));
+        return StrictJsonMapper.read(response.path("body").asText())
+                .path("producer_id")
+                .longValue();
     }
 
     private HandlerDependencies service() {

@@ -113,11 +113,11 @@ final class SubscriptionJson {
 
     ObjectNode list(TopicName topic, List<SubscriptionStatus> subscriptions) {
         return RestResourcePathAndName.topic(clusterId, topic)
-                .list(
+                .page(
                         "subscriptions",
                         "KafkaSubscriptionList",
-                        Optional.empty(),
-                        subscriptions.stream().map(this::subscription).toList());
+                        subscriptions.stream().map(this::subscription),
+                        "subscription_name");
     }
 
     ObjectNode subscription(SubscriptionStatus status) {

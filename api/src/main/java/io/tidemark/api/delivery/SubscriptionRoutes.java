@@ -12,6 +12,7 @@ import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
 import io.tidemark.record.ResultOrError;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
@@ -44,9 +45,11 @@ public final class SubscriptionRoutes {
     }
 
     private ApiReply list(ApiRequest request) {
-        return ApiReply.json(
-                200,
-                json(request).list(request.topic(), HttpErrorConverter.valueOf(subscriptions.list(request.topic()))));
+        String after = request.query().text("page_token").orElse("");
+        List<SubscriptionStatus> rest = HttpErrorConverter.valueOf(subscriptions.list(request.topic())).stream()
+                .filter(status -> status.subscription().name().value().compareTo(after) > 0)
+                .toList();
+        return ApiReply.json(200, json(request).list(request.topic(), rest));
     }
 
     private ApiReply get(ApiRequest request) {

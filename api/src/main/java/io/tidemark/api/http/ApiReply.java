@@ -89,13 +89,4 @@ public record ApiReply(int status, Map<String, String> headers, Bytes body, Opti
     public boolean is(MediaType type) {
         return type.value().equals(headers.get(CONTENT_TYPE));
     }
-
-    /** Returns whether the body fits into a Lambda response, after base64 encoding or JSON escaping. */
-    boolean fitsIntoLambdaResponse() {
-        if (is(MediaType.OCTETS)) {
-            return body.size() <= HttpLimits.MAX_BINARY_BYTES;
-        }
-        return body.size() <= HttpLimits.MAX_CARRIED_BYTES / JsonStringSizeEstimator.LONGEST_ESCAPE
-                || JsonStringSizeEstimator.sizeOf(body.toByteArray()) <= HttpLimits.MAX_CARRIED_BYTES;
-    }
 }

@@ -158,7 +158,7 @@ public final class HttpApi {
      */
     private static ApiReply checkSize(RequestHead head, ApiReply reply) {
         boolean isServerOnly = head.route().filter(Route::isServerOnly).isPresent() || reply.is(MediaType.EVENTS);
-        if (!isServerOnly && !reply.fitsIntoLambdaResponse()) {
+        if (!isServerOnly && !GatewayResponse.fits(reply)) {
             throw new HttpErrorException(new HttpError(
                     50001,
                     "The answer is larger than the limit of " + HttpLimits.MAX_CARRIED_BYTES

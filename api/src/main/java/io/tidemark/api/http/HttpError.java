@@ -63,6 +63,7 @@ public record HttpError(
     }
 
     public ApiReply toReply() {
-        return ApiReply.json(status(), toJson()).with(headers);
+        return ApiReply.json(status(), ReportShortener.within(toJson(), HttpLimits.MAX_CARRIED_BYTES))
+                .with(headers);
     }
 }

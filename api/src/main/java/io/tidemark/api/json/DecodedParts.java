@@ -1,10 +1,11 @@
 package io.tidemark.api.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.tidemark.api.http.JsonStringSizeEstimator;
+import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.record.Decoded;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -28,8 +29,8 @@ record DecodedParts(Optional<Decoded> key, Optional<Decoded> value) {
 
     private static long maxCarriedSize(Optional<Decoded> part) {
         return part.map(decoded -> FRAME_BYTES
-                        + decoded.json().map(JsonStringSizeEstimator::sizeOf).orElse(0L)
-                        + JsonStringSizeEstimator.sizeEscapedTwice(
+                        + decoded.json().map(GatewayResponse::sizeOf).orElse(0L)
+                        + GatewayResponse.sizeOfString(
                                 Bytes.utf8(decoded.error().orElse(""))))
                 .orElse(0L);
     }
@@ -67,7 +68,8 @@ record DecodedParts(Optional<Decoded> key, Optional<Decoded> value) {
             json.writeFieldName("data");
             json.writeRawValue(decoded.json().get().utf8());
         } else {
-            json.writeStringField("error", decoded.error().orElseThrow());
+            json.writeFieldName("error");
+            GatewayResponse.writeText(json, decoded.error().orElseThrow().getBytes(StandardCharsets.UTF_8));
         }
         json.writeEndObject();
     }

@@ -1,7 +1,7 @@
 package io.tidemark.api.json;
 
+import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpLimits;
-import io.tidemark.api.http.JsonStringSizeEstimator;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
@@ -21,7 +21,9 @@ import java.util.Optional;
  * {@code next_offset} tells the client where to continue. Not thread-safe.
  */
 public final class FetchedRecordsJson {
-    private static final int RESERVED_FOR_HEAD_BYTES = 1_000;
+    /** The rest is for the offsets at the top of the response, and for a warning. */
+    private static final int MAX_RECORDS_BYTES = HttpLimits.MAX_CARRIED_BYTES - 1_000;
+
     private static final Bytes DATA = Bytes.utf8(",\"data\":[");
     private static final Bytes COMMA = Bytes.utf8(",");
     private static final Bytes END = Bytes.utf8("]}");
@@ -32,7 +34,7 @@ public final class FetchedRecordsJson {
     private final RecordDecoder decoder;
     private final long limit;
     private final List<Entry> entries = new ArrayList<>();
-    private long carriedBytes = RESERVED_FOR_HEAD_BYTES;
+    private long carriedBytes;
 
     /** The offset of the first record that was left out. */
     private Optional<Long> cutAt = Optional.empty();
@@ -114,12 +116,20 @@ public final class FetchedRecordsJson {
             if (entries.size() == limit) {
                 return cut(record.offset());
             }
-            byte[] json = toJson(batch, record);
-            carriedBytes += JsonStringSizeEstimator.sizeOf(json) + 1;
-            if (carriedBytes > HttpLimits.MAX_CARRIED_BYTES) {
+            RangeRecord found =
+                    new RangeRecord(request.partition().partition(), record, batch.timestampType(), false, false);
+            DecodedParts decoded = form.decode(record, decoder);
+            Bytes json = form.bytes(found, decoded);
+            long size = GatewayResponse.sizeOf(json) + 1;
+            if (size > MAX_RECORDS_BYTES) {
+                json = shortened(found, decoded);
+                size = GatewayResponse.sizeOf(json) + 1;
+            }
+            carriedBytes += size;
+            if (carriedBytes > MAX_RECORDS_BYTES) {
                 return cut(record.offset());
             }
-            entries.add(new Entry(record.offset(), Bytes.wrap(json)));
+            entries.add(new Entry(record.offset(), json));
             return true;
         }
 
@@ -135,12 +145,8 @@ public final class FetchedRecordsJson {
     }
 
     /** The text of a header repeats its value. A record that has no room for both comes without the text. */
-    private byte[] toJson(StoredBatch batch, StoredRecord record) {
-        RangeRecord found =
-                new RangeRecord(request.partition().partition(), record, batch.timestampType(), false, false);
-        long room = HttpLimits.MAX_CARRIED_BYTES - RESERVED_FOR_HEAD_BYTES;
-        boolean fits = RecordJson.surelyFits(record, room) || form.carriedSize(record) <= room;
-        RecordJson used = fits ? form : form.withoutHeaderText();
-        return used.bytes(found, used.fitting(record, form.decode(record, decoder), room));
+    private Bytes shortened(RangeRecord found, DecodedParts decoded) {
+        RecordJson used = form.carriedSize(found.record()) <= MAX_RECORDS_BYTES ? form : form.withoutHeaderText();
+        return used.bytes(found, used.fitting(found.record(), decoded, MAX_RECORDS_BYTES));
     }
 }

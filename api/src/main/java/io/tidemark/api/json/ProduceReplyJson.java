@@ -2,20 +2,31 @@ package io.tidemark.api.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.ReportShortener;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Writes the response to a produce request. It has a result for each record, in the order of the request. */
 public final class ProduceReplyJson {
+    private static final Bytes LINE_END = Bytes.utf8("\n");
+
+    /** The room for the names of the two lists. */
+    private static final int FRAME_BYTES = 100;
+
     private final String clusterId;
     private final TopicName topic;
     private final LongFunction<Optional<String>> retentionWarning;
@@ -32,41 +43,69 @@ public final class ProduceReplyJson {
      * for each record, with the result of that record.
      */
     public Bytes stream(List<NewRecordJson> records, List<ResultOrError<RecordAppendResult>> answers) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (int i = 0; i < records.size(); i++) {
+        List<Bytes> reports = reports(records.size(), i -> {
             ObjectNode report = StrictJsonMapper.object();
-            if (answers.get(i) instanceof ResultOrError.Success<RecordAppendResult> success) {
-                report.put("error_code", 200);
-                put(report, records.get(i), success.value());
-            } else {
-                putProblem(report, records.get(i), answers.get(i));
-            }
-            out.writeBytes(StrictJsonMapper.bytes(report));
-            out.write('\n');
-        }
-        return Bytes.wrap(out.toByteArray());
+            return put(
+                    isStored(answers.get(i)) ? report.put("error_code", 200) : report, records.get(i), answers.get(i));
+        });
+        return Bytes.concat(
+                reports.stream().flatMap(report -> Stream.of(report, LINE_END)).toList());
     }
 
     /**
      * Returns the response to a request of the form {@code {"entries": [...]}}. The response has two lists: the stored
      * records and the failed records.
      */
-    public ObjectNode batch(ProduceRequestJson body, List<ResultOrError<RecordAppendResult>> answers) {
-        ObjectNode reports = StrictJsonMapper.object();
-        ArrayNode successes = reports.putArray("successes");
-        ArrayNode failures = reports.putArray("failures");
+    public Bytes batch(ProduceRequestJson body, List<ResultOrError<RecordAppendResult>> answers) {
+        List<Bytes> reports = reports(
+                answers.size(),
+                i -> put(
+                        StrictJsonMapper.object().put("id", body.ids().get(i)),
+                        body.records().get(i),
+                        answers.get(i)));
+        ObjectNode json = StrictJsonMapper.object();
+        ArrayNode successes = json.putArray("successes");
+        ArrayNode failures = json.putArray("failures");
         for (int i = 0; i < answers.size(); i++) {
-            String id = body.ids().get(i);
-            if (answers.get(i) instanceof ResultOrError.Success<RecordAppendResult> success) {
-                put(successes.addObject().put("id", id), body.records().get(i), success.value());
-            } else {
-                putProblem(failures.addObject().put("id", id), body.records().get(i), answers.get(i));
-            }
+            (isStored(answers.get(i)) ? successes : failures)
+                    .addRawValue(new RawValue(reports.get(i).utf8()));
         }
-        return reports;
+        return Bytes.wrap(StrictJsonMapper.bytes(json));
     }
 
-    private void put(ObjectNode report, NewRecordJson record, RecordAppendResult produced) {
+    /**
+     * Writes the result of each record. If they are too large together, each gets an equal share of the response. An
+     * error in place of the results would make the client send stored records again.
+     */
+    private static List<Bytes> reports(int count, IntFunction<ObjectNode> report) {
+        long roomBytes = HttpLimits.MAX_CARRIED_BYTES - FRAME_BYTES - count * GatewayResponse.sizeOf(LINE_END);
+        List<Bytes> whole = new ArrayList<>(count);
+        long sizeBytes = 0;
+        for (int i = 0; i < count && sizeBytes <= roomBytes; i++) {
+            whole.add(Bytes.wrap(StrictJsonMapper.bytes(report.apply(i))));
+            sizeBytes += GatewayResponse.sizeOf(whole.get(i));
+        }
+        return sizeBytes <= roomBytes
+                ? whole
+                : IntStream.range(0, count)
+                        .mapToObj(i -> ReportShortener.within(report.apply(i), roomBytes / count))
+                        .toList();
+    }
+
+    private static boolean isStored(ResultOrError<RecordAppendResult> answer) {
+        return answer instanceof ResultOrError.Success;
+    }
+
+    private ObjectNode put(ObjectNode report, NewRecordJson record, ResultOrError<RecordAppendResult> answer) {
+        if (isStored(answer)) {
+            putStored(report, record, HttpErrorConverter.valueOf(answer));
+        } else {
+            putProblem(report, record, answer);
+        }
+        return report;
+    }
+
+    private void putStored(ObjectNode report, NewRecordJson record, RecordAppendResult produced) {
         report.put("cluster_id", clusterId)
                 .put("topic_name", topic.value())
                 .put("partition_id", produced.partition())

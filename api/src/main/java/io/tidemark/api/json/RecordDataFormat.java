@@ -2,6 +2,7 @@ package io.tidemark.api.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.StrictUtf8Codec;
@@ -82,7 +83,7 @@ public enum RecordDataFormat {
         json.writeFieldName("data");
         switch (format) {
             case JSON -> json.writeRawValue(text.orElseThrow());
-            case STRING -> json.writeUTF8String(bytes, 0, bytes.length);
+            case STRING -> GatewayResponse.writeText(json, bytes);
             case BINARY -> json.writeBinary(bytes);
         }
     }

@@ -1,7 +1,7 @@
 package io.tidemark.api.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.tidemark.api.http.JsonStringSizeEstimator;
+import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.StrictUtf8Codec;
@@ -13,6 +13,7 @@ import io.tidemark.record.TimestampType;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.record.RecordPart;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
@@ -69,8 +70,8 @@ public record RecordJson(
                 : decoded.within(maxBytes - carriedSize(record));
     }
 
-    byte[] bytes(RangeRecord found, DecodedParts decoded) {
-        return StrictJsonMapper.write(json -> write(json, found, decoded));
+    Bytes bytes(RangeRecord found, DecodedParts decoded) {
+        return Bytes.wrap(StrictJsonMapper.write(json -> write(json, found, decoded)));
     }
 
     void write(JsonGenerator json, RangeRecord found, DecodedParts decoded) throws IOException {
@@ -102,8 +103,7 @@ public record RecordJson(
     private void write(JsonGenerator json, RecordHeader header) throws IOException {
         json.writeStartObject();
         json.writeFieldName("name");
-        byte[] name = Bytes.utf8(header.name()).toByteArray();
-        json.writeUTF8String(name, 0, name.length);
+        GatewayResponse.writeText(json, header.name().getBytes(StandardCharsets.UTF_8));
         if (header.value().isEmpty()) {
             json.writeNullField("value");
         } else {
@@ -111,7 +111,7 @@ public record RecordJson(
             json.writeBinaryField("value", value);
             if (hasHeaderText && StrictUtf8Codec.decode(value).isPresent()) {
                 json.writeFieldName("text");
-                json.writeUTF8String(value, 0, value.length);
+                GatewayResponse.writeText(json, value);
             }
         }
         json.writeEndObject();
@@ -123,15 +123,18 @@ public record RecordJson(
      */
     long carriedSize(StoredRecord record) {
         RangeRecord longest = new RangeRecord(Integer.MAX_VALUE, record, TimestampType.LOG_APPEND_TIME, true, false);
-        return JsonStringSizeEstimator.sizeOf(bytes(longest, DecodedParts.NONE)) + 1;
+        return GatewayResponse.sizeOf(bytes(longest, DecodedParts.NONE)) + 1;
     }
 
-    /** Returns an upper limit of {@link #carriedSize} for all formats, without writing the record. */
+    /**
+     * Returns an upper limit of {@link #carriedSize} for all formats, without writing the record. A time range needs
+     * the size of many more records than its page gets, and to write them all would slow it.
+     */
     static long maxCarriedSize(StoredRecord record) {
         long size = RECORD_FRAME_BYTES + maxCarriedSize(record.key()) + maxCarriedSize(record.value());
         for (RecordHeader header : record.headers()) {
             size += HEADER_FRAME_BYTES
-                    + JsonStringSizeEstimator.sizeEscapedTwice(Bytes.utf8(header.name()))
+                    + GatewayResponse.sizeOfString(Bytes.utf8(header.name()))
                     + 2 * maxCarriedSize(header.value());
         }
         return size;
@@ -143,7 +146,7 @@ public record RecordJson(
         for (RecordHeader header : record.headers()) {
             size += HEADER_FRAME_BYTES + header.name().length() + 2 * sizeOf(header.value());
         }
-        return (RECORD_FRAME_BYTES + size) * JsonStringSizeEstimator.LONGEST_DOUBLE_ESCAPE <= maxBytes;
+        return (RECORD_FRAME_BYTES + size) * GatewayResponse.LONGEST_IN_STRING <= maxBytes;
     }
 
     private static long sizeOf(Optional<Bytes> data) {
@@ -152,6 +155,6 @@ public record RecordJson(
 
     private static long maxCarriedSize(Optional<Bytes> data) {
         Bytes bytes = data.orElse(Bytes.EMPTY);
-        return Math.max((bytes.size() + 2L) / 3 * 4, JsonStringSizeEstimator.sizeEscapedTwice(bytes));
+        return Math.max((bytes.size() + 2L) / 3 * 4, GatewayResponse.sizeOfString(bytes));
     }
 }

@@ -1,12 +1,18 @@
 package io.tidemark.api.json;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.GatewayResponse;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.record.Bytes;
 import io.tidemark.topic.TopicName;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A resource of the HTTP API, such as a topic. Its JSON has the fields {@code kind} and {@code metadata}, as in
@@ -17,6 +23,9 @@ import java.util.Optional;
  */
 public record RestResourcePathAndName(String path, String name) {
     private static final String CLUSTERS = "/v3/clusters";
+
+    /** The room for the kind and the two links of a list. */
+    private static final int LIST_FRAME_BYTES = 2_000;
 
     public static RestResourcePathAndName cluster(String id) {
         return new RestResourcePathAndName(CLUSTERS + "/" + id, "crn:///kafka=" + id);
@@ -78,6 +87,26 @@ public record RestResourcePathAndName(String path, String name) {
      */
     public ObjectNode list(String collection, String kind, Optional<String> next, List<ObjectNode> members) {
         return listAt(path + "/" + collection, kind, next, members);
+    }
+
+    /**
+     * Works like {@link #list}, with as many members as fit into one response. Reads no more of them than needed.
+     *
+     * @param nameField the field of a member by which they are sorted. The next page's token is that of the last one.
+     */
+    public ObjectNode page(String collection, String kind, Stream<ObjectNode> members, String nameField) {
+        List<ObjectNode> page = new ArrayList<>();
+        long sizeBytes = LIST_FRAME_BYTES;
+        for (Iterator<ObjectNode> rest = members.iterator(); rest.hasNext(); ) {
+            ObjectNode member = rest.next();
+            sizeBytes += GatewayResponse.sizeOf(Bytes.wrap(StrictJsonMapper.bytes(member))) + 1;
+            if (sizeBytes > HttpLimits.MAX_CARRIED_BYTES && !page.isEmpty()) {
+                String last = page.get(page.size() - 1).path(nameField).asText();
+                return list(collection, kind, Optional.of("page_token=" + encode(last)), page);
+            }
+            page.add(member);
+        }
+        return list(collection, kind, Optional.empty(), page);
     }
 
     private static ObjectNode listAt(String path, String kind, Optional<String> next, List<ObjectNode> members) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.table.TableStatus;
 import io.tidemark.topic.TableColumn;
 import java.util.List;
-import java.util.Optional;
 
 /** Writes the JSON of tables. */
 public final class TableJson {
@@ -17,11 +16,7 @@ public final class TableJson {
 
     public ObjectNode list(List<TableStatus> tables) {
         return RestResourcePathAndName.cluster(clusterId)
-                .list(
-                        "tables",
-                        "KafkaTableList",
-                        Optional.empty(),
-                        tables.stream().map(this::table).toList());
+                .page("tables", "KafkaTableList", tables.stream().map(this::table), "topic_name");
     }
 
     public ObjectNode table(TableStatus table) {

@@ -134,7 +134,8 @@ public final class RouteTable {
             onBothHosts("GET", PARTITION, ADMIN, "getPartition", DESCRIBE_TOPIC),
             onBothHosts("POST", TOPIC + "/records:delete", ADMIN, "deleteRecords", DELETE_TOPIC)
                     .body(JSON),
-            onBothHosts("GET", TOPIC + "/subscriptions", ADMIN, "listSubscriptions", READ_TOPIC),
+            onBothHosts("GET", TOPIC + "/subscriptions", ADMIN, "listSubscriptions", READ_TOPIC)
+                    .query("page_token"),
             onBothHosts("GET", SUBSCRIPTION, ADMIN, "getSubscription", READ_TOPIC),
             onBothHosts("PUT", SUBSCRIPTION, ADMIN, "putSubscription", ALTER_CLUSTER)
                     .body(JSON),
@@ -144,7 +145,8 @@ public final class RouteTable {
             onBothHosts("POST", SUBSCRIPTION + ":pause", ADMIN, "pauseSubscription", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("POST", SUBSCRIPTION + ":resume", ADMIN, "resumeSubscription", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("POST", SUBSCRIPTION + ":redrive", ADMIN, "redriveSubscription", ALTER_TOPIC_OR_CLUSTER),
-            onBothHosts("GET", CLUSTER + "/tables", ADMIN, "listTables", FILTERED_BY_HANDLER),
+            onBothHosts("GET", CLUSTER + "/tables", ADMIN, "listTables", FILTERED_BY_HANDLER)
+                    .query("page_token"),
             onBothHosts("GET", TOPIC + "/table", ADMIN, "getTable", DESCRIBE_TOPIC_CONFIGS),
             onBothHosts("DELETE", TOPIC + "/table", ADMIN, "dropTable", DELETE_TOPIC),
             serverOnly("GET", GROUPS, "listConsumerGroups", FILTERED_BY_HANDLER).with(LENIENT, LARGE),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.MediaType;
@@ -15,14 +16,12 @@ import io.tidemark.subject.SchemaType;
 import io.tidemark.subject.StoredSchema;
 import io.tidemark.subject.SubjectVersion;
 import java.io.ByteArrayOutputStream;
+import java.util.Iterator;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Writes the answers of the registry to one request. */
 record SchemaReplies(SchemaLookup lookup, RegistryRequest request) {
-    /** Enough for the longest names of all subjects. Lambda's response needs the rest for its escapes. */
-    private static final int MAX_LIST_BYTES = HttpLimits.MAX_CARRIED_BYTES / 8 * 7;
-
     ObjectNode version(String subject, SubjectVersion version) {
         ObjectNode json = StrictJsonMapper.object().put("subject", subject).put("version", version.number());
         json.setAll(schema(lookup.existing(version.id())));
@@ -58,20 +57,21 @@ record SchemaReplies(SchemaLookup lookup, RegistryRequest request) {
 
     /** Returns the part of a list that {@code offset} and {@code limit} select. Converts only that part. */
     <T> ApiReply list(Stream<T> all, Function<T, JsonNode> toJson) {
+        Iterator<T> wanted = all.skip(request.count("offset").orElse(0))
+                .limit(request.count("limit").orElse(Integer.MAX_VALUE))
+                .iterator();
         ByteArrayOutputStream list = new ByteArrayOutputStream();
         list.write('[');
-        all.skip(request.count("offset").orElse(0))
-                .limit(request.count("limit").orElse(Integer.MAX_VALUE))
-                .forEachOrdered(entry -> {
-                    if (list.size() > 1) {
-                        list.write(',');
-                    }
-                    list.writeBytes(StrictJsonMapper.bytes(toJson.apply(entry)));
-                    if (list.size() > MAX_LIST_BYTES) {
-                        throw SchemaError.TOO_LARGE.exception("The list is too large for one answer: ask for a part"
-                                + " of it, with the parameters offset and limit.");
-                    }
-                });
+        long sizeBytes = "[]".length();
+        while (wanted.hasNext()) {
+            Bytes entry = Bytes.utf8((list.size() > 1 ? "," : "") + StrictJsonMapper.text(toJson.apply(wanted.next())));
+            sizeBytes += GatewayResponse.sizeOf(entry);
+            if (sizeBytes > HttpLimits.MAX_CARRIED_BYTES) {
+                throw SchemaError.TOO_LARGE.exception("The list is too large for one answer: ask for a part of it,"
+                        + " with the parameters offset and limit.");
+            }
+            list.writeBytes(entry.toByteArray());
+        }
         list.write(']');
         return ApiReply.json(200, Bytes.wrap(list.toByteArray()));
     }

@@ -3,6 +3,7 @@ package io.tidemark.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.FunctionInvocation;
@@ -11,12 +12,16 @@ import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.RecordError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.store.StoreUnavailableException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,9 +33,9 @@ class HttpApiFailureTest {
 
     @Test
     void unexpectedExceptionReturns500WithRequestIdButNoDetails() {
-        GatewayResponse response = failing(new IllegalStateException("secret"));
-        assertThat(response.statusCode()).isEqualTo(500);
-        assertThat(response.body())
+        ApiReply response = failing(new IllegalStateException("secret"));
+        assertThat(response.status()).isEqualTo(500);
+        assertThat(response.body().utf8())
                 .isEqualTo("{\"error_code\":50000,\"message\":\"Unexpected error. It was logged with request id"
                         + " request-1.\"}");
     }
@@ -38,35 +43,65 @@ class HttpApiFailureTest {
     @ParameterizedTest
     @EnumSource
     void unavailableStoreCauses503WithRetryAfterHeader(StoreUnavailableException.Kind kind) {
-        GatewayResponse response =
+        ApiReply response =
                 failing(new StoreUnavailableException(StoreUnavailableException.Effect.NONE, kind, "secret"));
-        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.status()).isEqualTo(503);
         assertThat(response.headers()).containsEntry("retry-after", "1");
-        assertThat(response.body())
+        assertThat(response.body().utf8())
                 .contains("\"KAFKA_STORAGE_ERROR\"", kind.advice())
                 .doesNotContain("secret");
     }
 
     @Test
     void corruptBatchInTheStoreReturns500WithKafkaErrorCorruptMessage() {
-        GatewayResponse response = failing(new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, "CRC at 5"));
-        assertThat(response.statusCode()).isEqualTo(500);
-        assertThat(StrictJsonMapper.read(response.body()).path("kafka_error").textValue())
+        ApiReply response = failing(new CorruptBatchException(KafkaError.CORRUPT_MESSAGE, "CRC at 5"));
+        assertThat(response.status()).isEqualTo(500);
+        assertThat(StrictJsonMapper.read(response.body().utf8())
+                        .path("kafka_error")
+                        .textValue())
                 .isEqualTo("CORRUPT_MESSAGE");
     }
 
     @Test
     void itemOfAnEarlierReleaseReturnsTheAdviceToMigrate() {
-        GatewayResponse response = failing(new UnreadableItemException("run `tidemark migrate`"));
-        assertThat(response.statusCode()).isEqualTo(503);
-        assertThat(response.body()).contains("run `tidemark migrate`");
+        ApiReply response = failing(new UnreadableItemException("run `tidemark migrate`"));
+        assertThat(response.status()).isEqualTo(503);
+        assertThat(response.body().utf8()).contains("run `tidemark migrate`");
     }
 
     @ParameterizedTest
     @CsvSource({"4499999,200", "4500000,200", "4500001,500"})
     void oversizedResponseIsReplacedByAnError(int size, int status) {
-        GatewayResponse response = GatewayResponse.of(answer(request -> ApiReply.binary(Bytes.wrap(new byte[size]))));
-        assertThat(response.statusCode()).isEqualTo(status);
+        ApiReply response = answer(request -> ApiReply.binary(Bytes.wrap(new byte[size])));
+        assertThat(response.status()).isEqualTo(status);
+    }
+
+    @Test
+    void errorAboveTheLimitKeepsItsCodeAndTheStartOfItsMessage() {
+        ApiReply reply = failing(HttpErrorException.badRequest("Unknown: " + "\0".repeat(2_000_000)));
+
+        assertThat(reply.status()).isEqualTo(400);
+        assertThat(StrictJsonMapper.read(reply.body().utf8()).path("message").asText())
+                .startsWith("Unknown: ")
+                .endsWith("…");
+        assertThat(GatewayResponse.encode(reply).length).isLessThan(6 << 20);
+    }
+
+    @Test
+    void errorAboveTheLimitKeepsItsFirstRecordErrors() {
+        List<RecordError> errors = IntStream.range(0, 10_000)
+                .mapToObj(i -> new RecordError(i, KafkaError.INVALID_RECORD, "\"".repeat(200)))
+                .toList();
+
+        ApiReply reply = failing(new HttpErrorException(HttpErrorConverter.problem(
+                new KafkaErrorDetails(KafkaError.INVALID_RECORD, "invalid records", errors))));
+
+        JsonNode json = StrictJsonMapper.read(reply.body().utf8());
+        assertThat(json.path("message").asText()).isEqualTo("invalid records");
+        assertThat(json.findValues("batch_index"))
+                .map(JsonNode::intValue)
+                .isEqualTo(IntStream.range(0, 5_000).boxed().toList());
+        assertThat(GatewayResponse.encode(reply).length).isLessThan(6 << 20);
     }
 
     @Test
@@ -92,10 +127,10 @@ class HttpApiFailureTest {
                 .hasMessageContaining("backDoor");
     }
 
-    private static GatewayResponse failing(RuntimeException failure) {
-        return GatewayResponse.of(answer(request -> {
+    private static ApiReply failing(RuntimeException failure) {
+        return answer(request -> {
             throw failure;
-        }));
+        });
     }
 
     private static ApiReply answer(RouteHandler handler) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.charset.StandardCharsets;
+import io.tidemark.record.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -99,12 +99,12 @@ class StrictJsonMapperTest {
     }
 
     @Test
-    void estimatedSizeOfJsonStringIsNeverTooSmall() {
-        String text = "{\"a\":\"\\\\ä\"}\n";
-        byte[] escaped = StrictJsonMapper.bytes(StrictJsonMapper.object().put("body", text));
-        long frame = "{\"body\":\"\"}".length();
-        long counted = JsonStringSizeEstimator.sizeOf(text.getBytes(StandardCharsets.UTF_8));
-        assertThat(counted).isBetween(escaped.length - frame, escaped.length - frame + 4);
+    void sizeOfABodyIsExactlyWhatItAddsToTheResponse() {
+        Bytes text = Bytes.utf8("{\"a\":\"\\\\ä漢😀\0\u007f\u2028/\"}\n".repeat(5_000));
+        int frame = GatewayResponse.encode(ApiReply.json(200, Bytes.EMPTY)).length;
+
+        assertThat(GatewayResponse.sizeOf(text))
+                .isEqualTo(GatewayResponse.encode(ApiReply.json(200, text)).length - frame);
     }
 
     @Test

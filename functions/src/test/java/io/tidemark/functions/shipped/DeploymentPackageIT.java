@@ -168,6 +168,21 @@ class DeploymentPackageIT {
     }
 
     @Test
+    void pageOfEmojiIsWithinLambdasLimit() {
+        create("emoji", "{}");
+        String record = "{\"value\":{\"type\":\"STRING\",\"data\":\"" + "😀".repeat(1_000) + "\"}}";
+        for (int i = 0; i < 3; i++) {
+            call("produce", post(TOPICS + "/emoji/records", record.repeat(200)), 200);
+        }
+
+        String response =
+                function("fetch").invoke(get(TOPICS + "/emoji/records", JSON)).body();
+
+        assertThat(Bytes.utf8(response).size()).isBetween(2_400_000, 2_600_000);
+        assertThat(body(StrictJsonMapper.read(response)).path("data")).hasSize(600);
+    }
+
+    @Test
     void oversizedRequestGets413WithAdviceToSendSeveralRequests() {
         JsonNode body = body(call("produce", post(TOPICS + "/large/records", " ".repeat(6_000_001)), 413));
         assertThat(body.path("message").textValue()).contains("6000000 bytes").contains("several requests");

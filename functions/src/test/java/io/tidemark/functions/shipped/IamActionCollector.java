@@ -1,8 +1,5 @@
 package io.tidemark.functions.shipped;
 
-import com.amazonaws.services.lambda.runtime.RequestHandler;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPResponse;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -21,6 +18,8 @@ import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.functions.AdminHandler;
 import io.tidemark.functions.FetchHandler;
 import io.tidemark.functions.FixedLambdaContext;
+import io.tidemark.functions.HttpEventHandler;
+import io.tidemark.functions.LambdaApiHost;
 import io.tidemark.functions.MaintenanceHandler;
 import io.tidemark.functions.OffsetLookupHandler;
 import io.tidemark.functions.ProduceHandler;
@@ -331,21 +330,19 @@ final class IamActionCollector {
                 .filter(each -> each.method().equals(method))
                 .findFirst()
                 .orElseThrow();
-        APIGatewayV2HTTPResponse response = handler(route.function().orElseThrow())
-                .handleRequest(
-                        MAPPER.convertValue(event, APIGatewayV2HTTPEvent.class),
-                        FixedLambdaContext.with(Duration.ofMinutes(2)));
-        if (response.getStatusCode() >= 300) {
+        JsonNode response = LambdaApiHost.invoke(handler(route.function().orElseThrow()), event, Duration.ofMinutes(2));
+        if (response.path("statusCode").intValue() >= 300) {
             throw new IllegalStateException(method + " " + path + " returned " + response);
         }
         operations.add(route.operationId());
         recordActions(route.function().orElseThrow().handlerName());
-        return response.getBody().isEmpty()
+        String body = response.path("body").asText();
+        return body.isEmpty()
                 ? MAPPER.nullNode()
-                : StrictJsonMapper.readSeveral(response.getBody(), 1).get(0);
+                : StrictJsonMapper.readSeveral(body, 1).get(0);
     }
 
-    private RequestHandler<APIGatewayV2HTTPEvent, APIGatewayV2HTTPResponse> handler(HttpLambdaFunction function) {
+    private HttpEventHandler handler(HttpLambdaFunction function) {
         return switch (function) {
             case PRODUCE -> new ProduceHandler(service);
             case FETCH -> new FetchHandler(service);

@@ -133,11 +133,7 @@ final class LambdaInvokeApi {
     }
 
     private static ApiReply response(ApiReply reply) {
-        GatewayResponse response = GatewayResponse.of(reply);
-        ObjectNode json = MAPPER.createObjectNode().put("statusCode", response.statusCode());
-        response.headers().forEach(json.putObject("headers")::put);
-        json.putNull("multiValueHeaders").putNull("cookies");
-        return ApiReply.json(200, json.put("body", response.body()).put("isBase64Encoded", response.isBase64Encoded()));
+        return ApiReply.json(200, Bytes.wrap(GatewayResponse.encode(reply)));
     }
 
     private static ApiReply run(Job job, ObjectNode event, FunctionInvocation invocation) {
