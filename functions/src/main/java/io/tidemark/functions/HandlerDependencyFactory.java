@@ -29,7 +29,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.logging.LogManager;
+import java.util.stream.Stream;
 import org.crac.Core;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,32 +92,60 @@ final class HandlerDependencyFactory {
     private HandlerDependencies service(
             ObjectStore objects, ItemStore items, RuntimeEnvironment environment, FunctionSettings settings) {
         LayoutCheck.refuseNewerLayout(items, environment);
+        HandlerDependencies service = connect(
+                        objects, items, environment, settings, settings.clusterId(), System.out::println)
+                .with(delivery(settings));
+        snapStartHooks = Optional.of(new SnapStartHooks(service, priming(objects, items, environment, settings)));
+        return service;
+    }
+
+    private HandlerDependencies connect(
+            ObjectStore objects,
+            ItemStore items,
+            RuntimeEnvironment environment,
+            FunctionSettings settings,
+            String clusterId,
+            Consumer<String> metricLines) {
         StoreUsageCounter meter = new StoreUsageCounter();
         InvocationLogger observer =
-                new InvocationLogger(environment.clock(), log, meter, settings.metrics(), System.out::println);
-        ObjectStore meteredObjects = meter.metered(objects);
-        ItemStore meteredItems = meter.metered(items);
+                new InvocationLogger(environment.clock(), log, meter, settings.metrics(), metricLines);
         HandlerDependencies service = new HandlerDependencies(
-                        new Tidemark(
-                                meteredObjects,
-                                meteredItems,
-                                environment,
-                                TidemarkSettings.DEFAULT.withMaintenance(settings.maintenance())),
-                        settings.clusterId(),
-                        environment.clock(),
-                        new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
-                        settings.maintenanceMargin())
-                .with(delivery(settings));
+                new Tidemark(
+                        meter.metered(objects),
+                        meter.metered(items),
+                        environment,
+                        TidemarkSettings.DEFAULT.withMaintenance(settings.maintenance())),
+                clusterId,
+                environment.clock(),
+                new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
+                settings.maintenanceMargin());
         service.tidemark().useFilters(EventFilter::compile);
         RecordSchemas.connect(service.tidemark(), service.schemas(), environment.clock());
+        return service;
+    }
+
+    private List<Runnable> priming(
+            ObjectStore objects, ItemStore items, RuntimeEnvironment environment, FunctionSettings settings) {
+        SnapStartWarmup warmup = new SnapStartWarmup(
+                environment,
+                settings.stores() instanceof FunctionSettings.StoreLocation.AwsLocation aws
+                        ? Optional.of(aws.settings())
+                        : Optional.empty(),
+                (otherObjects, otherItems, otherEnvironment) -> connect(
+                        otherObjects, otherItems, otherEnvironment, settings, SnapStartWarmup.CLUSTER, line -> {}));
         List<Runnable> priming = new ArrayList<>();
-        priming.add(new SnapStartWarmup(environment)::handlers);
+        priming.add(warmup::handlers);
         if (settings.handler().equals(HttpLambdaFunction.SCHEMAS.handlerName())) {
-            priming.add(new SnapStartWarmup(environment)::schemas);
+            priming.add(warmup::schemas);
+        }
+        // The other functions would take the empty event for one of their schedule, and start to work.
+        if (Stream.of(HttpLambdaFunction.values())
+                .map(HttpLambdaFunction::handlerName)
+                .anyMatch(settings.handler()::equals)) {
+            priming.add(SnapStartWarmup::entryPoint);
         }
         priming.addAll(SnapStartWarmup.storeCalls(settings.handler(), objects, items));
-        snapStartHooks = Optional.of(new SnapStartHooks(service, priming));
-        return service;
+        return priming;
     }
 
     private static SubscriberInvocationConfig delivery(FunctionSettings settings) {

@@ -1,13 +1,13 @@
 package io.tidemark.functions;
 
-import com.amazonaws.services.lambda.runtime.Context;
-import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.tidemark.Tidemark;
+import static io.tidemark.functions.WarmupRequests.get;
+import static io.tidemark.functions.WarmupRequests.post;
+import static io.tidemark.functions.WarmupRequests.send;
+import static io.tidemark.functions.WarmupRequests.withHeader;
+
+import io.quarkus.amazon.lambda.runtime.QuarkusStreamHandler;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.api.invocation.ChangeLog;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.record.BatchWriter;
@@ -18,30 +18,35 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RejectedUpdate;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.aws.AwsRehearsal;
+import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.embedded.EmbeddedStore;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.reflect.Proxy;
+import io.tidemark.topic.TopicName;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.logging.Logger;
+import java.util.function.Supplier;
 
 /**
  * Preloads classes before the SnapStart snapshot by running typical requests. This speeds up the first request after a
  * restore. The warm-up changes no stored data.
  */
 public final class SnapStartWarmup {
-    private static final String CLUSTER = "primed";
+    static final String CLUSTER = "primed";
+
     private static final String TOPICS = "/v3/clusters/primed/topics";
-    private static final int REMAINING_TIME_MS = 25_000;
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final String PARTITION = TOPICS + "/t/partitions/0";
+
+    /** So many appends fill more than one page of batch references. */
+    private static final int APPENDS = 36;
+
+    /** A value of this size is stored in the bucket, not in the table. */
+    private static final int LARGE_VALUE_BYTES = 20_000;
 
     /** Handlers whose IAM role does not allow any call to the S3 bucket. */
     private static final Set<String> WITHOUT_OBJECTS =
@@ -55,42 +60,107 @@ public final class SnapStartWarmup {
             "wake");
 
     private final RuntimeEnvironment environment;
+    private final Optional<AwsSettings> aws;
+    private final Wiring wiring;
 
-    SnapStartWarmup(RuntimeEnvironment environment) {
-        this.environment = environment;
+    /** Connects the parts of a function to stores, in the same way as for real requests. */
+    interface Wiring {
+        HandlerDependencies connect(ObjectStore objects, ItemStore items, RuntimeEnvironment environment);
     }
 
-    /**
-     * Loads the classes of all handlers. Sends a request to each HTTP handler, appends a batch with each codec, and
-     * runs maintenance. All of this uses a log in memory.
-     */
+    /** @param aws empty if the function's stores are not on AWS */
+    SnapStartWarmup(RuntimeEnvironment environment, Optional<AwsSettings> aws, Wiring wiring) {
+        this.environment = environment;
+        this.aws = aws;
+        this.wiring = wiring;
+    }
+
+    /** Loads the classes of all handlers, and those of the AWS clients that they use. The log is in memory. */
     void handlers() {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        Tidemark tidemark = new Tidemark(store.objects(), store.items(), environment);
-        HandlerDependencies service = new HandlerDependencies(tidemark, CLUSTER, environment.clock());
-        ProduceHandler produce = new ProduceHandler(service);
-        String partition = TOPICS + "/t/partitions/0";
-        call(new AdminHandler(service), post(TOPICS, "{\"topic_name\":\"t\",\"partitions_count\":1}"));
-        call(produce, post(TOPICS + "/t/records", "{\"value\":{\"type\":\"JSON\",\"data\":{\"a\":1}}}"));
+        if (aws.isEmpty()) {
+            useLog(store.objects(), store.items());
+            return;
+        }
+        try (AwsRehearsal rehearsal = new AwsRehearsal(aws.get(), environment.random())) {
+            useLog(rehearsal.objects(store.objects()), rehearsal.items(store.items()));
+        }
+    }
+
+    /** Reads records while they are in the tail, in pages and in a segment. */
+    private void useLog(ObjectStore objects, ItemStore items) {
+        // After a restore the caches are empty, so each request gets new ones.
+        Supplier<HandlerDependencies> fresh = () -> wiring.connect(objects, items, environment);
+        send(new AdminHandler(fresh.get()), post(TOPICS, """
+            {"topic_name":"t","partitions_count":2,"configs":[{"name":"retention.ms","value":"-1"}]}"""));
+        long startMs = environment.clock().millis() - APPENDS;
+        append(fresh, startMs, 0, 4);
+        read(fresh, startMs + 2);
+        append(fresh, startMs, 4, APPENDS);
+        read(fresh, startMs + APPENDS / 2);
+        Clock later = Clock.offset(environment.clock(), Duration.ofDays(2));
+        wiring.connect(
+                        objects,
+                        items,
+                        new RuntimeEnvironment(
+                                later, environment.random(), environment.sleeper(), environment.executor()))
+                .tidemark()
+                .maintain(new MaintenanceRequest(Duration.ofMinutes(1), Set.of(), Set.of(new TopicName("t"))));
+        read(fresh, startMs + APPENDS / 2);
+        appendInOtherWays(fresh);
+        read(fresh, startMs);
+        fresh.get().tidemark().maintain(MaintenanceRequest.due(Duration.ofSeconds(1)));
+    }
+
+    private static void append(Supplier<HandlerDependencies> fresh, long startMs, int from, int to) {
+        for (int i = from; i < to; i++) {
+            String text = "x".repeat(i % 4 == 3 ? LARGE_VALUE_BYTES : 1);
+            send(new ProduceHandler(fresh.get()), post(TOPICS + "/t/records", """
+                {"partition_id":0,"timestamp":%d,"key":{"type":"STRING","data":"k"},"headers":[{"name":"h","text":"t"}],
+                 "value":{"type":"JSON","data":{"text":"%s","list":[1,0.5,true,null]}}}""".formatted(startMs + i, text)));
+        }
+    }
+
+    private void appendInOtherWays(Supplier<HandlerDependencies> fresh) {
+        String records = """
+            {"value":{"type":"BINARY","data":"AA=="}} {"key":{"type":"STRING","data":"k"},"timestamp":"%s"}""".formatted(environment.clock().instant());
+        send(new ProduceHandler(fresh.get()), post(TOPICS + "/t/records", records));
+        send(new ProduceHandler(fresh.get()), withHeader(post(TOPICS + "/t/records", records), "idempotency-key", "k"));
+        send(new ProduceHandler(fresh.get()), post(TOPICS + "/t/records:batch", "{\"entries\":[{\"id\":\"1\"}]}"));
         NewRecord line = new NewRecord(
                 environment.clock().millis(), Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
         for (Bytes batch : BatchWriter.inEachCodec(List.of(line))) {
-            call(produce, post(partition + "/records", batch));
+            send(new ProduceHandler(fresh.get()), post(PARTITION + "/records", batch));
         }
-        call(new OffsetLookupHandler(service), get(partition + "/offset", "offset_type=timestamp&timestamp=0"));
-        call(new FetchHandler(service), get(partition + "/records", "offset=0"));
-        call(new FetchHandler(service), get(TOPICS + "/t/records", "from=2020-01-01"));
-        call(new TransactionsHandler(service), post("/v3/clusters/primed/producers", "{}"));
-        tidemark.maintain(MaintenanceRequest.due(Duration.ofSeconds(1)));
+        send(new TransactionsHandler(fresh.get()), post("/v3/clusters/primed/producers", "{}"));
+    }
+
+    private static void read(Supplier<HandlerDependencies> fresh, long timeMs) {
+        Instant time = Instant.ofEpochMilli(timeMs);
+        send(new OffsetLookupHandler(fresh.get()), get(PARTITION + "/offset?offset_type=timestamp&timestamp=" + time));
+        send(new OffsetLookupHandler(fresh.get()), post("/v3/clusters/primed/offsets:list", """
+            {"partitions":[{"topic_name":"t","partition_id":0,"timestamp":%d},{"topic_name":"t","partition_id":1,"timestamp":-1}]}""".formatted(timeMs)));
+        send(new FetchHandler(fresh.get()), get(PARTITION + "/records?offset=0&isolation_level=read_committed"));
+        send(
+                new FetchHandler(fresh.get()),
+                withHeader(get(PARTITION + "/records?from=" + timeMs), "accept", "application/octet-stream"));
+        send(new FetchHandler(fresh.get()), get(TOPICS + "/t/records?limit=10&from=" + time));
+        send(
+                new FetchHandler(fresh.get()),
+                withHeader(post(TOPICS + "/t/records:read", "{}"), "accept", "application/octet-stream"));
+    }
+
+    /** Sends the event that only keeps a function active, on the way of a real event: through Quarkus. */
+    static void entryPoint() {
+        send(new QuarkusStreamHandler(), StrictJsonMapper.object());
     }
 
     /** Loads the libraries of schemas. Only the function that always needs them does this. */
     void schemas() {
         EmbeddedStore store = EmbeddedStore.inMemory();
-        SchemasHandler registry = new SchemasHandler(new HandlerDependencies(
-                new Tidemark(store.objects(), store.items(), environment), CLUSTER, environment.clock()));
+        SchemasHandler registry = new SchemasHandler(wiring.connect(store.objects(), store.items(), environment));
         Map.of("AVRO", "\"int\"", "JSON", "{}", "PROTOBUF", "message M { optional int32 a = 1; }")
-                .forEach((type, text) -> call(
+                .forEach((type, text) -> send(
                         registry,
                         post(
                                 "/subjects/" + type + "/versions",
@@ -98,7 +168,7 @@ public final class SnapStartWarmup {
     }
 
     /**
-     * Returns warm-up tasks that load the AWS SDK's classes by calling DynamoDB and S3. No data changes: the only
+     * Returns warm-up tasks that load the classes for credentials and connections, by calling DynamoDB and S3. No data changes: the only
      * write is a conditional update of a missing item, which DynamoDB rejects. Omits calls that the function's IAM role
      * forbids.
      *
@@ -115,62 +185,5 @@ public final class SnapStartWarmup {
             calls.add(() -> RejectedUpdate.send(items, missing));
         }
         return calls;
-    }
-
-    private static void call(HttpEventHandler handler, APIGatewayV2HTTPEvent event) {
-        // These changes are only in memory. In the log, they would look like those of a caller.
-        Logger changes = Logger.getLogger(ChangeLog.NAME);
-        changes.setFilter(line -> false);
-        try {
-            ByteArrayOutputStream output = new ByteArrayOutputStream();
-            handler.handleRequest(new ByteArrayInputStream(MAPPER.writeValueAsBytes(event)), output, context());
-            JsonNode response = MAPPER.readTree(output.toByteArray());
-            if (response.path("statusCode").intValue() >= 300) {
-                throw new IllegalStateException(event.getRawPath() + " returned " + response);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            changes.setFilter(null);
-        }
-    }
-
-    /** Returns a Lambda context with only a remaining time and a request id. The handlers use no other values. */
-    private static Context context() {
-        return (Context) Proxy.newProxyInstance(
-                Context.class.getClassLoader(),
-                new Class<?>[] {Context.class},
-                (proxy, method, arguments) ->
-                        method.getReturnType() == int.class ? (Object) REMAINING_TIME_MS : CLUSTER);
-    }
-
-    private static APIGatewayV2HTTPEvent get(String path, String query) {
-        return event("GET", path, query, Map.of());
-    }
-
-    private static APIGatewayV2HTTPEvent post(String path, String json) {
-        APIGatewayV2HTTPEvent event = event("POST", path, "", Map.of("content-type", "application/json"));
-        event.setBody(json);
-        return event;
-    }
-
-    private static APIGatewayV2HTTPEvent post(String path, Bytes batch) {
-        APIGatewayV2HTTPEvent event = event("POST", path, "", Map.of("content-type", "application/octet-stream"));
-        event.setBody(Base64.getEncoder().encodeToString(batch.toByteArray()));
-        event.setIsBase64Encoded(true);
-        return event;
-    }
-
-    private static APIGatewayV2HTTPEvent event(String method, String path, String query, Map<String, String> headers) {
-        APIGatewayV2HTTPEvent event = new APIGatewayV2HTTPEvent();
-        event.setRawPath(path);
-        event.setRawQueryString(query);
-        event.setHeaders(headers);
-        event.setRequestContext(APIGatewayV2HTTPEvent.RequestContext.builder()
-                .withHttp(APIGatewayV2HTTPEvent.RequestContext.Http.builder()
-                        .withMethod(method)
-                        .build())
-                .build());
-        return event;
     }
 }

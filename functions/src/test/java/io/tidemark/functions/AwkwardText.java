@@ -1,10 +1,10 @@
 package io.tidemark.functions;
 
-import java.util.Collections;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,9 @@ final class AwkwardText {
 
     private Bytes text(int length) {
         Bytes other = random.nextInt(4) == 0 ? PIECES.get(random.nextInt(PIECES.size())) : main;
-        List<Bytes> word = Stream.generate(() -> random.nextInt(8) == 0 ? other : main).limit(Math.min(length, 64)).toList();
+        List<Bytes> word = Stream.generate(() -> random.nextInt(8) == 0 ? other : main)
+                .limit(Math.min(length, 64))
+                .toList();
         Bytes piece = Bytes.concat(word);
         return Bytes.concat(Collections.nCopies(1 + length / (piece.size() + 1), piece));
     }

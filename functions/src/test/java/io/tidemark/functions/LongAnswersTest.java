@@ -67,7 +67,9 @@ class LongAnswersTest {
         createTopic(TOPIC_NAME, 200, Map.of());
         List<String> names = names(200, "s", 64);
         names.forEach(name -> send(
-                "PUT", TOPIC + "/subscriptions/" + name, Map.of("function", "\1".repeat(500), "dead_letters", false)));
+                "PUT",
+                TOPIC + "/subscriptions/" + name,
+                Map.<String, Object>of("function", "\1".repeat(500), "dead_letters", false)));
 
         requireSeveralPages(TOPIC + "/subscriptions", "subscription_name", names);
     }
@@ -102,8 +104,8 @@ class LongAnswersTest {
         createTopic(TOPIC_NAME, 1, Map.of());
         String subject = "\\".repeat(500);
         send("POST", "/subjects/" + RestResourcePathAndName.encode(subject) + "/versions", Map.of("schema", "\"int\""));
-        String record =
-                StrictJsonMapper.text(Map.of("timestamp", 20_260_101, "value", Map.of("subject", subject, "data", 1)));
+        String record = StrictJsonMapper.text(Map.<String, Object>of(
+                "timestamp", 20_260_101, "value", Map.<String, Object>of("subject", subject, "data", 1)));
 
         List<JsonNode> results =
                 ok(send("POST", TOPIC + "/records", record.repeat(5_000))).values();
@@ -119,12 +121,12 @@ class LongAnswersTest {
         createTopic(TOPIC_NAME, 1, Map.of());
         String subject = "\\".repeat(500);
         send("POST", "/subjects/" + RestResourcePathAndName.encode(subject) + "/versions", Map.of("schema", "\"int\""));
-        Map<String, Object> payload = Map.of("subject", subject, "data", 1);
+        Map<String, Object> payload = Map.<String, Object>of("subject", subject, "data", 1);
         List<String> ids = names(1_000, "\1", 80);
         List<Map<String, String>> header = List.of(Map.of("name", "h", "value", "web"));
-        List<?> entries = ids.stream()
-                .map(id ->
-                        Map.of("id", id, "timestamp", 20_260_101, "key", payload, "value", payload, "headers", header))
+        List<Map<String, Object>> entries = ids.stream()
+                .map(id -> Map.<String, Object>of(
+                        "id", id, "timestamp", 20_260_101, "key", payload, "value", payload, "headers", header))
                 .toList();
 
         JsonNode results = send("POST", TOPIC + "/records:batch", Map.of("entries", entries))
@@ -162,14 +164,17 @@ class LongAnswersTest {
         List<?> pairs = configs.entrySet().stream()
                 .map(config -> Map.of("name", config.getKey(), "value", config.getValue()))
                 .toList();
-        send("POST", CLUSTER + "/topics", Map.of("topic_name", name, "partitions_count", partitions, "configs", pairs));
+        send(
+                "POST",
+                CLUSTER + "/topics",
+                Map.<String, Object>of("topic_name", name, "partitions_count", partitions, "configs", pairs));
     }
 
     private JsonNode get(String target) {
         return ok(host.send("GET", target, Map.of(), "")).json();
     }
 
-    private HttpAnswer send(String method, String path, Map<String, ?> body) {
+    private HttpAnswer send(String method, String path, Map<String, Object> body) {
         return ok(send(method, path, StrictJsonMapper.text(body)));
     }
 

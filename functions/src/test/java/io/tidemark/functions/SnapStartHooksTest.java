@@ -16,12 +16,17 @@ import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.channels.ServerSocketChannel;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -29,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.crac.Context;
 import org.crac.Core;
@@ -39,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapStartHooksTest {
     private static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
+    private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Context<Resource> NONE = Core.getGlobalContext();
 
     private final EmbeddedStore store = EmbeddedStore.inMemory();
@@ -46,11 +53,43 @@ class SnapStartHooksTest {
 
     @Test
     void warmupBeforeSnapshotWritesNothing() {
-        assertThatCode(() -> new SnapStartWarmup(environment).handlers()).doesNotThrowAnyException();
-        assertThatCode(() -> new SnapStartWarmup(environment).schemas()).doesNotThrowAnyException();
         SnapStartWarmup.storeCalls("produce", store.objects(), store.items()).forEach(Runnable::run);
         assertThat(store.items().get(new ItemKey("primed", "-"))).isEmpty();
         assertThat(store.objects().list("", "", 10)).isEmpty();
+    }
+
+    @Test
+    void warmupReadsFromTailPagesAndSegmentsWithoutAConnection() throws IOException {
+        FaultInjector seen = new FaultInjector();
+        try (ServerSocketChannel endpoint = ServerSocketChannel.open()) {
+            endpoint.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .configureBlocking(false);
+            AwsSettings aws = AwsSettings.of("table", "bucket")
+                    .withRegion("us-east-1")
+                    .withLimits(new AwsSettings.AwsCallLimits(MINUTE, MINUTE, MINUTE, 1, 8))
+                    .withEndpoint(
+                            URI.create("http://127.0.0.1:" + endpoint.socket().getLocalPort()));
+            SnapStartWarmup warmup = new SnapStartWarmup(
+                    environment,
+                    Optional.of(aws),
+                    (objects, items, own) -> new HandlerDependencies(
+                            new Tidemark(
+                                    new InterceptedObjectStore(objects, seen),
+                                    new InterceptedItemStore(items, seen),
+                                    own),
+                            SnapStartWarmup.CLUSTER,
+                            own.clock()));
+
+            warmup.handlers();
+            warmup.schemas();
+
+            assertThat(endpoint.accept()).isNull();
+        }
+        assertThat(seen.calls())
+                .filteredOn(call -> call.kind().name().equals("GET_OBJECT"))
+                .anyMatch(call -> call.toString().contains("data/"))
+                .anyMatch(call -> call.toString().contains("segments/"));
+        assertThat(seen.calls()).anyMatch(call -> call.toString().contains("B#"));
     }
 
     @ParameterizedTest

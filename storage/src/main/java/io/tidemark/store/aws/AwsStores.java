@@ -6,7 +6,10 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.StoreUnavailableException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -37,6 +40,7 @@ public final class AwsStores implements AutoCloseable {
     private static final String ANY_OBJECT = "data/-";
 
     private final AwsSettings settings;
+    private final Optional<AwsCredentialsProvider> credentials;
     private final SdkHttpClient dynamoHttp;
     private final SdkHttpClient s3Http;
     private final DynamoDbClient dynamo;
@@ -45,16 +49,24 @@ public final class AwsStores implements AutoCloseable {
     private final DynamoItemStore items;
     private final S3ObjectStore objects;
 
-    private AwsStores(AwsSettings settings, RandomGenerator random) {
+    /**
+     * @param http gives a client that keeps idle connections for so long
+     * @param credentials empty if the SDK finds them
+     */
+    AwsStores(
+            AwsSettings settings,
+            RandomGenerator random,
+            Function<Duration, SdkHttpClient> http,
+            Optional<AwsCredentialsProvider> credentials) {
         AwsSettings.AwsCallLimits limits = settings.limits();
         this.settings = settings;
-        this.dynamoHttp = connectionPool(limits, DYNAMO_IDLE);
-        this.s3Http = connectionPool(limits, S3_IDLE);
-        this.dynamo =
-                configured(DynamoDbClient.builder(), settings, dynamoHttp, 1).build();
-        this.retryingDynamo = configured(DynamoDbClient.builder(), settings, dynamoHttp, limits.attempts())
+        this.credentials = credentials;
+        this.dynamoHttp = http.apply(DYNAMO_IDLE);
+        this.s3Http = http.apply(S3_IDLE);
+        this.dynamo = configured(DynamoDbClient.builder(), dynamoHttp, 1).build();
+        this.retryingDynamo = configured(DynamoDbClient.builder(), dynamoHttp, limits.attempts())
                 .build();
-        this.s3 = configured(S3Client.builder(), settings, s3Http, limits.attempts())
+        this.s3 = configured(S3Client.builder(), s3Http, limits.attempts())
                 .forcePathStyle(settings.endpoint().isPresent())
                 .requestChecksumCalculation(
                         settings.checksums()
@@ -85,7 +97,7 @@ public final class AwsStores implements AutoCloseable {
      *     process wrote the object. This works only if no two processes get the same random numbers.
      */
     public static AwsStores open(AwsSettings settings, RandomGenerator random) {
-        return new AwsStores(settings, random);
+        return new AwsStores(settings, random, maxIdle -> connectionPool(settings.limits(), maxIdle), Optional.empty());
     }
 
     /**
@@ -142,10 +154,11 @@ public final class AwsStores implements AutoCloseable {
                 .build();
     }
 
-    private static <B extends AwsClientBuilder<B, C> & SdkSyncClientBuilder<B, C>, C> B configured(
-            B builder, AwsSettings settings, SdkHttpClient http, int attempts) {
+    private <B extends AwsClientBuilder<B, C> & SdkSyncClientBuilder<B, C>, C> B configured(
+            B builder, SdkHttpClient http, int attempts) {
         settings.region().map(Region::of).ifPresent(builder::region);
         settings.endpoint().ifPresent(builder::endpointOverride);
+        credentials.ifPresent(builder::credentialsProvider);
         return builder.httpClient(http)
                 .overrideConfiguration(
                         override -> override.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()

@@ -1,0 +1,91 @@
+package io.tidemark.functions;
+
+import com.amazonaws.services.lambda.runtime.Context;
+import com.amazonaws.services.lambda.runtime.RequestStreamHandler;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.ChangeLog;
+import io.tidemark.record.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
+import java.util.Base64;
+import java.util.logging.Logger;
+
+/** Creates events as API Gateway does, and gives them to a handler as Lambda does. */
+final class WarmupRequests {
+    private static final int REMAINING_TIME_MS = 900_000;
+
+    private WarmupRequests() {}
+
+    /** @param target the path and query of the URL */
+    static ObjectNode get(String target) {
+        return event("GET", target);
+    }
+
+    static ObjectNode post(String target, String json) {
+        return withHeader(event("POST", target), "content-type", "application/json")
+                .put("body", json);
+    }
+
+    static ObjectNode post(String target, Bytes batch) {
+        return withHeader(event("POST", target), "content-type", "application/octet-stream")
+                .put("body", Base64.getEncoder().encodeToString(batch.toByteArray()))
+                .put("isBase64Encoded", true);
+    }
+
+    static ObjectNode withHeader(ObjectNode event, String name, String value) {
+        event.withObjectProperty("headers").put(name, value);
+        return event;
+    }
+
+    /**
+     * Returns the body of the response.
+     *
+     * @throws IllegalStateException if the request fails
+     */
+    static String send(RequestStreamHandler handler, ObjectNode event) {
+        // These changes are only in memory. In the log, they would look like those of a caller.
+        Logger changes = Logger.getLogger(ChangeLog.NAME);
+        changes.setFilter(line -> false);
+        try {
+            ByteArrayOutputStream output = new ByteArrayOutputStream();
+            handler.handleRequest(new ByteArrayInputStream(StrictJsonMapper.bytes(event)), output, context());
+            JsonNode response =
+                    StrictJsonMapper.read(Bytes.wrap(output.toByteArray()).utf8());
+            if (response.path("statusCode").intValue() >= 300) {
+                throw new IllegalStateException(event.path("rawPath").asText() + " returned " + response);
+            }
+            return response.path("body").asText();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            changes.setFilter(null);
+        }
+    }
+
+    private static ObjectNode event(String method, String target) {
+        String[] parts = target.split("\\?", 2);
+        ObjectNode event = StrictJsonMapper.object()
+                .put("version", "2.0")
+                .put("rawPath", parts[0])
+                .put("rawQueryString", parts.length > 1 ? parts[1] : "");
+        ObjectNode context =
+                event.putObject("requestContext").put("requestId", "primed").put("timeEpoch", 0);
+        context.putObject("http").put("method", method).put("sourceIp", "192.0.2.1");
+        context.putObject("authorizer").putObject("iam").put("userArn", "primed");
+        return event;
+    }
+
+    /** Returns a Lambda context with only a remaining time and a request id. The handlers use no other values. */
+    private static Context context() {
+        return (Context) Proxy.newProxyInstance(
+                Context.class.getClassLoader(),
+                new Class<?>[] {Context.class},
+                (proxy, method, arguments) ->
+                        method.getReturnType() == int.class ? (Object) REMAINING_TIME_MS : "primed");
+    }
+}
