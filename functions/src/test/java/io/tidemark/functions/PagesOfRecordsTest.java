@@ -122,7 +122,7 @@ class PagesOfRecordsTest {
             List<StoredRecord> read = new ArrayList<>();
             for (long next = 0; next < written.size(); ) {
                 JsonNode page = json(get(fetch(next) + "&key_format=" + format + "&value_format=" + format, JSON));
-                add(read, page.path("data").valueStream().map(Log::record).toList());
+                add(read, page.path("data").valueStream().map(this::record).toList());
                 next = page.path("next_offset").longValue();
             }
             return read;
@@ -154,7 +154,7 @@ class PagesOfRecordsTest {
                 JsonNode page = json(get(
                         TOPIC + "/records?key_format=" + format + "&value_format=" + format + "&page_token=" + token,
                         JSON));
-                add(read, page.path("data").valueStream().map(Log::record).toList());
+                add(read, page.path("data").valueStream().map(this::record).toList());
                 token = page.path("next_page_token").asText();
             } while (!token.isEmpty());
             return read;
@@ -256,7 +256,8 @@ class PagesOfRecordsTest {
             assertThat(read.size()).isLessThanOrEqualTo(written.size());
         }
 
-        private static StoredRecord record(JsonNode json) {
+        private StoredRecord record(JsonNode json) {
+            NewRecord sent = written.get(json.path("offset").intValue());
             List<RecordHeader> headers = json.path("headers")
                     .valueStream()
                     .map(header -> new RecordHeader(header.path("name").asText(), base64(header.path("value"))))
@@ -264,21 +265,21 @@ class PagesOfRecordsTest {
             return new StoredRecord(
                     json.path("offset").longValue(),
                     json.path("timestamp").longValue(),
-                    payload(json.path("key")),
-                    payload(json.path("value")),
+                    payload(json.path("key"), sent.key()),
+                    payload(json.path("value"), sent.value()),
                     headers);
         }
 
-        private static Optional<Bytes> payload(JsonNode json) {
+        private static Optional<Bytes> payload(JsonNode json, Optional<Bytes> sent) {
             JsonNode data = json.path("data");
             if (data.isNull() || json.path("type").asText().equals("BINARY")) {
                 return base64(data);
             }
-            // The parser drops the line break that such a value has.
-            return Optional.of(Bytes.utf8(
-                    json.path("type").asText().equals("JSON")
-                            ? StrictJsonMapper.text(data).replace("[", "[\n")
-                            : data.asText()));
+            if (json.path("type").asText().equals("STRING")) {
+                return Optional.of(Bytes.utf8(data.asText()));
+            }
+            // The parser has dropped the white space, so only the trees can be compared.
+            return sent.filter(bytes -> StrictJsonMapper.read(bytes.utf8()).equals(data));
         }
 
         private static Optional<Bytes> base64(JsonNode text) {
