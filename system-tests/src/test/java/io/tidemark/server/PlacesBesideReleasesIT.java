@@ -18,6 +18,7 @@ import io.tidemark.simulation.StoredPlaces;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.aws.AwsTestEndpoint;
@@ -77,9 +78,10 @@ class PlacesBesideReleasesIT {
     private URI oldUrl;
     private HttpApiClient old;
 
-    /** The newest release, with the layout of its stores. */
+    /** The releases, with the layouts of their stores. Only the thorough run builds the older ones. */
     static Stream<Arguments> releases() {
-        return Stream.of(Arguments.of("0.4.0", 4));
+        return Stream.of(Arguments.of("0.4.0", 4), Arguments.of("0.3.0", 3), Arguments.of("0.2.0", 2))
+                .limit(SeededTestRunner.size(1, 3));
     }
 
     @ParameterizedTest
@@ -99,7 +101,10 @@ class PlacesBesideReleasesIT {
             releaseAppends(kept);
             releaseMerges(kept);
             releaseDeletesRecords(kept);
-            releaseRebuildsTheIndex(kept);
+            // That release cannot be asked to rebuild an index.
+            if (!version.equals("0.2.0")) {
+                releaseRebuildsTheIndex(kept);
+            }
             releaseCompacts(compacted);
         }
         assertThat(new StoreLayout(opened.items(), Clock.systemUTC()).read()).isEqualTo(layout);
