@@ -13,6 +13,8 @@ import io.tidemark.log.FetchedFromTime;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
+import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
@@ -275,6 +277,19 @@ final class ReadCostTest {
 
         assertThat(reader.cost(List.of(1, 1, 10), () -> reader.fetch(0, 1_000)).units())
                 .isBetween(500.0, 511.0);
+    }
+
+    @Test
+    void mergeReadsSingleWritesForHalfAUnitEach() {
+        TimedLog log = new TimedLog(1).append(1_000, 1, 800);
+        log.passes(Duration.ofHours(25));
+        Reader reader = reader(log);
+        MaintenanceRequest merge = new MaintenanceRequest(
+                Duration.ofMinutes(10),
+                Set.of(MaintenanceStepName.MERGE),
+                Set.of(log.topic().name()));
+
+        assertThat(reader.cost(() -> reader.tidemark.maintain(merge)).units()).isBetween(490.0, 550.0);
     }
 
     @Test
