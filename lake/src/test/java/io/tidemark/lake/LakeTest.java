@@ -15,8 +15,14 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
-import io.tidemark.simulation.YoungTable;
+import io.tidemark.store.ForwardingItemStore;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
 import io.tidemark.store.SilencedLogger;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoreUnavailableException.Effect;
+import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
@@ -26,11 +32,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -452,26 +460,37 @@ class LakeTest {
         lake.assertExact("after the next run");
     }
 
-    /** The clock of the table stands still during a run, so each run has the units of one second. */
+    /** In each run, the table lets only so many batches be read that the second fetch fails. */
     @Test
     void runThatIsThrottledCommitsWhatItHasRead() {
         lake.create(ORDERS, 1, "");
         for (int i = 0; i < 2_500; i++) {
             lake.append(0, "r" + i);
         }
-        YoungTable table = new YoungTable(lake.world.items(), lake.world.clock());
-        table.shareWithOthers(0.8);
+        AtomicInteger batchesLeft = new AtomicInteger();
+        ItemStore table = new ForwardingItemStore(lake.world.items()) {
+            @Override
+            public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
+                if (batchesLeft.addAndGet(-keys.size()) < 0) {
+                    throw new StoreUnavailableException(Effect.NONE, Kind.THROTTLED, "the table throttles");
+                }
+                return super.getAllEventuallyConsistent(keys);
+            }
+        };
         Tidemark log = new Tidemark(
                 new InterceptedObjectStore(lake.world.objects(), StoreInterceptor.NONE),
                 table,
                 lake.world.environment());
 
+        List<Integer> copied = new ArrayList<>();
         for (int run = 0; run < 3; run++) {
+            batchesLeft.set(1_200);
             new Lake(log, lake.catalog(), lake.clock).run(() -> true);
+            copied.add(lake.copied().size());
             lake.world.passes(Duration.ofMinutes(1));
         }
 
-        assertThat(table.throttled()).isPositive();
+        assertThat(copied).containsExactly(1_001, 2_002, 2_500);
         assertThat(lake.copied()).isEqualTo(lake.expected);
     }
 

@@ -53,11 +53,11 @@ public final class YoungTable extends ForwardingItemStore {
     }
 
     public synchronized long writeUnits() {
-        return writes.used;
+        return Math.round(writes.used);
     }
 
     public synchronized long readUnits() {
-        return reads.used;
+        return Math.round(reads.used);
     }
 
     /** Lets other clients use this part of all units from now on: 0 for none, 1 for all. */
@@ -75,18 +75,27 @@ public final class YoungTable extends ForwardingItemStore {
     @Override
     public synchronized Optional<Item> get(ItemKey key) {
         admit(reads, key.partitionKey());
-        return read(key);
+        return read(key, 1);
+    }
+
+    @Override
+    public Map<ItemKey, Item> getAll(Set<ItemKey> keys) {
+        return readAll(keys, 1);
+    }
+
+    @Override
+    public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
+        return readAll(keys, 0.5);
     }
 
     /** Reads the keys for which units are left, and pays for them. Then throws if a key is unprocessed. */
-    @Override
-    public synchronized Map<ItemKey, Item> getAll(Set<ItemKey> keys) {
+    private synchronized Map<ItemKey, Item> readAll(Set<ItemKey> keys, double price) {
         ItemStore.checkKeys(keys);
         Map<ItemKey, Item> found = new HashMap<>();
         int unprocessed = 0;
         for (ItemKey key : new TreeSet<>(keys)) {
             if (reads.hasUnits(key.partitionKey())) {
-                read(key).ifPresent(item -> found.put(key, item));
+                read(key, price).ifPresent(item -> found.put(key, item));
             } else {
                 unprocessed++;
             }
@@ -97,9 +106,9 @@ public final class YoungTable extends ForwardingItemStore {
         return found;
     }
 
-    private Optional<Item> read(ItemKey key) {
+    private Optional<Item> read(ItemKey key, double price) {
         Optional<Item> item = super.get(key);
-        reads.take(key.partitionKey(), units(bytes(key, item), READ_UNIT_BYTES));
+        reads.take(key.partitionKey(), price * units(bytes(key, item), READ_UNIT_BYTES));
         return item;
     }
 
@@ -153,8 +162,8 @@ public final class YoungTable extends ForwardingItemStore {
         return item.map(found -> ItemSize.bytes(key, found)).orElse(0L);
     }
 
-    private static long units(long bytes, int unitBytes) {
-        return Math.max(1, (bytes + unitBytes - 1) / unitBytes);
+    private static double units(long bytes, int unitBytes) {
+        return Math.max(1, Math.ceil((double) bytes / unitBytes));
     }
 
     /** The read or write units of all physical partitions. A request may overdraw; later ones then wait longer. */
@@ -163,7 +172,7 @@ public final class YoungTable extends ForwardingItemStore {
         private final double[] left = new double[PARTITIONS];
         private double perSecond;
         private long filledAtMs = Long.MIN_VALUE / 2;
-        private long used;
+        private double used;
 
         Capacity(int perSecond) {
             this.fullPerSecond = perSecond;
@@ -175,7 +184,7 @@ public final class YoungTable extends ForwardingItemStore {
             return left[partition(partitionKey)] >= 1;
         }
 
-        void take(String partitionKey, long units) {
+        void take(String partitionKey, double units) {
             left[partition(partitionKey)] -= units;
             used += units;
         }
