@@ -30,6 +30,7 @@ PLUMBING = (
     "useSchemas(java.util.function.Function,java.util.function.Supplier)",
     "useFilters(io.tidemark.delivery.RecordFilter$Compiler)",
     "registryStore()",
+    "groups()",
     "newIntervalWriter(java.util.concurrent.Executor)",
 )
 LAYOUT = "io.tidemark.layout."

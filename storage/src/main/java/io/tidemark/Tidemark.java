@@ -1,5 +1,6 @@
 package io.tidemark;
 
+import io.tidemark.admin.GroupStore;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.cluster.InternalTopicWriter;
 import io.tidemark.cluster.ServerRegistry;
@@ -122,6 +123,7 @@ public final class Tidemark {
     private final InternalTopicWriter internalTopicWriter;
     private final ServerRegistry servers;
     private final RegistryStore registryStore;
+    private final GroupStore groups;
     private final SubscriptionService subscriptions;
     private final DeliveryPools deliveryPools = new DeliveryPools();
     private final TableRegistry tables;
@@ -184,6 +186,7 @@ public final class Tidemark {
         this.deleteRecords = new DeleteRecordsService(partitions, heads, tails, environment.executor());
         this.servers = new ServerRegistry(table);
         this.registryStore = new RegistryStore(items, environment);
+        this.groups = new GroupStore(items, environment);
         this.internalTopicWriter = new InternalTopicWriter(partitions, heads, append, transactions);
         this.subscriptions = new SubscriptionService(
                 heads.observedItems(),
@@ -469,6 +472,11 @@ public final class Tidemark {
     /** Returns the items of the schema registry. It is internal, and may change. */
     public RegistryStore registryStore() {
         return registryStore;
+    }
+
+    /** Returns the configs and the lists of queues of groups. It is internal, and may change. */
+    public GroupStore groups() {
+        return groups;
     }
 
     /** Returns the object that writes to internal topics. Clients cannot write to these topics. */

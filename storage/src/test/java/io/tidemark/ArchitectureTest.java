@@ -37,6 +37,7 @@ class ArchitectureTest {
                     "topic",
                     "producer",
                     "subject",
+                    "group",
                     "store",
                     "layout",
                     "partition",

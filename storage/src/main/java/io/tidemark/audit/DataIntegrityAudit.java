@@ -2,6 +2,7 @@ package io.tidemark.audit;
 
 import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.AclItem;
+import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.OrphanSweepCursor;
@@ -107,6 +108,7 @@ public final class DataIntegrityAudit {
         }
         checkReadable(PendingTopicPurge.range(ITEMS_PER_QUERY), PendingTopicPurge::decode, findings);
         checkReadable(TableItem.range(ITEMS_PER_QUERY), TableItem::decode, findings);
+        checkReadable(GroupItem.range(ITEMS_PER_QUERY), GroupItem::decode, findings);
         items.get(OrphanSweepCursor.key())
                 .ifPresent(item -> findings.decode("sweep cursor", () -> OrphanSweepCursor.decode(item)));
         items.get(LastMaintenanceRun.key())

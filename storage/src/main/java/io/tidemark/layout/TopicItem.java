@@ -112,7 +112,7 @@ public record TopicItem(Topic topic, long revision) {
         return Map.of(CONFIGS, texts(applied), DEFAULTS, texts(config.defaults()), INHERITED, texts(inherited));
     }
 
-    private static ItemValue texts(Map<String, String> values) {
+    static ItemValue texts(Map<String, String> values) {
         return new ItemValue.Dictionary(
                 values.entrySet().stream().collect(toMap(Map.Entry::getKey, e -> ItemValue.of(e.getValue()))));
     }
@@ -145,7 +145,7 @@ public record TopicItem(Topic topic, long revision) {
         return ((ResultOrError.Success<TopicConfig>) config).value();
     }
 
-    private static Map<String, String> decodeTexts(AttributeReader attributes, AttributePath path) {
+    static Map<String, String> decodeTexts(AttributeReader attributes, AttributePath path) {
         Map<String, String> texts = new HashMap<>();
         attributes.map(path.attribute()).forEach((name, value) -> {
             if (!(value instanceof ItemValue.Text text)) {

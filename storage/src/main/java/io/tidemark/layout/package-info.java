@@ -36,6 +36,7 @@
  * <tr><td>{@code W}</td><td>{@code <time>#<topic id>#<partition>#<subscription>}</td>
  * <td>{@link io.tidemark.layout.DeliveryRetryTimer}</td></tr>
  * <tr><td>{@code L}</td><td>table name</td><td>{@link io.tidemark.layout.TableItem}</td></tr>
+ * <tr><td>{@code G}</td><td>group id</td><td>{@link io.tidemark.layout.GroupItem}</td></tr>
  * <tr><td>{@code U}</td><td>{@code user#<name>}</td><td>{@link io.tidemark.layout.UserItem}</td></tr>
  * <tr><td>same</td><td>{@code acl#<hash>}</td><td>{@link io.tidemark.layout.AclItem}</td></tr>
  * <tr><td>same</td><td>{@code version}</td><td>{@link io.tidemark.layout.AccessVersion}</td></tr>

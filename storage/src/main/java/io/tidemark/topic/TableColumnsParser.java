@@ -80,12 +80,12 @@ final class TableColumnsParser {
     private static ResultOrError<TableColumn> column(String text) {
         Matcher column = COLUMN.matcher(text);
         if (!column.matches()) {
-            return invalid("'" + TopicConfig.shown(text) + "' is no column. Write a name, a type and perhaps a path,"
+            return invalid("'" + ConfigType.shown(text) + "' is no column. Write a name, a type and perhaps a path,"
                     + " with commas between the columns: id long, city string /to/city");
         }
         String name = column.group("name");
         if (!NAME.matcher(name).matches()) {
-            return invalid("'" + TopicConfig.shown(name) + "' is no valid name. Use up to 128 of a-z, 0-9 and _, and"
+            return invalid("'" + ConfigType.shown(name) + "' is no valid name. Use up to 128 of a-z, 0-9 and _, and"
                     + " begin with a letter. A path can name a field with other characters: city string /City");
         }
         if (name.startsWith(RESERVED_PREFIX)) {
@@ -108,7 +108,7 @@ final class TableColumnsParser {
         }
         if (type.isEmpty() || size.isPresent()) {
             String given = word + size.map(text -> "(" + text + ")").orElse("");
-            return invalid("The column " + name + " has the unknown type '" + TopicConfig.shown(given)
+            return invalid("The column " + name + " has the unknown type '" + ConfigType.shown(given)
                     + "'. Use string, long, double, decimal(P,S), boolean, timestamp or timestamp(ZONE).");
         }
         return ResultOrError.of(new TableColumn(name, type.get(), 0, 0, pointer));
@@ -132,7 +132,7 @@ final class TableColumnsParser {
             return ResultOrError.of(new TableColumn(
                     name, TableColumn.Type.TIMESTAMP, 0, 0, pointer, Optional.of(ZoneNames.find(zone))));
         } catch (DateTimeException e) {
-            return invalid("The column " + name + " has the unknown zone '" + TopicConfig.shown(zone)
+            return invalid("The column " + name + " has the unknown zone '" + ConfigType.shown(zone)
                     + "'. Write it like timestamp(UTC), timestamp(Europe/Berlin) or timestamp(+02:00).");
         }
     }
@@ -142,7 +142,7 @@ final class TableColumnsParser {
         Optional<String> pointer = BARE_PATH.matcher(path).matches() ? Optional.of(path) : unquoted(path);
         return pointer.filter(text -> !WRONG_ESCAPE.matcher(text).find())
                 .map(ResultOrError::of)
-                .orElseGet(() -> invalid("The column " + name + " has the invalid path '" + TopicConfig.shown(path)
+                .orElseGet(() -> invalid("The column " + name + " has the invalid path '" + ConfigType.shown(path)
                         + "'. Is a comma missing? A path is a JSON Pointer such as /to/city, with ~1 for / and ~0 for"
                         + " ~ in a field name. Put it in double quotes if it has spaces or commas."));
     }

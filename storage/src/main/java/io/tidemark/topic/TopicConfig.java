@@ -137,7 +137,8 @@ public final class TopicConfig {
         for (TopicConfigChange change : changes) {
             if (!names.add(change.name())) {
                 return ResultOrError.failure(
-                        KafkaError.INVALID_REQUEST, "The config " + shown(change.name()) + " is changed twice.");
+                        KafkaError.INVALID_REQUEST,
+                        "The config " + ConfigType.shown(change.name()) + " is changed twice.");
             }
             if (TopicConfigKeys.find(change.name()).isEmpty()) {
                 return unknown(change.name());
@@ -237,7 +238,7 @@ public final class TopicConfig {
     }
 
     public Set<CleanupPolicy> cleanupPolicy() {
-        List<String> words = TopicConfigType.elements(value(TopicConfigKeys.CLEANUP_POLICY));
+        List<String> words = ConfigType.elements(value(TopicConfigKeys.CLEANUP_POLICY));
         Set<CleanupPolicy> policies = EnumSet.noneOf(CleanupPolicy.class);
         for (CleanupPolicy policy : CleanupPolicy.values()) {
             if (words.contains(policy.configValue())) {
@@ -381,12 +382,7 @@ public final class TopicConfig {
             return invalid("The value of " + name + " has " + given.length() + " characters, but may have at most "
                     + MAX_VALUE_CHARS + ".");
         }
-        TopicConfigType type = key.get().type();
-        return type.normalized(given)
-                .map(ResultOrError::of)
-                .orElseGet(() -> invalid(type.whyInvalid(given)
-                        .orElseGet(() -> "Invalid value '" + shown(given) + "' for " + name + ": expected "
-                                + type.expected() + ".")));
+        return key.get().type().check(name, given);
     }
 
     /**
@@ -410,16 +406,11 @@ public final class TopicConfig {
     private static <T> ResultOrError<T> unknown(String name) {
         List<String> known =
                 TopicConfigKeys.all().stream().map(TopicConfigKey::name).toList();
-        return invalid(
-                "Unknown topic config '" + shown(name) + "'. Known configs are: " + String.join(", ", known) + ".");
+        return invalid("Unknown topic config '" + ConfigType.shown(name) + "'. Known configs are: "
+                + String.join(", ", known) + ".");
     }
 
     private static <T> ResultOrError<T> invalid(String message) {
         return ResultOrError.failure(KafkaError.INVALID_CONFIG, message);
-    }
-
-    static String shown(String text) {
-        int max = 100;
-        return text.length() <= max ? text : text.substring(0, max) + "…";
     }
 }

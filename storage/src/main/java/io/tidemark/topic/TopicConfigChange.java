@@ -1,6 +1,6 @@
 package io.tidemark.topic;
 
-/** A change of one topic config, like in Kafka's IncrementalAlterConfigs (KIP-339). */
+/** A change of one config of a topic or a group, like in Kafka's IncrementalAlterConfigs (KIP-339). */
 public sealed interface TopicConfigChange {
 
     String name();

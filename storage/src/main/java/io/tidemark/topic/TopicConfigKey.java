@@ -9,4 +9,4 @@ package io.tidemark.topic;
  *     Clients can still set and describe such a config, so that tools for Kafka work.
  * @param layout the lowest layout of a store in which every process knows the config
  */
-record TopicConfigKey(String name, TopicConfigType type, String defaultValue, boolean hasEffect, int layout) {}
+record TopicConfigKey(String name, ConfigType type, String defaultValue, boolean hasEffect, int layout) {}

@@ -5,14 +5,14 @@ import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.TimestampType;
-import io.tidemark.topic.TopicConfigType.Choice;
-import io.tidemark.topic.TopicConfigType.Choices;
-import io.tidemark.topic.TopicConfigType.Columns;
-import io.tidemark.topic.TopicConfigType.Flag;
-import io.tidemark.topic.TopicConfigType.Ratio;
-import io.tidemark.topic.TopicConfigType.Replicas;
-import io.tidemark.topic.TopicConfigType.WholeNumber;
-import io.tidemark.topic.TopicConfigType.WholeNumberOr;
+import io.tidemark.topic.ConfigType.Choice;
+import io.tidemark.topic.ConfigType.Choices;
+import io.tidemark.topic.ConfigType.Columns;
+import io.tidemark.topic.ConfigType.Flag;
+import io.tidemark.topic.ConfigType.Ratio;
+import io.tidemark.topic.ConfigType.Replicas;
+import io.tidemark.topic.ConfigType.WholeNumber;
+import io.tidemark.topic.ConfigType.WholeNumberOr;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,15 +128,15 @@ final class TopicConfigKeys {
         return new Choice(words);
     }
 
-    private static TopicConfigKey active(String name, TopicConfigType type, String defaultValue) {
+    private static TopicConfigKey active(String name, ConfigType type, String defaultValue) {
         return define(new TopicConfigKey(name, type, defaultValue, true, 1));
     }
 
-    private static TopicConfigKey ignored(String name, TopicConfigType type, String defaultValue) {
+    private static TopicConfigKey ignored(String name, ConfigType type, String defaultValue) {
         return define(new TopicConfigKey(name, type, defaultValue, false, 1));
     }
 
-    private static TopicConfigKey own(String name, TopicConfigType type, String defaultValue, int layout) {
+    private static TopicConfigKey own(String name, ConfigType type, String defaultValue, int layout) {
         return new TopicConfigKey(name, type, defaultValue, true, layout);
     }
 

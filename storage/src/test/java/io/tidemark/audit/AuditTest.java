@@ -2,9 +2,11 @@ package io.tidemark.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.group.GroupId;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.CompactionCursor;
+import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
@@ -62,6 +64,17 @@ final class AuditTest extends AuditTestLog {
         assertThat(watched.count()).isPositive();
         assertThat(env.itemsOf(partition)).isEqualTo(before);
         assertThat(env.keys("")).isEqualTo(keys);
+    }
+
+    @Test
+    void auditReportsDamagedGroup() {
+        GroupId id = new GroupId("billing");
+        items.put(GroupItem.key(id), GroupItem.absent(id).encode(), List.of());
+        assertThat(env.audit(QUICK).findings()).isEmpty();
+
+        items.put(GroupItem.key(id), new Item(Map.of("v", ItemValue.of(2))), List.of());
+
+        assertFound(QUICK, AuditRule.ITEM_IS_READABLE, "billing");
     }
 
     @Test

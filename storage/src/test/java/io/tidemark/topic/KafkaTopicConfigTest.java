@@ -54,7 +54,7 @@ final class KafkaTopicConfigTest {
     @Test
     void valuesAroundEachLimitAreValidatedAsInKafka() {
         for (TopicConfigKey key : TopicConfigKeys.all()) {
-            if (!TopicConfigKeys.OWN.contains(key) && key.type() instanceof TopicConfigType.WholeNumber range) {
+            if (!TopicConfigKeys.OWN.contains(key) && key.type() instanceof ConfigType.WholeNumber range) {
                 around(range.min()).forEach(value -> compare(Map.of(key.name(), value)));
                 around(range.max()).forEach(value -> compare(Map.of(key.name(), value)));
             }

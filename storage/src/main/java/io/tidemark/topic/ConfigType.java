@@ -1,5 +1,6 @@
 package io.tidemark.topic;
 
+import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * <p>Kafka's implementation is {@code org.apache.kafka.common.config.ConfigDef}. A test compares each config with
  * Kafka.
  */
-sealed interface TopicConfigType {
+public interface ConfigType {
     Pattern COMMA = Pattern.compile("\\s*,\\s*");
 
     /** Returns the value as Kafka's DescribeConfigs writes it. Returns empty if the value is invalid. */
@@ -29,6 +30,23 @@ sealed interface TopicConfigType {
         return Optional.empty();
     }
 
+    /** Returns the {@link #normalized} value of the config {@code name}, or INVALID_CONFIG. */
+    default ResultOrError<String> check(String name, String given) {
+        return normalized(given)
+                .map(ResultOrError::of)
+                .orElseGet(() -> ResultOrError.failure(
+                        KafkaError.INVALID_CONFIG,
+                        whyInvalid(given)
+                                .orElseGet(() -> "Invalid value '" + shown(given) + "' for " + name + ": expected "
+                                        + expected() + ".")));
+    }
+
+    /** Shortens a client's text for an error message. */
+    static String shown(String text) {
+        int max = 100;
+        return text.length() <= max ? text : text.substring(0, max) + "…";
+    }
+
     /** Splits a comma-separated list into its elements. Removes the spaces around each element, like Kafka. */
     static List<String> elements(String given) {
         String trimmed = given.trim();
@@ -36,7 +54,7 @@ sealed interface TopicConfigType {
     }
 
     /** A whole number from {@code min} to {@code max}, both inclusive. */
-    record WholeNumber(long min, long max) implements TopicConfigType {
+    record WholeNumber(long min, long max) implements ConfigType {
         static WholeNumber int32(int min) {
             return new WholeNumber(min, Integer.MAX_VALUE);
         }
@@ -62,7 +80,7 @@ sealed interface TopicConfigType {
     }
 
     /** A whole number in a range, or one special value outside of the range, such as -1. */
-    record WholeNumberOr(long special, WholeNumber range) implements TopicConfigType {
+    record WholeNumberOr(long special, WholeNumber range) implements ConfigType {
         @Override
         public Optional<String> normalized(String given) {
             return new WholeNumber(special, special).normalized(given).or(() -> range.normalized(given));
@@ -75,7 +93,7 @@ sealed interface TopicConfigType {
     }
 
     /** A number from 0 to 1. Like Kafka, also accepts "NaN". */
-    record Ratio() implements TopicConfigType {
+    record Ratio() implements ConfigType {
         @Override
         public Optional<String> normalized(String given) {
             try {
@@ -93,7 +111,7 @@ sealed interface TopicConfigType {
     }
 
     /** A boolean: "true" or "false", in upper or lower case. */
-    record Flag() implements TopicConfigType {
+    record Flag() implements ConfigType {
         @Override
         public Optional<String> normalized(String given) {
             return Stream.of("true", "false")
@@ -108,7 +126,7 @@ sealed interface TopicConfigType {
     }
 
     /** A declaration of {@link TableColumns}. */
-    record Columns() implements TopicConfigType {
+    record Columns() implements ConfigType {
         @Override
         public Optional<String> normalized(String given) {
             return TableColumns.parse(given) instanceof ResultOrError.Success<TableColumns> parsed
@@ -130,7 +148,7 @@ sealed interface TopicConfigType {
     }
 
     /** One word from a list of allowed words, which is case-sensitive. */
-    record Choice(List<String> words) implements TopicConfigType {
+    record Choice(List<String> words) implements ConfigType {
         public Choice {
             words = List.copyOf(words);
         }
@@ -149,7 +167,7 @@ sealed interface TopicConfigType {
     /**
      * A comma-separated list of allowed words, which are case-sensitive. The list may be empty. Duplicates are removed.
      */
-    record Choices(Set<String> words) implements TopicConfigType {
+    record Choices(Set<String> words) implements ConfigType {
         public Choices {
             words = Set.copyOf(words);
         }
@@ -171,7 +189,7 @@ sealed interface TopicConfigType {
      * A list of replicas: pairs of partition and broker number, such as {@code 0:1,1:1}. Also accepts {@code *} for all
      * replicas.
      */
-    record Replicas() implements TopicConfigType {
+    record Replicas() implements ConfigType {
         private static final Pattern REPLICA = Pattern.compile("([0-9]+:[0-9]+)?");
 
         @Override

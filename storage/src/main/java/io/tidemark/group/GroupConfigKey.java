@@ -1,0 +1,84 @@
+package io.tidemark.group;
+
+import io.tidemark.topic.ConfigType;
+import io.tidemark.topic.ConfigType.Choice;
+import io.tidemark.topic.ConfigType.Flag;
+import io.tidemark.topic.ConfigType.WholeNumber;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The configs of a group, with Kafka's names and defaults.
+ *
+ * <p>In Kafka, settings of the broker limit most values. Here the limits are fixed, and include all that a broker allows
+ * by default (decision 064).
+ */
+public enum GroupConfigKey {
+    CONSUMER_ASSIGNMENT_INTERVAL("consumer.assignment.interval.ms", Limits.ASSIGNMENT_INTERVAL, "1000"),
+    CONSUMER_HEARTBEAT_INTERVAL("consumer.heartbeat.interval.ms", Limits.HEARTBEAT_INTERVAL, "5000"),
+    CONSUMER_SESSION_TIMEOUT("consumer.session.timeout.ms", Limits.SESSION_TIMEOUT, "45000"),
+    DEAD_LETTER_COPY("errors.deadletterqueue.copy.record.enable", new Flag(), "false"),
+    DEAD_LETTER_TOPIC("errors.deadletterqueue.topic.name", new DeadLetterTopicName(), ""),
+    SHARE_ASSIGNMENT_INTERVAL("share.assignment.interval.ms", Limits.ASSIGNMENT_INTERVAL, "1000"),
+    SHARE_AUTO_OFFSET_RESET("share.auto.offset.reset", new StartRule(), "latest"),
+    SHARE_DELIVERY_COUNT_LIMIT("share.delivery.count.limit", new WholeNumber(2, 10), "5"),
+    SHARE_HEARTBEAT_INTERVAL("share.heartbeat.interval.ms", Limits.HEARTBEAT_INTERVAL, "5000"),
+    SHARE_ISOLATION_LEVEL(
+            "share.isolation.level", new Choice(List.of("read_committed", "read_uncommitted")), "read_uncommitted"),
+    SHARE_MAX_RECORD_LOCKS("share.partition.max.record.locks", new WholeNumber(100, 4_000), "2000"),
+    SHARE_RECORD_LOCK_DURATION("share.record.lock.duration.ms", new WholeNumber(1_000, 3_600_000), "30000"),
+    SHARE_RENEW_ENABLE("share.renew.acknowledge.enable", new Flag(), "true"),
+    SHARE_SESSION_TIMEOUT("share.session.timeout.ms", Limits.SESSION_TIMEOUT, "45000"),
+    STREAMS_ASSIGNMENT_INTERVAL("streams.assignment.interval.ms", Limits.ASSIGNMENT_INTERVAL, "1000"),
+    STREAMS_HEARTBEAT_INTERVAL("streams.heartbeat.interval.ms", Limits.HEARTBEAT_INTERVAL, "5000"),
+    STREAMS_INITIAL_REBALANCE_DELAY(
+            "streams.initial.rebalance.delay.ms", new WholeNumber(0, Integer.MAX_VALUE), "3000"),
+    STREAMS_STANDBY_REPLICAS("streams.num.standby.replicas", new WholeNumber(0, 2), "0"),
+    STREAMS_SESSION_TIMEOUT("streams.session.timeout.ms", Limits.SESSION_TIMEOUT, "45000");
+
+    private final String configName;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Each type is immutable, but has no annotation that says so.
+    private final ConfigType type;
+
+    private final String defaultValue;
+
+    /** The limits that the three kinds of group have in common. */
+    private static final class Limits {
+        static final ConfigType ASSIGNMENT_INTERVAL = new WholeNumber(0, 15_000);
+        static final ConfigType HEARTBEAT_INTERVAL = new WholeNumber(500, 15_000);
+
+        /** What a member of a classic group may ask for. */
+        static final ConfigType SESSION_TIMEOUT = new WholeNumber(6_000, 1_800_000);
+    }
+
+    GroupConfigKey(String configName, ConfigType type, String defaultValue) {
+        this.configName = configName;
+        this.type = type;
+        this.defaultValue = defaultValue;
+    }
+
+    public static Optional<GroupConfigKey> named(String configName) {
+        return Arrays.stream(values())
+                .filter(key -> key.configName.equals(configName))
+                .findFirst();
+    }
+
+    public String configName() {
+        return configName;
+    }
+
+    public String defaultValue() {
+        return defaultValue;
+    }
+
+    /** Returns false for the configs of dead letters (KIP-1191), which Kafka 4.3 does not have yet. */
+    public boolean isKnownToKafka() {
+        return this != DEAD_LETTER_COPY && this != DEAD_LETTER_TOPIC;
+    }
+
+    ConfigType type() {
+        return type;
+    }
+}
