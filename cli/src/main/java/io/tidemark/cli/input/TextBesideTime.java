@@ -1,5 +1,7 @@
 package io.tidemark.cli.input;
 
+import static io.tidemark.cli.input.TimeSpellings.COMMA;
+
 import io.tidemark.cli.input.LinePlaces.Found;
 import io.tidemark.cli.input.LinePlaces.Place;
 import io.tidemark.cli.input.WrittenTime.Calendar;
@@ -20,10 +22,10 @@ final class TextBesideTime {
     /** Zeros after the seconds, and digits after the milliseconds, change nothing. */
     private static final Pattern NO_CHANGE = Pattern.compile("(?<=[.,]\\d{3})\\d+|(?:[:.,]0+(?![\\d]))*");
 
-    private static final Pattern MORE_DIGITS = Pattern.compile("[:.]?\\d+|,\\d{1,9}(?![\\d,]|\\.\\d)");
+    private static final Pattern MORE_DIGITS = Pattern.compile("[:.]?\\d+|" + COMMA + "\\d{1,9}(?![\\d,]|\\.\\d)");
     private static final Pattern HALF = Pattern.compile("\\h{0,2}(" + TimeSpellings.HALF_OF_DAY + ")");
     private static final Pattern FRACTION =
-            Pattern.compile("(?<=:\\d\\d:\\d\\d)(?:\\.\\d+(?![\\d.])|,\\d{3}(?![\\d,]|\\.\\d))");
+            Pattern.compile("(?<=:\\d\\d:\\d\\d)(?:\\.\\d+(?![\\d.])|" + COMMA + "\\d{3}(?![\\d,]|\\.\\d))");
     private static final Pattern SIGNED_NUMBER = Pattern.compile("[-+]\\d\\d?");
     private static final Pattern STATED_ZONE = Pattern.compile(
             "(?i:\\btime ?zone(?: is)?|\\btz|\\b(?:times|timestamps) (?:are in|are|in))[:= ]+\"?([\\w/:+-]+)");
@@ -40,7 +42,7 @@ final class TextBesideTime {
     private final ZoneSpellings zones;
     private final boolean isChosenByUser;
     private final Matcher noChange = NO_CHANGE.matcher("").useTransparentBounds(true);
-    private final Matcher moreDigits = MORE_DIGITS.matcher("");
+    private final Matcher moreDigits = MORE_DIGITS.matcher("").useTransparentBounds(true);
     private final Matcher half = HALF.matcher("");
 
     private final Matcher fraction = FRACTION.matcher("").useTransparentBounds(true);

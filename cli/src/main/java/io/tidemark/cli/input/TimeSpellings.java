@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Recognises the ways in which files write times: a date, then a time of day, then a zone. Not thread-safe. */
@@ -56,9 +58,12 @@ final class TimeSpellings {
             "(?![ap]m-\\d{1,3}(?![\\d:]))[AaPp](?:[Mm](?:\\b(?![-.]\\p{L})|(?=Z))|\\. ?[Mm]\\.)" + "|(?:" + MORNING
                     + "|" + AFTERNOON + ")(?!\\p{L})";
 
+    /** The comma before a fraction. If a comma stands before the time of day too, both separate fields. */
+    static final String COMMA = "(?<!,\\d\\d?:\\d\\d:\\d\\d),";
+
     /** A comma can also end the time, in a row of numbers. Only a fraction of a usual length is followed by another. */
     private static final String CLOCK = "(\\d{1,2}):(\\d\\d)(?::(\\d\\d)"
-            + "(\\.\\d+|,(?:\\d{9}|\\d{6}|\\d{3})(?!\\.?\\d)|,\\d{1,9}(?![\\d,]|\\.\\d))?)?"
+            + "(\\.\\d+|" + COMMA + "(?:(?:\\d{9}|\\d{6}|\\d{3})(?!\\.?\\d)|\\d{1,9}(?![\\d,]|\\.\\d)))?)?"
             + "(?:\\h?(" + HALF_OF_DAY + "))?";
 
     private static final String BEFORE_CLOCK = "(?:[Tt]|,? +at +| time=|[\\h,;|@/:_-]++|]\\h?\\[|\"[,;\\t]\")"
@@ -82,6 +87,16 @@ final class TimeSpellings {
     private static final Pattern DOT_NET_DATE = Pattern.compile("/Date\\((\\d{9,13})(?:[-+]\\d{4})?\\)/");
     private static final Pattern SPREADSHEET_DAYS = Pattern.compile("\\d{5}([.,]\\d+)?");
     private static final Pattern TIME_OF_DAY = Pattern.compile(CLOCK + "(?: ?(?:[A-Z]{1,4}|[+-]\\d\\d(?::?\\d\\d)?))?");
+
+    private static final Pattern WORD_GAP = Pattern.compile("[^A-Za-z]+|(?<=[a-z])(?=[A-Z])");
+    private static final Pattern DURATION =
+            Pattern.compile("elapsed|duration|latency|time taken|spent|remaining|timeout"
+                    + "|\\b(?:up|down|life|run|cpu|wall|idle|wait|total|response|processing|execution) ?time\\b");
+
+    /** Each unit adds three digits to a count of seconds. */
+    private static final List<Pattern> UNITS_IN_NAMES = Stream.of("ms|msec|milli", "us|usec|micro", "ns|nsec|nano")
+            .map(unit -> Pattern.compile(" (?:" + unit + ")(?:s|seconds)?$"))
+            .toList();
 
     /** The numbers say which group of the pattern has the year, the month and the day. */
     private record DateSpelling(Form form, Pattern pattern, int year, int month, int day) {
@@ -152,12 +167,23 @@ final class TimeSpellings {
         return whole(text)
                         .filter(time -> time.form() != Form.NO_DATE || options.date.isPresent())
                         .isPresent()
-                || (pattern.isEmpty() && isNumber(text) && namesTime(fieldName));
+                || (pattern.isEmpty() && isNumber(text) && namesTime(fieldName, text));
     }
 
-    private static boolean namesTime(String fieldName) {
+    /** The name of a duration says so, or has a unit in which the number is too small for a time since 1970. */
+    private static boolean namesTime(String fieldName, String number) {
         String name = fieldName.toLowerCase(Locale.ROOT);
-        return name.contains("time") || name.equals("ts") || name.endsWith(".ts");
+        if (!name.contains("time")) {
+            return name.equals("ts") || name.endsWith(".ts");
+        }
+        String words = WORD_GAP.matcher(fieldName.substring(fieldName.lastIndexOf('.') + 1))
+                .replaceAll(" ")
+                .strip()
+                .toLowerCase(Locale.ROOT);
+        return !DURATION.matcher(words).find()
+                && IntStream.range(0, UNITS_IN_NAMES.size())
+                        .noneMatch(i -> Double.parseDouble(number) < Math.pow(1_000, i + 4)
+                                && UNITS_IN_NAMES.get(i).matcher(words).find());
     }
 
     /** Returns the time that the text must be, or why it is none. */

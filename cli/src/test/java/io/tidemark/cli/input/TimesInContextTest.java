@@ -124,6 +124,38 @@ class TimesInContextTest {
                 .hasMessageContaining(message);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "elapsed_time_ns, 1500000000",
+        "responseTimeMicros, 1500000000",
+        "time_ms, 1500000000",
+        "uptime, 1500000000",
+        "http.timeout, 1500000000000",
+        "TimeTaken, 1500000000"
+    })
+    void fieldThatNamesADurationIsNoTime(String name, String number) {
+        assertThatThrownBy(() -> load("a.csv", name + ",v\n" + number + ",1\n"))
+                .hasMessageContaining("no field has a time");
+        assertThat(load("a.csv", name + ",at\n" + number + ",2024-03-09T08:15:02Z\n")
+                        .times())
+                .containsExactly(Instant.parse("2024-03-09T08:15:02Z"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"time_ns, 1709972102000000000", "startTimeMs, 1709972102000", "backup_time, 1709972102"})
+    void numberWhoseUnitFitsItsNameIsATime(String name, String number) {
+        assertThat(load("a.csv", name + ",v\n" + number + ",1\n").times())
+                .containsExactly(Instant.parse("2024-03-09T08:15:02Z"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--zone=Europe/Berlin", "--time-format=yyyy-MM-dd,HH:mm:ss"})
+    void commaThatSeparatesTheDateBeginsNoFraction(String option) {
+        String rows = "2024-03-09,09:15:02,5\n2024-03-09,09:15:02,120\n2024-03-09,09:15:02,120,a\n";
+
+        assertThat(load("a.log", rows, option).times()).hasSize(3).containsOnly(Instant.parse("2024-03-09T08:15:02Z"));
+    }
+
     @Test
     void oneTimeInAUsualPlaceDoesNotHideManyInAnother() {
         String content = "2024-03-09 08:15:00 started\n" + "job 7 ran 2024-03-09 08:15:02\n".repeat(5);
