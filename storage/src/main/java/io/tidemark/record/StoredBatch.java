@@ -307,6 +307,7 @@ public final class StoredBatch {
             return Optional.empty();
         }
         try (RecordReader reader = open()) {
+            reader.skipFirstBelow(timestampMs);
             while (reader.hasNext()) {
                 OffsetAndTimestamp record = reader.nextTimestamp();
                 checkOffset(record.offset());

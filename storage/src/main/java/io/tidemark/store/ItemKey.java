@@ -34,8 +34,9 @@ public record ItemKey(String partitionKey, String sortKey) implements Comparable
 
     @Override
     public int compareTo(ItemKey other) {
-        int byPartition = compareUtf8(partitionKey, other.partitionKey);
-        return byPartition != 0 ? byPartition : compareUtf8(sortKey, other.sortKey);
+        return partitionKey.equals(other.partitionKey)
+                ? compareUtf8(sortKey, other.sortKey)
+                : compareUtf8(partitionKey, other.partitionKey);
     }
 
     /**

@@ -11,9 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.record.HandmadeBatchBuilder.ForgedRecord;
+import io.tidemark.store.SeededTestRunner;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -175,6 +177,25 @@ class StoredBatchTest {
         assertThat(batch.firstWithMaxTimestamp(15)).isEmpty();
         assertThat(StoredBatch.at(0, HandmadeBatchBuilder.at(RAW, -2).build()).firstWithMaxTimestamp(0))
                 .isEmpty();
+    }
+
+    @Test
+    void searchByTimestampInAnUncompressedBatchEqualsAScanOfItsRecords() throws InterruptedException {
+        SeededTestRunner.forEach(50, 2_000, seed -> {
+            Random random = new Random(seed);
+            long[] timesMs = random.longs(1 + random.nextInt(300), 0, 1L << random.nextInt(45))
+                    .toArray();
+            StoredBatch batch =
+                    StoredBatch.at(10, HandmadeBatchBuilder.at(RAW, timesMs).build());
+            long askedMs = timesMs[random.nextInt(timesMs.length)] + random.nextInt(3) - 1;
+            long from = random.nextBoolean() ? 0 : 10 + random.nextInt(timesMs.length);
+
+            assertThat(batch.firstAtOrAfter(askedMs, from))
+                    .isEqualTo(batch.records().stream()
+                            .filter(record -> record.timestampMs() >= askedMs && record.offset() >= from)
+                            .map(record -> new OffsetAndTimestamp(record.offset(), record.timestampMs()))
+                            .findFirst());
+        });
     }
 
     @Test
