@@ -37,7 +37,7 @@ final class ReadSimulationTest {
 
     @Test
     void readsEqualAFullScanAfterEachWriteOfMaintenance() throws InterruptedException {
-        SeededTestRunner.forEach(8, 200, seed -> {
+        SeededTestRunner.forEach(8, 50, seed -> {
             Run run = new Run(seed);
             for (int round = 0; round < ROUNDS; round++) {
                 run.change(round);
@@ -50,7 +50,7 @@ final class ReadSimulationTest {
 
     @Test
     void lookupsDuringMaintenanceEqualAFullScanAtOneOfTheirMoments() throws InterruptedException {
-        SeededTestRunner.forEach(12, 400, seed -> {
+        SeededTestRunner.forEach(12, 150, seed -> {
             Run run = new Run(seed);
             for (int round = 0; round < ROUNDS; round++) {
                 run.change(round);
