@@ -344,6 +344,52 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/groups/{group_id}/configs:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/group_id"
+    get:
+      operationId: listGroupConfigs
+      tags: [admin]
+      summary: List all configs of a group
+      description: Every id has configs, also before its group exists. See `group-configs.md`.
+      responses:
+        "200":
+          description: the configs
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/GroupConfigList"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/groups/{group_id}/configs:alter:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/group_id"
+    post:
+      operationId: alterGroupConfigs
+      tags: [admin]
+      summary: Change several configs of a group together, or none of them
+      description: Other processes see the change within 30 seconds.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ConfigChanges"
+      responses:
+        "204":
+          description: the configs were changed
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/topics/{topic_name}/partitions:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -2214,6 +2260,12 @@ components:
       in: query
       description: true to list what the caller may do with a topic
       schema: {type: boolean, default: false}
+    group_id:
+      name: group_id
+      in: path
+      required: true
+      description: The id of a group, with at most 255 bytes. On Lambda, use only the characters of a topic name.
+      schema: {type: string}
     consumer_group_id:
       name: consumer_group_id
       in: path
@@ -3454,6 +3506,24 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/TopicConfig"
+      additionalProperties: false
+    GroupConfigList:
+      type: object
+      required: [kind, metadata, data]
+      properties:
+        kind: {const: KafkaGroupConfigList}
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            type: object
+            required: [name, value, is_default]
+            properties:
+              name: {type: string}
+              value: {type: string}
+              is_default: {type: boolean}
+            additionalProperties: false
       additionalProperties: false
     ConfigValue:
       type: object

@@ -38,6 +38,7 @@ public final class ApiFactory {
             case ADMIN ->
                 api.add(new TopicRoutes(service).byId())
                         .add(new TopicConfigRoutes(service).byId())
+                        .add(new GroupConfigRoutes(service).byId())
                         .add(new TableRoutes(service).byId())
                         .add(new SubscriptionRoutes(
                                         service.tidemark().subscriptions(), service.delivery(), service.clusterId())

@@ -69,12 +69,17 @@ final class TopicConfigRoutes {
     }
 
     private ApiReply change(ApiRequest request, List<TopicConfigChange> changes) {
-        request.describeChange(Change.WITHOUT_FIELDS.withPairs(
+        request.describeChange(logged(changes));
+        HttpErrorConverter.valueOf(service.tidemark().topics().alterConfigs(request.topic(), changes));
+        return ApiReply.noContent();
+    }
+
+    /** Describes changes of the configs of a topic or a group for the change log. */
+    static Change logged(List<TopicConfigChange> changes) {
+        return Change.WITHOUT_FIELDS.withPairs(
                 "configs",
                 changes,
                 TopicConfigChange::name,
-                change -> change instanceof TopicConfigChange.Assign set ? set.value() : "DELETE"));
-        HttpErrorConverter.valueOf(service.tidemark().topics().alterConfigs(request.topic(), changes));
-        return ApiReply.noContent();
+                change -> change instanceof TopicConfigChange.Assign set ? set.value() : "DELETE");
     }
 }

@@ -38,6 +38,7 @@ class NoContentReplyTest {
         responses.put("resetTopicConfig", send("DELETE", TOPIC + "/configs/retention.bytes", ""));
         String change = "{\"data\":[{\"name\":\"retention.ms\",\"value\":\"1000\"}]}";
         responses.put("alterTopicConfigs", send("POST", TOPIC + "/configs:alter", change));
+        responses.put("alterGroupConfigs", send("POST", "/v3/clusters/test/groups/g/configs:alter", "{\"data\":[]}"));
         String subscription = TOPIC + "/subscriptions/billing";
         send("PUT", subscription, "{\"function\":\"arn:aws:lambda:eu-central-1:1:function:bill\"}");
         responses.put("deleteSubscription", send("DELETE", subscription, ""));

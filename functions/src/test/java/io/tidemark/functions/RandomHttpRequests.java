@@ -119,6 +119,7 @@ final class RandomHttpRequests {
                 .replace("{topic_name}", route.operationId().equals("deleteTopic") && !chance(20) ? "clicks" : topic())
                 .replace("{partition_id}", String.valueOf(random.nextInt(chance(10) ? 5 : 2)))
                 .replace("{transactional_id}", pick(List.of("pay", "pay", "a%2Fb", "none")))
+                .replace("{group_id}", pick(List.of("billing", "a%20b")))
                 .replace("{subject}", pick(List.of("s", "a%2Fb", "a/b")))
                 .replace("{version}", pick(List.of("1", "2", "latest")))
                 .replace("{id}", String.valueOf(random.nextInt(4)))
@@ -181,6 +182,8 @@ final class RandomHttpRequests {
                         .formatted(random.nextInt(3), random.nextInt(5) - 1);
             case "alterTopicConfigs" ->
                 "{\"data\":[" + (chance(2) ? config() : "{\"name\":\"retention.ms\",\"operation\":\"DELETE\"}") + "]}";
+            case "alterGroupConfigs" ->
+                "{\"data\":[{\"name\":\"share.delivery.count.limit\",\"value\":\"%d\"}]}".formatted(random.nextInt(12));
             case "initProducer" ->
                 "{\"transactional_id\":%s,\"transaction_timeout_ms\":%d}"
                         .formatted(pick(List.of("null", "\"pay\"", "\"a/b\"")), random.nextInt(70_000) - 100);

@@ -42,6 +42,8 @@ final class ThrottledRoutesTest {
             GET topics/t/configs/retention.ms
             DELETE topics/t/configs/retention.ms
             GET topics/t/configs
+            POST groups/g/configs:alter {'data':[{'name':'share.delivery.count.limit','value':'3'}]}
+            GET groups/g/configs
             POST topics/t/records {'partition_id':0,'value':{'type':'STRING','data':'small'}}
             POST topics/t/records {'partition_id':0,'value':{'type':'STRING','data':'$large'}}
             POST topics/t/records {'partition_id':1,'key':{'type':'JSONSCHEMA','schema':'{}','data':1}}

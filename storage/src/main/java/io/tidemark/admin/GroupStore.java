@@ -2,6 +2,7 @@ package io.tidemark.admin;
 
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.group.Group;
+import io.tidemark.group.GroupConfig;
 import io.tidemark.group.GroupId;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.UnreadableItemException;
@@ -14,6 +15,7 @@ import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -83,6 +85,11 @@ public final class GroupStore {
                 .orElseGet(() -> fresh(id));
     }
 
+    /** Returns the group as this process has last seen it, however long ago. Makes no request. */
+    public Optional<Group> lastSeen(GroupId id) {
+        return cache.get(id).map(seen -> seen.item().group());
+    }
+
     /**
      * Returns the groups that have configs or queues, in the order of their ids. Reads them as the stream is consumed.
      * Logs and skips a damaged one.
@@ -92,6 +99,12 @@ public final class GroupStore {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(entries, Spliterator.ORDERED), false)
                 .flatMap(entry -> decodeOrLog(entry).stream())
                 .filter(group -> !group.isUnused());
+    }
+
+    /** Stores all of these changes or none. Returns the new configs, or the refusal of {@link GroupConfig#altered}. */
+    public ResultOrError<GroupConfig> alterConfigs(GroupId id, List<TopicConfigChange> changes) {
+        return change(id, group -> group.config().altered(changes).map(group::withConfig))
+                .map(Group::config);
     }
 
     /**

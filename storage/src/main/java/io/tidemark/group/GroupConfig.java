@@ -81,6 +81,17 @@ public final class GroupConfig {
         return ofStored(altered);
     }
 
+    /** Returns the valid dead-letter topic that these changes name. Whoever makes them must be allowed to write to it. */
+    public static Optional<TopicName> deadLetterTopicIn(List<TopicConfigChange> changes) {
+        for (TopicConfigChange change : changes) {
+            if (change.name().equals(GroupConfigKey.DEAD_LETTER_TOPIC.configName())
+                    && DEFAULTS.altered(List.of(change)) instanceof ResultOrError.Success<GroupConfig> valid) {
+                return valid.value().deadLetterTopic();
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Returns the values that are set for this group, in the form that Kafka's DescribeConfigs returns. */
     public Map<String, String> overrides() {
         return overrides;

@@ -45,12 +45,14 @@ public enum GroupConfigKey {
     private final String defaultValue;
 
     /** The limits that the three kinds of group have in common. */
-    private static final class Limits {
-        static final ConfigType ASSIGNMENT_INTERVAL = new WholeNumber(0, 15_000);
-        static final ConfigType HEARTBEAT_INTERVAL = new WholeNumber(500, 15_000);
+    public static final class Limits {
+        static final WholeNumber ASSIGNMENT_INTERVAL = new WholeNumber(0, 15_000);
+        public static final WholeNumber HEARTBEAT_INTERVAL = new WholeNumber(500, 15_000);
 
         /** What a member of a classic group may ask for. */
-        static final ConfigType SESSION_TIMEOUT = new WholeNumber(6_000, 1_800_000);
+        public static final WholeNumber SESSION_TIMEOUT = new WholeNumber(6_000, 1_800_000);
+
+        private Limits() {}
     }
 
     GroupConfigKey(String configName, ConfigType type, String defaultValue) {

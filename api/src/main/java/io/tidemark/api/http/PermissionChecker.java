@@ -33,7 +33,9 @@ public record PermissionChecker(Caller caller) {
     private static String nameIn(RouteMatch.Found found, ResourceType type) {
         return switch (type) {
             case TOPIC -> Objects.requireNonNull(found.variables().get("topic_name"));
-            case GROUP -> Objects.requireNonNull(found.variables().get("consumer_group_id"));
+            case GROUP ->
+                Objects.requireNonNullElse(
+                        found.variables().get("group_id"), found.variables().get("consumer_group_id"));
             case CLUSTER -> Resource.CLUSTER_NAME;
             default -> throw new IllegalArgumentException("no path names a " + type);
         };

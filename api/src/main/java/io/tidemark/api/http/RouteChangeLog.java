@@ -39,6 +39,8 @@ final class RouteChangeLog {
             "topic",
             "consumer_group_id",
             "group",
+            "group_id",
+            "group",
             "subscription_name",
             "subscription",
             "user_name",

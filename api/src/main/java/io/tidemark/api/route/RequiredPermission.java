@@ -32,6 +32,8 @@ public enum RequiredPermission {
     DESCRIBE_GROUP(AclOperation.DESCRIBE, ResourceType.GROUP),
     READ_GROUP(AclOperation.READ, ResourceType.GROUP),
     DELETE_GROUP(AclOperation.DELETE, ResourceType.GROUP),
+    DESCRIBE_GROUP_CONFIGS(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP),
+    ALTER_GROUP_CONFIGS(AclOperation.ALTER_CONFIGS, ResourceType.GROUP),
     DESCRIBE_CLUSTER(AclOperation.DESCRIBE, ResourceType.CLUSTER),
     ALTER_CLUSTER(AclOperation.ALTER, ResourceType.CLUSTER);
 

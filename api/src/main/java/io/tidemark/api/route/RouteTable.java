@@ -9,6 +9,7 @@ import static io.tidemark.api.route.MediaType.EVENTS;
 import static io.tidemark.api.route.MediaType.JSON;
 import static io.tidemark.api.route.MediaType.OCTETS;
 import static io.tidemark.api.route.RequiredPermission.ALTER_CLUSTER;
+import static io.tidemark.api.route.RequiredPermission.ALTER_GROUP_CONFIGS;
 import static io.tidemark.api.route.RequiredPermission.ALTER_TOPIC;
 import static io.tidemark.api.route.RequiredPermission.ALTER_TOPIC_CONFIGS;
 import static io.tidemark.api.route.RequiredPermission.ALTER_TOPIC_OR_CLUSTER;
@@ -19,6 +20,7 @@ import static io.tidemark.api.route.RequiredPermission.DELETE_TOPIC;
 import static io.tidemark.api.route.RequiredPermission.DELETE_TOPIC_OR_CLUSTER;
 import static io.tidemark.api.route.RequiredPermission.DESCRIBE_CLUSTER;
 import static io.tidemark.api.route.RequiredPermission.DESCRIBE_GROUP;
+import static io.tidemark.api.route.RequiredPermission.DESCRIBE_GROUP_CONFIGS;
 import static io.tidemark.api.route.RequiredPermission.DESCRIBE_TOPIC;
 import static io.tidemark.api.route.RequiredPermission.DESCRIBE_TOPIC_CONFIGS;
 import static io.tidemark.api.route.RequiredPermission.FILTERED_BY_HANDLER;
@@ -42,6 +44,7 @@ public final class RouteTable {
     private static final String TOPICS = CLUSTER + "/topics";
     private static final String TOPIC = TOPICS + "/{topic_name}";
     private static final String CONFIG = TOPIC + "/configs/{name}";
+    private static final String GROUP_CONFIGS = CLUSTER + "/groups/{group_id}/configs";
     private static final String PARTITION = TOPIC + "/partitions/{partition_id}";
     private static final String SUBSCRIPTION = TOPIC + "/subscriptions/{subscription_name}";
     private static final String TRANSACTION = CLUSTER + "/transactions/{transactional_id}";
@@ -130,6 +133,9 @@ public final class RouteTable {
             onBothHosts("PUT", CONFIG, ADMIN, "updateTopicConfig", ALTER_TOPIC_CONFIGS)
                     .body(JSON),
             onBothHosts("DELETE", CONFIG, ADMIN, "resetTopicConfig", ALTER_TOPIC_CONFIGS),
+            onBothHosts("GET", GROUP_CONFIGS, ADMIN, "listGroupConfigs", DESCRIBE_GROUP_CONFIGS),
+            onBothHosts("POST", GROUP_CONFIGS + ":alter", ADMIN, "alterGroupConfigs", ALTER_GROUP_CONFIGS)
+                    .body(JSON),
             onBothHosts("GET", TOPIC + "/partitions", ADMIN, "listPartitions", DESCRIBE_TOPIC),
             onBothHosts("GET", PARTITION, ADMIN, "getPartition", DESCRIBE_TOPIC),
             onBothHosts("POST", TOPIC + "/records:delete", ADMIN, "deleteRecords", DELETE_TOPIC)

@@ -14,6 +14,9 @@ public abstract class ApiSuite {
     class FetchStart extends FetchStartTest {}
 
     @Nested
+    class GroupConfigs extends GroupConfigRoutesTest {}
+
+    @Nested
     class HttpApi extends HttpApiTest {}
 
     @Nested

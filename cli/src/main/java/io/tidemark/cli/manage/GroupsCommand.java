@@ -11,19 +11,23 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command {@code tidemark groups}. */
 @Command(
         name = "groups",
-        description = "list and describe consumer groups, show their lag, and move them to a time or an offset",
+        description = "list, describe and configure groups, show their lag, and move them to a time or an offset",
         subcommands = GroupSeekCommand.class,
         footer = {
-            "Only a server has consumer groups.",
+            "Only a server has consumer groups. On Lambda, only configure works.",
             "",
             "  tidemark groups lag billing",
+            "  tidemark groups configure billing consumer.session.timeout.ms=20000",
             "  tidemark groups seek billing orders --to 'yesterday 09:30'"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -69,7 +73,25 @@ public final class GroupsCommand implements Runnable {
                         : " Partitions without a commit, whose records all count: " + withoutCommit + "."));
     }
 
-    @Command(description = "delete a group without members, and its offsets; its ACLs stay")
+    @Command(description = "change the configs of a group; without a change, show them")
+    void configure(
+            @Parameters(index = "0", paramLabel = "GROUP") String group,
+            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config") @Nullable
+                    Map<String, String> configs,
+            @Option(names = "--reset", paramLabel = "NAME", description = "give this config its default") @Nullable
+                    List<String> resets) {
+        ApiClient api = connection.connect();
+        String path = "/groups/" + ApiCall.encode(group);
+        ConfigChanges changes = ConfigChanges.of(configs, resets);
+        if (changes.isEmpty()) {
+            listing.print(api.list(path + "/configs"), "name", "value", "is_default");
+        } else {
+            api.bytes(changes.callFor(path));
+            listing.say("Changed the configs of " + group + ".");
+        }
+    }
+
+    @Command(description = "delete a group without members, and its offsets; its configs and ACLs stay")
     void delete(@Parameters(paramLabel = "GROUP") String group) {
         connection.connect().bytes(ApiCall.delete(path(group)));
         listing.say("Deleted the group " + group + ".");

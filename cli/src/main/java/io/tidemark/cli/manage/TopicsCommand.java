@@ -1,9 +1,7 @@
 package io.tidemark.cli.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
@@ -84,19 +82,13 @@ public final class TopicsCommand implements Runnable {
                     List<String> resets,
             @Option(names = "--partitions", paramLabel = "N", description = "the new, higher number of partitions")
                     Optional<Integer> partitions) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        ArrayNode changes = body.putArray("data");
-        Objects.requireNonNullElse(configs, Map.<String, String>of())
-                .forEach((name, value) -> changes.addObject().put("name", name).put("value", value));
-        Objects.requireNonNullElse(resets, List.<String>of())
-                .forEach(name -> changes.addObject().put("name", name).put("operation", "DELETE"));
+        ConfigChanges changes = ConfigChanges.of(configs, resets);
         if (changes.isEmpty() && partitions.isEmpty()) {
             throw new CommandFailure("Give a config such as retention.ms=-1, --reset or --partitions.");
         }
         ApiClient api = connection.connect();
         if (!changes.isEmpty()) {
-            api.bytes(ApiCall.json("POST", ApiCall.topicPath(topic) + "/configs:alter", body)
-                    .repeatable());
+            api.bytes(changes.callFor(ApiCall.topicPath(topic)));
             listing.say("Changed the configs of " + topic + ".");
         }
         if (partitions.isPresent()) {

@@ -134,6 +134,9 @@ final class IamActionCollector {
         call("GET", TOPICS + "/kept/configs/segment.bytes", "");
         call("PUT", TOPICS + "/kept/configs/segment.bytes", "{\"value\":\"1048576\"}");
         call("DELETE", TOPICS + "/kept/configs/segment.bytes", "");
+        String groupConfigs = TOPICS.replace("/topics", "/groups/billing/configs");
+        call("POST", groupConfigs + ":alter", "{\"data\":[{\"name\":\"share.delivery.count.limit\",\"value\":\"3\"}]}");
+        call("GET", groupConfigs, "");
         String config = "{\"name\":\"min.cleanable.dirty.ratio\",\"value\":\"0\"}";
         call("POST", TOPICS + "/compacted/configs:alter", "{\"data\":[" + config + "]}");
         call("PATCH", TOPICS + "/compacted", "{\"partitions_count\":2}");

@@ -152,10 +152,10 @@ final class RequestChanges {
             return Stream.empty();
         }
         return response.data().responses().stream()
-                .filter(result -> isTopic(result.resourceType()))
+                .filter(result -> hasStoredConfigs(result.resourceType()))
                 .flatMap(result -> unlessRefused(
                         result.errorCode(),
-                        () -> Change.of("topic", result.resourceName())
+                        () -> Change.of(fieldOf(result.resourceType()), result.resourceName())
                                 .withPairs(
                                         "configs",
                                         request.data()
@@ -172,10 +172,10 @@ final class RequestChanges {
             return Stream.empty();
         }
         return response.data().responses().stream()
-                .filter(result -> isTopic(result.resourceType()))
+                .filter(result -> hasStoredConfigs(result.resourceType()))
                 .flatMap(result -> unlessRefused(
                         result.errorCode(),
-                        () -> Change.of("topic", result.resourceName())
+                        () -> Change.of(fieldOf(result.resourceType()), result.resourceName())
                                 .withPairs(
                                         "configs",
                                         request.data()
@@ -186,8 +186,12 @@ final class RequestChanges {
                                         RequestChanges::newValue)));
     }
 
-    private static boolean isTopic(byte resourceType) {
-        return resourceType == ConfigResource.Type.TOPIC.id();
+    private static boolean hasStoredConfigs(byte resourceType) {
+        return resourceType == ConfigResource.Type.TOPIC.id() || resourceType == ConfigResource.Type.GROUP.id();
+    }
+
+    private static String fieldOf(byte resourceType) {
+        return resourceType == ConfigResource.Type.TOPIC.id() ? "topic" : "group";
     }
 
     private static String newValue(AlterableConfig config) {

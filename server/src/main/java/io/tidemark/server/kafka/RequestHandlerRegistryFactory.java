@@ -192,8 +192,8 @@ record RequestHandlerRegistryFactory(
         SecurityProtocol protocol = rules.isPresent() ? SecurityProtocol.SASL_SSL : SecurityProtocol.PLAINTEXT;
         BrokerConfigs configs =
                 new BrokerConfigs(servers::self, protocol, settings, limits, topics.defaults(), groups.settings());
-        DescribeConfigsApi describe = new DescribeConfigsApi(topics, servers, configs);
-        AlterConfigsApi alter = new AlterConfigsApi(topics);
+        DescribeConfigsApi describe = new DescribeConfigsApi(topics, tidemark.groups(), servers, configs);
+        AlterConfigsApi alter = new AlterConfigsApi(topics, tidemark.groups());
         served.addBlocking(ApiKeys.DESCRIBE_CONFIGS, DescribeConfigsRequest.class, describe::answer);
         served.addBlocking(ApiKeys.LIST_CONFIG_RESOURCES, ListConfigResourcesRequest.class, describe::answer);
         served.addBlocking(ApiKeys.ALTER_CONFIGS, AlterConfigsRequest.class, alter::answer);

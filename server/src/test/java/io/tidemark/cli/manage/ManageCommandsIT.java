@@ -39,6 +39,19 @@ class ManageCommandsIT {
     }
 
     @Test
+    void groupIsConfiguredBeforeItExists() {
+        run("groups configure new/one consumer.session.timeout.ms=20000 share.delivery.count.limit=3");
+        run("groups configure new/one --reset share.delivery.count.limit");
+
+        assertThat(run("groups configure new/one --format table"))
+                .containsPattern("consumer.session.timeout.ms +20000 +false")
+                .containsPattern("share.delivery.count.limit +5 +true");
+        assertThat(result("groups configure new/one share.delivery.count.limit=1")
+                        .err())
+                .contains("from 2 to 10");
+    }
+
+    @Test
     void groupIsMovedToATimeAndDeleted() {
         writeThreeDays("sales");
 

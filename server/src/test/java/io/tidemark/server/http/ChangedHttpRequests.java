@@ -57,6 +57,7 @@ public final class ChangedHttpRequests implements AutoCloseable {
                     "POST topics/$topic/records:read {'from':0,'to':'2100-01-01T00:00:00Z','limit':2,'contains':'a','order':'time','partition':0,'value_format':'json'}",
                     "POST topics {'topic_name':'$topic-more','partitions_count':2,'replication_factor':1,'configs':[{'name':'cleanup.policy','value':'compact'},{'name':'tidemark.table.columns','value':'id long'}]}",
                     "POST topics/$topic/configs:alter {'data':[{'name':'segment.ms','value':'60000'},{'name':'min.cleanable.dirty.ratio','value':'0.5'},{'name':'message.timestamp.after.max.ms','value':'1'},{'name':'retention.bytes','operation':'DELETE'}]}",
+                    "POST groups/$group/configs:alter {'data':[{'name':'consumer.session.timeout.ms','value':'60000'},{'name':'share.renew.acknowledge.enable','value':'false'},{'name':'share.isolation.level','operation':'DELETE'}],'validate_only':false}",
                     "POST producers {'transactional_id':'$id','transaction_timeout_ms':60000,'producer_id':$producer,'producer_epoch':0}",
                     "PUT topics/$topic/subscriptions/more {'function':'$function','start':0,'batch_size':2,'tries':2,'dead_letters':true,'decode':true}",
                     "POST topics/$topic/subscriptions/mailer:seek {'timestamp':0}",

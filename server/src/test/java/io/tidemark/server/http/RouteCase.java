@@ -107,6 +107,16 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             of("DELETE " + T, "", cluster(DELETE)),
             get(T + "/configs", topic(DESCRIBE_CONFIGS)),
             of("POST " + T + "/configs:alter", "{'data':[{'name':'retention.ms','value':'-1'}]}", topic(ALTER_CONFIGS)),
+            get("groups/$group/configs", group(DESCRIBE_CONFIGS)),
+            of(
+                    "POST groups/$group/configs:alter",
+                    "{'data':[{'name':'share.auto.offset.reset','value':'by_duration:PT1H'}]}",
+                    group(ALTER_CONFIGS)),
+            of(
+                    "POST groups/$group/configs:alter",
+                    "{'data':[{'name':'errors.deadletterqueue.topic.name','value':' dlq.$topic'}]}",
+                    group(ALTER_CONFIGS),
+                    new Need(WRITE, ResourceType.TOPIC, "dlq.$topic")),
             get(T + "/configs/retention.ms", topic(DESCRIBE_CONFIGS)),
             of("PUT " + T + "/configs/retention.ms", "{'value':'-1'}", topic(ALTER_CONFIGS)),
             of("DELETE " + T + "/configs/retention.ms", "", topic(ALTER_CONFIGS)),

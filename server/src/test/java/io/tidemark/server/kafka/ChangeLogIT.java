@@ -97,6 +97,8 @@ final class ChangeLogIT {
                             "CreatePartitions topic=orders partitions=2",
                             "AlterConfigs topic=orders configs=retention.ms:86400001",
                             "IncrementalAlterConfigs topic=orders configs=retention.ms:86400002",
+                            "AlterConfigs group=offsets configs=share.auto.offset.reset:by_duration:PT1H",
+                            "IncrementalAlterConfigs group=offsets configs=streams.initial.rebalance.delay.ms:86400002",
                             "CreateTopics topic=created partitions=1",
                             "CreateTopics topic=created-2 partitions=1",
                             "CreateTopics topic=implied during=Metadata",

@@ -79,7 +79,7 @@ final class KafkaToolsIT {
             AclCommand | @ --remove --force --topic orders | This server has no ACLs
             BrokerApiVersionsCommand | @ | DescribeQuorum(55): 0 to
             ClientMetricsCommand | @ --list |
-            ClientMetricsCommand | @ --alter --name m --interval 1000 | Only the configs of topics can be changed
+            ClientMetricsCommand | @ --alter --name m --interval 1000 | Only the configs of topics and groups can be changed
             ClusterTool | cluster-id @ | Cluster ID: test
             ClusterTool | list-endpoints @ | 127.0.0.1
             ClusterTool | unregister @ --id 1 | does not support
@@ -91,6 +91,9 @@ final class KafkaToolsIT {
             kafka.admin.ConfigCommand | @ --alter --broker 1 --add-config log.retention.ms=1 | options of the server are given at its start
             kafka.admin.ConfigCommand | @ --describe --broker-logger 1 | There are no configs for BROKER_LOGGER
             kafka.admin.ConfigCommand | @ --describe --all --group shop | consumer.session.timeout.ms=45000
+            kafka.admin.ConfigCommand | @ --alter --group tuned --add-config share.isolation.level=read_committed | Completed updating
+            kafka.admin.ConfigCommand | @ --describe --entity-type groups | share.isolation.level=read_committed
+            kafka.admin.ConfigCommand | @ --alter --group tuned --delete-config share.isolation.level | Completed updating
             kafka.admin.ConfigCommand | @ --describe --entity-type users |
             kafka.admin.ConfigCommand | @ --describe --entity-type clients |
             kafka.admin.ConfigCommand | @ --describe --entity-type ips |

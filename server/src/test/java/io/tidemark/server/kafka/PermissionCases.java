@@ -500,6 +500,7 @@ final class PermissionCases {
         change.resources()
                 .addAll(both(name -> configChange(ConfigResource.Type.TOPIC, name, "retention.ms", OpType.SET)));
         add("of topics", change, topic(ALTER_CONFIGS));
+        addGroupConfigChanges();
 
         String created = data.name("created");
         add("", ProtectedResources.create(created, other), new Need(CREATE, TOPIC, created));
@@ -593,6 +594,23 @@ final class PermissionCases {
                                 .setName(data.name("created"))
                                 .setPartitions(List.of(new ReassignablePartition().setReplicas(null))))),
                 cluster(ALTER));
+    }
+
+    private void addGroupConfigChanges() {
+        AlterConfigsRequestData replacement = new AlterConfigsRequestData();
+        AlterConfigsRequestData.AlterConfigsResource all = new AlterConfigsRequestData.AlterConfigsResource()
+                .setResourceType(ConfigResource.Type.GROUP.id())
+                .setResourceName(group);
+        all.configs()
+                .add(new AlterConfigsRequestData.AlterableConfig()
+                        .setName("share.auto.offset.reset")
+                        .setValue("by_duration:PT1H"));
+        replacement.resources().add(all);
+        add("of a group", replacement, group(ALTER_CONFIGS));
+        IncrementalAlterConfigsRequestData change = new IncrementalAlterConfigsRequestData();
+        change.resources()
+                .add(configChange(ConfigResource.Type.GROUP, group, "streams.initial.rebalance.delay.ms", OpType.SET));
+        add("of a group", change, group(ALTER_CONFIGS));
     }
 
     private static FindCoordinatorRequestData coordinator(int version, CoordinatorType type, String key) {

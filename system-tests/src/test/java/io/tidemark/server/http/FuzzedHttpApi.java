@@ -47,6 +47,8 @@ public final class FuzzedHttpApi implements FuzzedParser {
                 "POST topics\n\n{'topic_name':'a.b','partitions_count':2,'configs':[{'name':'cleanup.policy','value':'compact,delete'}]}",
                 "POST " + TOPIC + "/configs:alter\n\n{'data':[{'name':'min.cleanable.dirty.ratio','value':'0.5'},"
                         + "{'name':'retention.ms','operation':'DELETE'}]}",
+                "POST groups/g/configs:alter\n\n{'data':[{'name':'share.auto.offset.reset','value':'by_duration:P1DT1S'},"
+                        + "{'name':'errors.deadletterqueue.topic.name','value':'dlq.g'}]}",
                 "PUT " + TOPIC + "/subscriptions/s\n\n{'function':'arn:f','start':'earliest','batch_size':2,'tries':2}",
                 "POST producers\n\n{'transactional_id':'pay','transaction_timeout_ms':60000}",
                 "GET topics?page_token=a",

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -22,6 +23,7 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -148,6 +150,7 @@ final class AdminMatchesKafkaIT {
         Map<String, IntFunction<AbstractRequest>> requests = new LinkedHashMap<>();
         addTopicRequests(requests);
         addConfigRequests(requests);
+        addGroupConfigRequests(requests);
         addClusterRequests(requests);
         return requests.entrySet().stream()
                 .map(each -> DynamicTest.dynamicTest(
@@ -236,6 +239,31 @@ final class AdminMatchesKafkaIT {
         }
     }
 
+    private static void addGroupConfigRequests(Map<String, IntFunction<AbstractRequest>> requests) {
+        ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "none");
+        for (String name : List.of("consumer.session.timeout.ms", "share.isolation.level", "retention.ms")) {
+            for (String value : Arrays.asList("1", "50000", "read_committed", "", null)) {
+                String what = " of a group " + name + "=" + value;
+                for (OpType operation : OpType.values()) {
+                    requests.put(operation + what, id -> alter(changes(group, change(operation, name, value))));
+                }
+                requests.put(
+                        "replace" + what,
+                        id -> replace(
+                                group,
+                                new AlterConfigsRequestData.AlterableConfig()
+                                        .setName(name)
+                                        .setValue(value)));
+            }
+        }
+        requests.put("alter a group twice", id -> alter(changes(group), changes(group)));
+        requests.put(
+                "alter a group without a name",
+                id -> alter(changes(
+                        new ConfigResource(ConfigResource.Type.GROUP, ""),
+                        change(OpType.SET, "streams.num.standby.replicas", "1"))));
+    }
+
     private static void addClusterRequests(Map<String, IntFunction<AbstractRequest>> requests) {
         requests.put("reassign to the same broker", id -> reassign(TOPIC, 0, List.of(id)));
         requests.put("reassign to an unknown broker", id -> reassign(TOPIC, 0, List.of(NO_BROKER)));
@@ -301,6 +329,66 @@ final class AdminMatchesKafkaIT {
         assertThat(comparable).hasSizeGreaterThan(25);
         comparable.forEach(entry -> assertThat(actual.get(entry.name())).isEqualTo(entry));
         assertThat(actual.entries()).hasSameSizeAs(expected.entries());
+    }
+
+    @Test
+    void groupConfigsAreKafkasAndOutliveTheirGroup() throws Exception {
+        ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "configured");
+        List<Config> described = new ArrayList<>();
+        for (Side side : List.of(kafka, tidemark)) {
+            configureAndDelete(side, group);
+            // A broker applies a change some time after its answer.
+            ConditionWaiter.holds("the last change shows", () -> !isDefault(side, group, "share.auto.offset.reset"));
+            assertThat(configuredGroups(side)).contains(group);
+            described.add(side.describe(group));
+        }
+
+        assertThat(described.get(0).get("share.session.timeout.ms").value()).isEqualTo("50000");
+        assertThat(described.get(0).get("streams.num.standby.replicas").isDefault())
+                .isTrue();
+        assertThat(described.get(1).entries())
+                .filteredOn(entry -> !entry.name().equals("consumer.assignment.interval.ms")) // set by TestServer
+                .allSatisfy(
+                        entry -> assertThat(entry).isEqualTo(described.get(0).get(entry.name())))
+                .hasSize(described.get(0).entries().size() - 1);
+    }
+
+    /** Sets a config, replaces it by others, adds one more, and deletes the group. */
+    private static void configureAndDelete(Side side, ConfigResource group) throws Exception {
+        Admin admin = side.admin();
+        admin.alterConsumerGroupOffsets(group.name(), Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(0)))
+                .all()
+                .get();
+        set(admin, group, "streams.num.standby.replicas", "1");
+        AlterConfigsRequest replacement = replace(
+                group,
+                new AlterConfigsRequestData.AlterableConfig()
+                        .setName("share.session.timeout.ms")
+                        .setValue("050000"));
+        replacement.data().setValidateOnly(false);
+        assertThat(side.errors(id -> replacement)).containsOnlyKeys(Errors.NONE);
+        set(admin, group, "share.auto.offset.reset", "by_duration:PT1H");
+        admin.deleteConsumerGroups(List.of(group.name())).all().get();
+    }
+
+    private static void set(Admin admin, ConfigResource resource, String name, String value) throws Exception {
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry(name, value), OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all().get();
+    }
+
+    private static boolean isDefault(Side side, ConfigResource resource, String name) {
+        try {
+            return side.describe(resource).get(name).isDefault();
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static List<ConfigResource> configuredGroups(Side side) throws Exception {
+        return List.copyOf(side.admin()
+                .listConfigResources(Set.of(ConfigResource.Type.GROUP), new ListConfigResourcesOptions())
+                .all()
+                .get());
     }
 
     private static boolean hasNoSettingOfTheBroker(ConfigEntry entry) {
@@ -461,9 +549,13 @@ final class AdminMatchesKafkaIT {
     }
 
     private static AbstractRequest replace(AlterConfigsRequestData.AlterableConfig... configs) {
+        return replace(CONFIGS, configs);
+    }
+
+    private static AlterConfigsRequest replace(ConfigResource of, AlterConfigsRequestData.AlterableConfig... configs) {
         AlterConfigsRequestData.AlterConfigsResource resource = new AlterConfigsRequestData.AlterConfigsResource()
-                .setResourceType(CONFIGS.type().id())
-                .setResourceName(TOPIC);
+                .setResourceType(of.type().id())
+                .setResourceName(of.name());
         Stream.of(configs).forEach(resource.configs()::add);
         AlterConfigsRequestData data = new AlterConfigsRequestData().setValidateOnly(true);
         data.resources().add(resource);

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.admin;
 
+import io.tidemark.admin.GroupStore;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
@@ -26,12 +27,14 @@ import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 
-/** Answers AlterConfigs and IncrementalAlterConfigs requests, which change the configs of topics. */
+/** Answers AlterConfigs and IncrementalAlterConfigs requests, which change the configs of topics and groups. */
 public final class AlterConfigsApi {
     private final TopicAdmin topics;
+    private final GroupStore groups;
 
-    public AlterConfigsApi(TopicAdmin topics) {
+    public AlterConfigsApi(TopicAdmin topics, GroupStore groups) {
         this.topics = topics;
+        this.groups = groups;
     }
 
     /** Converts a request into config changes. Needs the topic, because a change can depend on its current configs. */
@@ -51,7 +54,10 @@ public final class AlterConfigsApi {
                     ? invalid(AdminErrors.REPEATED)
                     : AdminErrors.denial(source.entries(), resource)
                             .orElseGet(() -> alter(
-                                    resource, asked.configs(), request.data().validateOnly()));
+                                    resource,
+                                    asked.configs(),
+                                    source,
+                                    request.data().validateOnly()));
             response.responses()
                     .add(new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
                             .setResourceType(asked.resourceType())
@@ -62,7 +68,11 @@ public final class AlterConfigsApi {
         return new IncrementalAlterConfigsResponse(response);
     }
 
-    private ApiError alter(ConfigResource resource, Collection<AlterableConfig> operations, boolean validateOnly) {
+    private ApiError alter(
+            ConfigResource resource,
+            Collection<AlterableConfig> operations,
+            ClientRequestContext source,
+            boolean validateOnly) {
         if (!AdminErrors.repeated(operations, AlterableConfig::name).isEmpty()) {
             return invalid("The request changes a config twice.");
         }
@@ -75,6 +85,9 @@ public final class AlterConfigsApi {
             // A server has no changed configs, so there is nothing to delete. kafka-reassign-partitions does this.
             return ApiError.NONE;
         }
+        if (resource.type() == ConfigResource.Type.GROUP) {
+            return new GroupConfigChanger(groups, source, validateOnly).alter(resource.name(), operations);
+        }
         return apply(resource, validateOnly, topic -> TopicConfigConverter.changes(topic, operations));
     }
 
@@ -82,7 +95,7 @@ public final class AlterConfigsApi {
         return wanted.configOperation() == OpType.DELETE.id();
     }
 
-    /** Replaces all configs of the topic. A config that the request does not contain gets its default value again. */
+    /** Replaces all configs of a resource. A config that the request does not contain gets its default value again. */
     public AbstractResponse answer(AlterConfigsRequest request, ClientRequestContext source) {
         AlterConfigsResponseData response = new AlterConfigsResponseData();
         Set<ConfigResource> repeated = AdminErrors.repeated(
@@ -92,8 +105,8 @@ public final class AlterConfigsApi {
             ApiError error = repeated.contains(resource)
                     ? invalid(AdminErrors.REPEATED)
                     : AdminErrors.denial(source.entries(), resource)
-                            .orElseGet(() ->
-                                    replace(resource, asked, request.data().validateOnly()));
+                            .orElseGet(() -> replace(
+                                    resource, asked, source, request.data().validateOnly()));
             response.responses()
                     .add(new AlterConfigsResourceResponse()
                             .setResourceType(asked.resourceType())
@@ -105,11 +118,17 @@ public final class AlterConfigsApi {
     }
 
     private ApiError replace(
-            ConfigResource resource, AlterConfigsRequestData.AlterConfigsResource asked, boolean validateOnly) {
+            ConfigResource resource,
+            AlterConfigsRequestData.AlterConfigsResource asked,
+            ClientRequestContext source,
+            boolean validateOnly) {
         for (AlterConfigsRequestData.AlterableConfig config : asked.configs()) {
             if (config.value() == null) {
                 return invalid("The config " + config.name() + " has the value null. Leave it out to get its default.");
             }
+        }
+        if (resource.type() == ConfigResource.Type.GROUP) {
+            return new GroupConfigChanger(groups, source, validateOnly).replace(resource.name(), asked.configs());
         }
         return apply(resource, validateOnly, topic -> ResultOrError.of(replacements(topic, asked)));
     }
@@ -133,7 +152,7 @@ public final class AlterConfigsApi {
     private ApiError apply(ConfigResource resource, boolean validateOnly, RequestedChanges wanted) {
         if (resource.type() != ConfigResource.Type.TOPIC) {
             return invalid(
-                    "Only the configs of topics can be changed. The options of the server are given at its start.");
+                    "Only the configs of topics and groups can be changed. The options of the server are given at its start.");
         }
         return AdminErrors.of(AdminErrors.existingName(resource.name())
                 .then(topics::describe)

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.admin;
 
+import io.tidemark.admin.GroupStore;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -34,7 +35,6 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.ListConfigResourcesRequest;
 import org.apache.kafka.common.requests.ListConfigResourcesResponse;
-import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /** Answers DescribeConfigs and ListConfigResources requests, which read the configs of topics, groups and this server. */
@@ -47,9 +47,11 @@ public final class DescribeConfigsApi {
     private final TopicAdmin topics;
     private final ClusterMembership servers;
     private final BrokerConfigs broker;
+    private final GroupConfigDescriber groups;
 
-    public DescribeConfigsApi(TopicAdmin topics, ClusterMembership servers, BrokerConfigs broker) {
+    public DescribeConfigsApi(TopicAdmin topics, GroupStore groups, ClusterMembership servers, BrokerConfigs broker) {
         this.topics = topics;
+        this.groups = new GroupConfigDescriber(groups, broker);
         this.servers = servers;
         this.broker = broker;
     }
@@ -147,12 +149,11 @@ public final class DescribeConfigsApi {
         }
         if (type == ConfigResource.Type.BROKER
                 && (name.equals(Integer.toString(servers.self().id())) || broker.isBootstrapBroker(name))) {
-            return ResultOrError.of(broker.names().stream()
-                    .map(config -> brokerConfig(config, config))
-                    .toList());
+            return ResultOrError.of(
+                    broker.names().stream().map(this::brokerConfig).toList());
         }
         if (type == ConfigResource.Type.GROUP && !name.isEmpty()) {
-            return ResultOrError.of(groupConfigs());
+            return ResultOrError.of(groups.describe(name));
         }
         return ResultOrError.failure(
                 KafkaError.INVALID_REQUEST,
@@ -171,21 +172,9 @@ public final class DescribeConfigsApi {
                 .setSynonyms(synonyms);
     }
 
-    /** Returns the configs that Kafka has for a single group. Here, all groups have the values of the server. */
-    private List<DescribeConfigsResourceResult> groupConfigs() {
-        return GroupConfig.configNames().stream()
-                .sorted()
-                .flatMap(name -> GroupConfig.brokerSynonym(name)
-                        .filter(broker.names()::contains)
-                        .map(synonym -> brokerConfig(name, synonym))
-                        .stream())
-                .toList();
-    }
-
-    private DescribeConfigsResourceResult brokerConfig(String shownName, String name) {
+    private DescribeConfigsResourceResult brokerConfig(String name) {
         List<DescribeConfigsSynonym> synonyms = broker.synonyms(name);
         return defined(BrokerConfigs.definition(name))
-                .setName(shownName)
                 .setValue(broker.value(name).orElse(null))
                 .setReadOnly(true)
                 .setConfigSource(
@@ -195,7 +184,7 @@ public final class DescribeConfigsApi {
                 .setSynonyms(synonyms);
     }
 
-    private static DescribeConfigsResourceResult defined(ConfigKey key) {
+    static DescribeConfigsResourceResult defined(ConfigKey key) {
         return new DescribeConfigsResourceResult()
                 .setName(key.name)
                 .setConfigType(DescribeConfigsResponse.ConfigType.valueOf(key.type.name())
@@ -227,6 +216,11 @@ public final class DescribeConfigsApi {
             case TOPIC ->
                 source.responseSize().allTopics(topics).stream()
                         .map(topic -> topic.name().value());
+            case GROUP ->
+                groups.configuredGroups().map(id -> {
+                    source.responseSize().add(CONFIG_BYTES + 2L * id.length());
+                    return id;
+                });
             case BROKER -> servers.all().stream().map(server -> Integer.toString(server.id()));
             default -> Stream.empty();
         };

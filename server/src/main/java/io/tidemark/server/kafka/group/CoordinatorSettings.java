@@ -1,6 +1,8 @@
 package io.tidemark.server.kafka.group;
 
+import io.tidemark.group.GroupConfigKey.Limits;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -26,6 +28,12 @@ final class CoordinatorSettings {
     /** @param chosen settings that override the defaults of Tidemark and of Kafka */
     static AbstractConfig with(Map<String, String> chosen) {
         Map<String, Object> all = new HashMap<>(TIDEMARK);
+        for (String prefix : List.of("group.consumer.", "group.share.", "group.streams.")) {
+            // Clients can describe these settings, so they must be the limits that the configs of groups have.
+            all.put(prefix + "min.session.timeout.ms", (int) Limits.SESSION_TIMEOUT.min());
+            all.put(prefix + "max.session.timeout.ms", (int) Limits.SESSION_TIMEOUT.max());
+            all.put(prefix + "min.heartbeat.interval.ms", (int) Limits.HEARTBEAT_INTERVAL.min());
+        }
         all.putAll(chosen);
         return new AbstractConfig(GroupCoordinatorConfig.CONFIG_DEF, all, false);
     }

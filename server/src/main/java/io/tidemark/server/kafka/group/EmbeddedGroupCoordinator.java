@@ -21,13 +21,11 @@ import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
-import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.timer.SystemTimer;
@@ -57,6 +55,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private final ClusterMembership servers;
     private final BrokerSettings settings;
     private final GroupCoordinatorConfig config;
+    private final StoredGroupConfigs groupConfigs;
     private final Executor workers;
     private final GroupBudgets budgets;
     private final ServerEnvironment environment;
@@ -93,6 +92,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         this.servers = servers;
         this.settings = settings;
         this.config = new GroupCoordinatorConfig(CoordinatorSettings.with(settings.groups()));
+        this.groupConfigs = new StoredGroupConfigs(tidemark.groups(), config, environment::nanoTime);
         this.workers = workers;
         this.budgets = budgets;
         this.environment = environment;
@@ -179,7 +179,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                 .withWriter(writer)
                 .withCoordinatorRuntimeMetrics(new GroupCoordinatorRuntimeMetrics(new Metrics()))
                 .withGroupCoordinatorMetrics(new GroupCoordinatorMetrics(new MetricsRegistry(), new Metrics()))
-                .withGroupConfigManager(new GroupConfigManager(Map.of(), config, ShareGroupConfig.fromProps(Map.of())))
+                .withGroupConfigManager(groupConfigs)
                 .withPersister(new NoOpStatePersister())
                 .withAuthorizerPlugin(authorizer)
                 .withPartitionMetadataClient(new UnsupportedShareGroupClient())
@@ -251,6 +251,10 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
 
     CoordinatorPartitionState state(RunningCoordinator coordinator, String groupId) {
         return leaderElection.partition(coordinator.service().partitionFor(groupId));
+    }
+
+    StoredGroupConfigs groupConfigs() {
+        return groupConfigs;
     }
 
     GroupBudgets budgets() {

@@ -147,6 +147,8 @@ public final class GroupRequestForwarder {
         add(ApiKeys.CONSUMER_GROUP_HEARTBEAT, ConsumerGroupHeartbeatRequest.class, (coordinator, request, source) -> {
             source.entries()
                     .requireTopics(Objects.requireNonNullElse(request.data().subscribedTopicNames(), List.of()));
+            groups.groupConfigs()
+                    .prepareHeartbeat(request.data().groupId(), request.data().memberEpoch());
             commitFilter.heartbeat(request.data().memberId());
             if (request.data().memberEpoch() == 0) {
                 // Refresh the topic metadata: the joining member may subscribe to a topic that was just created.
@@ -163,7 +165,7 @@ public final class GroupRequestForwarder {
         add(
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 StreamsGroupHeartbeatRequest.class,
-                new StreamsGroupHeartbeatApi(topics, admission, workers)::answer);
+                new StreamsGroupHeartbeatApi(topics, groups.groupConfigs(), admission, workers)::answer);
     }
 
     /** Kafka's coordinator counts a repeated protocol as that of another member. The group could then never choose one. */

@@ -36,10 +36,13 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
  */
 final class StreamsGroupHeartbeatApi {
     private final TopicAdmin topics;
+    private final StoredGroupConfigs groupConfigs;
     private final MemberAdmission admission;
     private final Executor workers;
 
-    StreamsGroupHeartbeatApi(TopicAdmin topics, MemberAdmission admission, Executor workers) {
+    StreamsGroupHeartbeatApi(
+            TopicAdmin topics, StoredGroupConfigs groupConfigs, MemberAdmission admission, Executor workers) {
+        this.groupConfigs = groupConfigs;
         this.admission = admission;
         this.topics = topics;
         this.workers = workers;
@@ -62,6 +65,7 @@ final class StreamsGroupHeartbeatApi {
             source.entries().requireTopics(used);
             coordinator.topicUpdater().refresh();
         }
+        groupConfigs.prepareHeartbeat(request.data().groupId(), request.data().memberEpoch());
         return admission
                 .heartbeat(
                         coordinator,

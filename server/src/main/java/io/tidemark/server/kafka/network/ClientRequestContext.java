@@ -76,6 +76,11 @@ public record ClientRequestContext(
         return RequestPermissions.of(ApiKeys.CREATE_TOPICS).entries(permissions);
     }
 
+    /** Returns the checks for topics to which the server will write for this client. They are those of Produce. */
+    public EntryPermissions topicWrites() {
+        return RequestPermissions.of(ApiKeys.PRODUCE).entries(permissions);
+    }
+
     /**
      * Returns whether this request may change a transaction. It may only if its client is certainly still connected. A
      * disconnected client may have started its next transaction, which an old request must not change.

@@ -17,7 +17,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.server.util.MockTime;
 
 /**
@@ -31,10 +34,7 @@ public final class EmbeddedKafkaCluster {
     private final Map<String, String> settings = new HashMap<>(Map.of(
             "group.streams.min.session.timeout.ms", "100",
             "group.streams.min.heartbeat.interval.ms", "100",
-            "group.min.session.timeout.ms", "0",
-            // Some Kafka Streams tests ask for one standby replica for their group. Tidemark has no such setting per
-            // group, so set it for the whole server.
-            "group.streams.num.standby.replicas", "1"));
+            "group.min.session.timeout.ms", "0"));
 
     /** How often maintenance aborts timed-out transactions. A Kafka broker uses the same interval. */
     private static final Duration MAINTENANCE = Duration.ofSeconds(10);
@@ -102,14 +102,13 @@ public final class EmbeddedKafkaCluster {
         });
     }
 
-    /**
-     * Changes nothing, because Tidemark has one number of standby replicas for all groups. Fails if a test asks for a
-     * different number.
-     */
     public void setGroupStandbyReplicas(String group, int replicas) {
-        if (!settings.get("group.streams.num.standby.replicas").equals(Integer.toString(replicas))) {
-            throw new UnsupportedOperationException("the server has no settings for single groups");
-        }
+        AlterConfigOp change = new AlterConfigOp(
+                new ConfigEntry("streams.num.standby.replicas", Integer.toString(replicas)), AlterConfigOp.OpType.SET);
+        administrate(admin -> admin.incrementalAlterConfigs(
+                        Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), List.of(change)))
+                .all()
+                .get());
     }
 
     @FunctionalInterface

@@ -1,0 +1,56 @@
+package io.tidemark.api;
+
+import io.tidemark.admin.GroupStore;
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.json.GroupConfigJson;
+import io.tidemark.api.json.TopicRequestJson;
+import io.tidemark.group.GroupConfig;
+import io.tidemark.group.GroupId;
+import io.tidemark.topic.TopicConfigChange;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** HTTP operations that read and change the configs of a group. The group needs no members, offsets or queues. */
+final class GroupConfigRoutes {
+    private final GroupStore groups;
+    private final GroupConfigJson resources;
+
+    GroupConfigRoutes(HandlerDependencies service) {
+        this.groups = service.tidemark().groups();
+        this.resources = new GroupConfigJson(service.clusterId());
+    }
+
+    Map<String, RouteHandler> byId() {
+        return Map.of("listGroupConfigs", this::list, "alterGroupConfigs", this::alter);
+    }
+
+    private ApiReply list(ApiRequest request) {
+        return ApiReply.json(200, resources.configs(groups.fresh(group(request))));
+    }
+
+    private ApiReply alter(ApiRequest request) {
+        GroupId group = group(request);
+        TopicRequestJson.Alteration alteration = TopicRequestJson.readChanges(request.text());
+        List<TopicConfigChange> changes = alteration.changes();
+        GroupConfig.deadLetterTopicIn(changes)
+                .ifPresent(
+                        topic -> request.permissions().require(AclOperation.WRITE, ResourceType.TOPIC, topic.value()));
+        if (alteration.validateOnly()) {
+            request.changesNothing();
+            HttpErrorConverter.valueOf(groups.fresh(group).config().altered(changes));
+        } else {
+            request.describeChange(TopicConfigRoutes.logged(changes));
+            HttpErrorConverter.valueOf(groups.alterConfigs(group, changes));
+        }
+        return ApiReply.noContent();
+    }
+
+    private static GroupId group(ApiRequest request) {
+        return HttpErrorConverter.valueOf(GroupId.parse(request.variable("group_id")));
+    }
+}

@@ -1,0 +1,32 @@
+package io.tidemark.cli.manage;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.ApiCall;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The configs that a command sets, and those that it gives their defaults. */
+record ConfigChanges(Map<String, String> values, List<String> resets) {
+    /** Takes the arguments of a command, which are null if the user has given none. */
+    static ConfigChanges of(@Nullable Map<String, String> values, @Nullable List<String> resets) {
+        return new ConfigChanges(
+                Objects.requireNonNullElse(values, Map.of()), Objects.requireNonNullElse(resets, List.of()));
+    }
+
+    boolean isEmpty() {
+        return values.isEmpty() && resets.isEmpty();
+    }
+
+    /** Returns the call that changes the topic or the group with this path. */
+    ApiCall callFor(String path) {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        ArrayNode changes = body.putArray("data");
+        values.forEach((name, value) -> changes.addObject().put("name", name).put("value", value));
+        resets.forEach(name -> changes.addObject().put("name", name).put("operation", "DELETE"));
+        return ApiCall.json("POST", path + "/configs:alter", body).repeatable();
+    }
+}
