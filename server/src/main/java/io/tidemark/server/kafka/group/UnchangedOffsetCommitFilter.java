@@ -170,6 +170,10 @@ final class UnchangedOffsetCommitFilter {
         return topic + " " + List.of(values);
     }
 
+    /**
+     * Returns the stored offsets of the commit's partitions. Leaves out one that a transaction may replace, or has
+     * replaced without the coordinator knowing yet. A commit for it is never unchanged.
+     */
     private static CompletableFuture<List<String>> committed(
             GroupCoordinator coordinator, RequestContext context, OffsetCommitRequestData commit) {
         OffsetFetchRequestGroup group = new OffsetFetchRequestGroup()
@@ -185,11 +189,14 @@ final class UnchangedOffsetCommitFilter {
                                         .toList()))
                         .toList());
         return coordinator
-                .fetchOffsets(context, group, false)
+                .fetchOffsets(context, group, /* requireStable= */ true)
                 .thenApply(fetched -> {
                     List<String> offsets = new ArrayList<>();
                     for (OffsetFetchResponseTopics topic : fetched.topics()) {
                         for (OffsetFetchResponsePartitions partition : topic.partitions()) {
+                            if (partition.errorCode() != Errors.NONE.code()) {
+                                continue;
+                            }
                             offsets.add(text(
                                     topic.name(),
                                     partition.partitionIndex(),

@@ -1,0 +1,123 @@
+package io.tidemark.server.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.oracle.KafkaBroker;
+import io.tidemark.store.SeededTestRunner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Commits offsets in and outside transactions, on a Kafka broker and on Tidemark, and compares what is read back. */
+final class OffsetCommitsMatchKafkaIT {
+    @AutoClose
+    private final TestServer server = new TestServer();
+
+    /** The commits outside a transaction repeat one offset, because the server skips those that change nothing. */
+    private enum Step {
+        RESET,
+        BEGIN_WITH_OFFSET,
+        COMMIT,
+        ABORT,
+        READ
+    }
+
+    static long[] seeds() {
+        return SeededTestRunner.seeds(SeededTestRunner.size(2, 20));
+    }
+
+    @Test
+    void resetAfterACommittedTransactionIsStored() throws Exception {
+        List<Step> steps = List.of(Step.RESET, Step.BEGIN_WITH_OFFSET, Step.COMMIT, Step.RESET, Step.READ);
+
+        assertThat(offsetsRead(server.bootstrapServers(), steps)).containsExactly(0L);
+    }
+
+    @Test
+    void resetDuringATransactionOutlastsIt() throws Exception {
+        List<Step> steps = List.of(Step.RESET, Step.BEGIN_WITH_OFFSET, Step.RESET, Step.COMMIT, Step.READ);
+
+        assertThat(offsetsRead(server.bootstrapServers(), steps)).containsExactly(0L);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void randomCommitsLeaveKafkasOffsets(long seed) throws Exception {
+        List<Step> steps = randomSteps(new Random(seed));
+
+        assertThat(offsetsRead(server.bootstrapServers(), steps))
+                .as("%s", steps)
+                .isEqualTo(offsetsRead(KafkaBroker.running().bootstrapServers(), steps));
+    }
+
+    private static List<Step> randomSteps(Random random) {
+        List<Step> steps = new ArrayList<>(List.of(Step.RESET));
+        for (int transaction = 0; transaction < 10; transaction++) {
+            steps.add(Step.BEGIN_WITH_OFFSET);
+            addSometimes(steps, Step.RESET, random);
+            steps.add(random.nextInt(3) == 0 ? Step.ABORT : Step.COMMIT);
+            addSometimes(steps, Step.RESET, random);
+            addSometimes(steps, Step.READ, random);
+        }
+        steps.add(Step.READ);
+        return steps;
+    }
+
+    private static void addSometimes(List<Step> steps, Step step, Random random) {
+        if (random.nextBoolean()) {
+            steps.add(step);
+        }
+    }
+
+    private static List<Long> offsetsRead(String servers, List<Step> steps) throws Exception {
+        String name = "commits-" + UUID.randomUUID();
+        TopicPartition partition = new TopicPartition(name, 0);
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                servers,
+                "group.id",
+                name,
+                "transactional.id",
+                name,
+                "default.api.timeout.ms",
+                180_000);
+        List<Long> read = new ArrayList<>();
+        try (Admin admin = Admin.create(settings);
+                var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            admin.createTopics(List.of(new NewTopic(name, 1, (short) 1))).all().get();
+            producer.initTransactions();
+            long nextOffset = 10;
+            for (Step step : steps) {
+                switch (step) {
+                    case RESET -> consumer.commitSync(Map.of(partition, new OffsetAndMetadata(0)));
+                    case BEGIN_WITH_OFFSET -> {
+                        producer.beginTransaction();
+                        producer.sendOffsetsToTransaction(
+                                Map.of(partition, new OffsetAndMetadata(nextOffset++)), consumer.groupMetadata());
+                    }
+                    case COMMIT -> producer.commitTransaction();
+                    case ABORT -> producer.abortTransaction();
+                    case READ ->
+                        consumer.committed(Set.of(partition)).values().forEach(each -> read.add(each.offset()));
+                }
+            }
+        }
+        return read;
+    }
+}
