@@ -18,6 +18,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.Deserializer;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupRegularExpressionValue;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +110,7 @@ final class CoordinatorLogReplay {
     private void replay(long producerId, StoredRecord stored) {
         try {
             CoordinatorRecord record = serde.deserialize(buffer(stored.key()), buffer(stored.value()));
+            outdateMatchedTopics(record);
             if (admit(record)) {
                 for (CoordinatorRecord loaded : overload.apply(record)) {
                     coordinator.replay(stored.offset(), producerId, RecordBatch.NO_PRODUCER_EPOCH, loaded);
@@ -117,6 +119,16 @@ final class CoordinatorLogReplay {
             }
         } catch (Deserializer.UnknownRecordTypeException e) {
             LOG.warn("skipped a group record of a newer version, offset={} type={}", stored.offset(), e.unknownType());
+        }
+    }
+
+    /**
+     * Makes the coordinator match a pattern against the topics again. The record has the version of the list of topics
+     * that it was matched with. But each process counts these versions from 0, so a stored one means nothing here.
+     */
+    private static void outdateMatchedTopics(CoordinatorRecord record) {
+        if (record.value() != null && record.value().message() instanceof ConsumerGroupRegularExpressionValue matched) {
+            matched.setVersion(-1);
         }
     }
 
