@@ -37,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,8 +89,14 @@ public final class LocalServer implements AutoCloseable {
      * @throws StartupException if the port or the stores cannot be used
      */
     public static LocalServer start(ServerOptions options) throws StartupException {
+        return start(options, UnaryOperator.identity());
+    }
+
+    /** @param decorate lets a test put faults between the server and its stores */
+    static LocalServer start(ServerOptions options, UnaryOperator<ItemAndObjectStores> decorate)
+            throws StartupException {
         ServerEnvironment system = SystemEnvironment.create();
-        ItemAndObjectStores stores = ItemAndObjectStores.open(options.location(), system.storage());
+        ItemAndObjectStores stores = decorate.apply(ItemAndObjectStores.open(options.location(), system.storage()));
         LocalServer server;
         try {
             server = start(stores, system, options);

@@ -23,12 +23,22 @@ public record SecureServer(LocalServer server, TestCertificates certificates, Te
         implements AutoCloseable {
     public static final String ADMIN = "admin";
 
+    /** Starts a server with options that have the certificate and the logins. */
+    @FunctionalInterface
+    public interface Starter {
+        LocalServer start(ServerOptions options) throws StartupException;
+    }
+
     /** @param directory gets the certificate as server.pem and server.key */
     public static SecureServer start(Path directory) throws StartupException {
         return start(directory, options -> options);
     }
 
     public static SecureServer start(Path directory, UnaryOperator<ServerOptions> change) throws StartupException {
+        return startWith(directory, options -> LocalServer.start(change.apply(options)));
+    }
+
+    public static SecureServer startWith(Path directory, Starter starter) throws StartupException {
         TestCertificates certificates = new TestCertificates(directory);
         TestCertificates.Issued files = certificates.issue("server", TestCertificates.THIS_MACHINE);
         TestIssuer issuer = new TestIssuer(directory);
@@ -41,7 +51,7 @@ public record SecureServer(LocalServer server, TestCertificates certificates, Te
                         files.key(),
                         Optional.of(issuer.options()),
                         Optional.of(passwordOf(ADMIN))));
-        return new SecureServer(LocalServer.start(change.apply(options)), certificates, issuer);
+        return new SecureServer(starter.start(options), certificates, issuer);
     }
 
     public static String passwordOf(String user) {
