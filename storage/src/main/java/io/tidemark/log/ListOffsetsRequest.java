@@ -17,7 +17,7 @@ public record ListOffsetsRequest(IsolationLevel isolation, boolean includeTimest
      * The search for one offset in one partition.
      *
      * @param timestamp the search finds the first record with at least this timestamp, in epoch milliseconds. The
-     *     values -1 to -6 ask for the special offsets of {@link ListOffsetsService}.
+     *     values -1 to -6 ask for the special offsets of {@link OffsetFinder}.
      * @param currentLeaderEpoch the leader epoch that the client knows. If it is empty, the epoch is not checked.
      */
     public record OffsetQuery(TopicPartition partition, long timestamp, Optional<Integer> currentLeaderEpoch) {}

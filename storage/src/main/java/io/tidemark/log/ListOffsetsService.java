@@ -7,7 +7,6 @@ import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
-import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment.Sleeper;
 import io.tidemark.topic.Topic;
@@ -30,36 +29,6 @@ import java.util.function.Function;
  * {@code UnifiedLog.fetchOffsetByTimestamp}.
  */
 public final class ListOffsetsService {
-    /**
-     * Asks for the end of the log. This is the last stable offset for a READ_COMMITTED reader, and the high watermark
-     * for other readers.
-     */
-    static final int LATEST = -1;
-
-    /** Asks for the log start offset. */
-    static final int EARLIEST = -2;
-
-    /** Asks for the offset of the first record that has the largest timestamp (KIP-734). */
-    static final int MAX_TIMESTAMP = -3;
-
-    /**
-     * Asks for the first offset on a Kafka broker's own disk (KIP-405). Tidemark counts segments as remote (tiered)
-     * storage, so the answer is the first offset after the last segment.
-     */
-    static final int EARLIEST_LOCAL = -4;
-
-    /** Asks for the last offset in tiered storage (KIP-1005). Tidemark treats all segments as tiered storage. */
-    static final int LATEST_TIERED = -5;
-
-    /** Asks for the first offset that is not in tiered storage yet (KIP-1023). Segments count as tiered storage. */
-    static final int EARLIEST_PENDING_UPLOAD = -6;
-
-    /**
-     * Maximum number of partitions that are searched at the same time. This limits the memory: each search can hold a
-     * block of a segment or a large batch.
-     */
-    static final int MAX_AT_ONCE = 32;
-
     private final TopicAndPartitionFinder partitions;
     private final PartitionReader reader;
     private final Executor executor;
@@ -122,7 +91,7 @@ public final class ListOffsetsService {
             found.add(
                     duplicates.contains(asked)
                             ? DuplicatePartitionInRequestCheck.refuse(asked)
-                            : check(entry.timestamp())
+                            : OffsetFinder.check(entry.timestamp())
                                     .then(valid -> Objects.requireNonNull(topics.get(asked.topic())))
                                     .then(topic -> TopicAndPartitionFinder.find(topic, asked.partition()))
                                     .then(partition -> LeaderEpochValidator.check(entry.currentLeaderEpoch())
@@ -148,17 +117,5 @@ public final class ListOffsetsService {
                                         asked.getKey(), () -> partitions.topic(asked.getKey(), asked.getValue()))))
                 .forEach(found -> topics.put(found.getKey(), found.getValue()));
         return topics;
-    }
-
-    /** Refuses a timestamp that is neither a time nor a special value. */
-    static ResultOrError<Long> check(long timestamp) {
-        if (timestamp >= EARLIEST_PENDING_UPLOAD) {
-            return ResultOrError.of(timestamp);
-        }
-        return ResultOrError.failure(
-                KafkaError.UNSUPPORTED_VERSION,
-                "The timestamp " + timestamp
-                        + " is not supported. Use epoch milliseconds of 0 or above, or -1"
-                        + " (latest) to -6 (earliest pending upload).");
     }
 }

@@ -33,6 +33,12 @@ final class LookupRound {
     /** One request reads this many heads, or items of segments. */
     static final int MAX_LOOKUPS = ItemStore.MAX_KEYS;
 
+    /**
+     * Maximum number of partitions that are searched at the same time. This limits the memory: each search can hold a
+     * block of a segment or a large batch.
+     */
+    static final int MAX_AT_ONCE = 32;
+
     private static final Logger LOG = LoggerFactory.getLogger(LookupRound.class);
 
     private final ListOffsetsRequest request;
@@ -83,7 +89,7 @@ final class LookupRound {
         together(lookups, this::readHeads);
         each(unanswered(Lookup::needsReads), MAX_LOOKUPS, LookupRound::findPlace);
         together(unanswered(lookup -> lookup.place.isPresent()), this::readPlaces);
-        each(unanswered(Lookup::needsReads), ListOffsetsService.MAX_AT_ONCE, this::search);
+        each(unanswered(Lookup::needsReads), MAX_AT_ONCE, this::search);
         unanswered(lookup -> true).forEach(this::search);
         return inOrder.stream()
                 .map(entry -> entry.then(lookup -> lookup.result.orElseThrow()))

@@ -95,7 +95,7 @@ public final class MultiPartitionFetcher {
     private static int countFitting(List<FetchRequest> requests, long remainingBytes) {
         int count = 1;
         long size = requests.get(0).maxSizeBytes();
-        while (count < requests.size() && count < ListOffsetsService.MAX_AT_ONCE) {
+        while (count < requests.size() && count < LookupRound.MAX_AT_ONCE) {
             size += requests.get(count).maxSizeBytes();
             if (size > remainingBytes) {
                 return count;

@@ -1,16 +1,11 @@
 package io.tidemark.log;
 
-import static io.tidemark.log.ListOffsetsService.EARLIEST;
-import static io.tidemark.log.ListOffsetsService.EARLIEST_LOCAL;
-import static io.tidemark.log.ListOffsetsService.EARLIEST_PENDING_UPLOAD;
-import static io.tidemark.log.ListOffsetsService.LATEST;
-import static io.tidemark.log.ListOffsetsService.LATEST_TIERED;
-import static io.tidemark.log.ListOffsetsService.MAX_TIMESTAMP;
-
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.Place;
+import io.tidemark.record.KafkaError;
 import io.tidemark.record.OffsetAndTimestamp;
+import io.tidemark.record.ResultOrError;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +13,7 @@ import java.util.Optional;
 /**
  * Finds the offset for one time, or one special offset, in one snapshot of a partition.
  *
- * @param timestamp a time, or one of the special values of {@link ListOffsetsService}
+ * @param timestamp a time, or one of the special values below
  * @param placed the first match, if its {@link Place} was read already
  */
 record OffsetFinder(
@@ -27,6 +22,30 @@ record OffsetFinder(
         IsolationLevel isolation,
         boolean includeTimestamps,
         Optional<OffsetAndTimestamp> placed) {
+
+    /**
+     * Asks for the end of the log. This is the last stable offset for a READ_COMMITTED reader, and the high watermark
+     * for other readers.
+     */
+    static final int LATEST = -1;
+
+    /** Asks for the log start offset. */
+    static final int EARLIEST = -2;
+
+    /** Asks for the offset of the first record that has the largest timestamp (KIP-734). */
+    static final int MAX_TIMESTAMP = -3;
+
+    /**
+     * Asks for the first offset on a Kafka broker's own disk (KIP-405). Tidemark counts segments as remote (tiered)
+     * storage, so the answer is the first offset after the last segment.
+     */
+    static final int EARLIEST_LOCAL = -4;
+
+    /** Asks for the last offset in tiered storage (KIP-1005). Tidemark treats all segments as tiered storage. */
+    static final int LATEST_TIERED = -5;
+
+    /** Asks for the first offset that is not in tiered storage yet (KIP-1023). Segments count as tiered storage. */
+    static final int EARLIEST_PENDING_UPLOAD = -6;
 
     /** @param end the end of the log for this reader, in the snapshot that has given the result */
     record Answer(OffsetLookupResult result, long end) {
@@ -37,6 +56,18 @@ record OffsetFinder(
 
     OffsetFinder(PartitionSnapshot snapshot, long timestamp, IsolationLevel isolation, boolean includeTimestamps) {
         this(snapshot, timestamp, isolation, includeTimestamps, Optional.empty());
+    }
+
+    /** Refuses a timestamp that is neither a time nor a special value. */
+    static ResultOrError<Long> check(long timestamp) {
+        if (timestamp >= EARLIEST_PENDING_UPLOAD) {
+            return ResultOrError.of(timestamp);
+        }
+        return ResultOrError.failure(
+                KafkaError.UNSUPPORTED_VERSION,
+                "The timestamp " + timestamp
+                        + " is not supported. Use epoch milliseconds of 0 or above, or -1"
+                        + " (latest) to -6 (earliest pending upload).");
     }
 
     OffsetFinder withMatch(Optional<OffsetAndTimestamp> match) {

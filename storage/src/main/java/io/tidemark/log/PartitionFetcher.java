@@ -72,7 +72,7 @@ public final class PartitionFetcher {
     public ResultOrError<FetchedFromTime> fetchFromTime(long timestamp, FetchRequest request) {
         return PartitionErrorConverter.guard(
                 request.partition(),
-                () -> ListOffsetsService.check(timestamp)
+                () -> OffsetFinder.check(timestamp)
                         .then(valid -> find(request))
                         .then(found -> reader.read(found.id(), snapshot -> readFromTime(timestamp, request, snapshot))
                                 .map(ResultOrError::of)

@@ -43,7 +43,7 @@ public final class ReadableRangeReader {
                 .sorted(Comparator.comparing(each -> each.getKey().topic().value()))
                 .toList();
         List<ResultOrError<ReadableRange>> read = ParallelTaskRunner.map(
-                executor, ListOffsetsService.MAX_AT_ONCE, asked, each -> read(each.getKey(), each.getValue()));
+                executor, LookupRound.MAX_AT_ONCE, asked, each -> read(each.getKey(), each.getValue()));
         for (int i = 0; i < asked.size(); i++) {
             ranges.put(asked.get(i).getKey(), read.get(i));
         }

@@ -228,7 +228,7 @@ final class ListOffsetsTest {
     @Test
     void listOffsetsSearchesAtMost32PartitionsInParallel() {
         TopicName many = new TopicName("many");
-        int partitions = 2 * ListOffsetsService.MAX_AT_ONCE + 1;
+        int partitions = 2 * LookupRound.MAX_AT_ONCE + 1;
         env.create(many, partitions);
         for (int partition = 0; partition < partitions; partition++) {
             // A record without a time has no place, so it takes a search.
@@ -255,7 +255,7 @@ final class ListOffsetsTest {
                 .hasSize(partitions)
                 .allMatch(answer -> value(answer).offset().isPresent());
         int forPlaces = partitions - 1;
-        assertThat(seen.get(0)).isEqualTo(forPlaces + ListOffsetsService.MAX_AT_ONCE - 1);
+        assertThat(seen.get(0)).isEqualTo(forPlaces + LookupRound.MAX_AT_ONCE - 1);
     }
 
     @Test
