@@ -26,6 +26,9 @@ import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -360,6 +363,24 @@ final class BadInputIT {
                             .setMemberEpoch(1))) {
                 assertThat(errorsWhenLoaded(client, ids.get(0), request)).containsOnly(Errors.GROUP_ID_NOT_FOUND);
             }
+        }
+    }
+
+    @Test
+    void errorThatQuotesTheLongestNameFitsItsResponse() throws IOException {
+        String name = "x".repeat(Short.MAX_VALUE);
+        DescribeConfigsRequestData describe = new DescribeConfigsRequestData()
+                .setResources(List.of(new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.BROKER.id())
+                        .setResourceName(name)));
+        CreatableTopic topic =
+                new CreatableTopic().setName("long-config").setNumPartitions(1).setReplicationFactor((short) 1);
+        topic.configs().add(new CreatableTopicConfig().setName(name).setValue(null));
+        CreateTopicsRequestData create = new CreateTopicsRequestData();
+        create.topics().add(topic);
+        try (RawClient client = client()) {
+            assertThat(client.call(RawClient.request(describe)).errorCounts()).containsOnlyKeys(Errors.INVALID_REQUEST);
+            assertThat(client.call(RawClient.request(create)).errorCounts()).containsOnlyKeys(Errors.INVALID_CONFIG);
         }
     }
 

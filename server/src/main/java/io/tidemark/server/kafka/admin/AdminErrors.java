@@ -1,5 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
+import static io.tidemark.server.kafka.network.ErrorTexts.shortened;
+
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.permission.EntryPermissions;
@@ -25,7 +27,8 @@ final class AdminErrors {
     static ApiError of(ResultOrError<?> result) {
         return result instanceof ResultOrError.Failure<?> refused
                 ? new ApiError(
-                        refused.details().error().code(), refused.details().message())
+                        refused.details().error().code(),
+                        shortened(refused.details().message()))
                 : ApiError.NONE;
     }
 

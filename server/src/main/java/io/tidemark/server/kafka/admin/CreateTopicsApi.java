@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.admin;
 
+import static io.tidemark.server.kafka.network.ErrorTexts.shortened;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
@@ -158,7 +159,7 @@ public final class CreateTopicsApi {
         return new CreatableTopicResult()
                 .setName(topic.name())
                 .setErrorCode(error.code())
-                .setErrorMessage(message)
+                .setErrorMessage(shortened(message))
                 .setConfigs(List.of());
     }
 }

@@ -1,20 +1,19 @@
 package io.tidemark.server.kafka.group;
 
+import static io.tidemark.server.kafka.network.ErrorTexts.shortened;
+
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Shortens the error messages of Kafka's coordinator. They quote the ids of groups and members in full, so they can be
  * longer than a text in a response may be.
  */
 final class CoordinatorErrorTexts {
-    private static final int MAX_LENGTH = 2_000;
-
     private CoordinatorErrorTexts() {}
 
     static void shorten(ApiMessage response) {
@@ -29,9 +28,5 @@ final class CoordinatorErrorTexts {
         } else if (response instanceof StreamsGroupHeartbeatResponseData heartbeat) {
             heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
         }
-    }
-
-    private static @Nullable String shortened(@Nullable String message) {
-        return message == null || message.length() <= MAX_LENGTH ? message : message.substring(0, MAX_LENGTH) + "…";
     }
 }
