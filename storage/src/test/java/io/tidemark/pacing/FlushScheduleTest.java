@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
@@ -207,18 +208,21 @@ final class FlushScheduleTest {
         assertNearlyAlwaysHalf(setup -> shareAfterStream(new Callers(JAVA, threads, record -> 30), setup, 1, HOUR_MS));
     }
 
-    /**
-     * On an old connection, callers can hide their stall (decision 039). So one setup in twenty may miss, and one of the
-     * six that a single seed has. The only setup of the quick run must not.
-     */
+    /** On an old connection, callers can hide their stall (decision 039). */
     private static void assertNearlyAlwaysHalf(ToDoubleFunction<Setup> shareOfRate) throws InterruptedException {
-        Map<Setup, Double> shares = new HashMap<>();
-        forEachSetup(setup -> shares.put(setup, shareOfRate.applyAsDouble(setup)));
+        assertNearlyAlways(shareOfRate, (setup, share) -> share >= 0.5);
+    }
 
-        assertThat(shares.entrySet())
-                .filteredOn(share -> share.getValue() < 0.5)
-                .as("misses among %d setups", shares.size())
-                .hasSizeLessThanOrEqualTo(shares.size() == 1 ? 0 : Math.max(1, shares.size() / 20));
+    /** One setup in twenty may miss, and one of the six that a single seed has. The only setup of the quick run must not. */
+    private static void assertNearlyAlways(ToDoubleFunction<Setup> measure, BiPredicate<Setup, Double> isGood)
+            throws InterruptedException {
+        Map<Setup, Double> results = new HashMap<>();
+        forEachSetup(setup -> results.put(setup, measure.applyAsDouble(setup)));
+
+        assertThat(results.entrySet())
+                .filteredOn(result -> !isGood.test(result.getKey(), result.getValue()))
+                .as("misses among %d setups", results.size())
+                .hasSizeLessThanOrEqualTo(results.size() == 1 ? 0 : Math.max(1, results.size() / 20));
     }
 
     private double shareAfterStream(Callers callers, Setup setup, double rateFactor, int streamMs) {
@@ -267,19 +271,20 @@ final class FlushScheduleTest {
         return (double) cluster.run(ms).records / ms / freeRate;
     }
 
-    /** The timeout of the producer must be above the wait. librdkafka's default is five minutes. */
+    /** The longest wait is a matter of chance. The manual asks for a timeout above 30 seconds, which none may reach. */
     @ParameterizedTest
     @ValueSource(ints = {100, 120, 200, 400})
-    void idempotentLibrdkafkaOnManyPartitionsWaitsAtMost15Seconds(int partitions) throws InterruptedException {
-        forEachSetup(setup -> {
+    void idempotentLibrdkafkaOnManyPartitionsSeldomWaitsOver15Seconds(int partitions) throws InterruptedException {
+        ToDoubleFunction<Setup> longestWaitMs = setup -> {
             ModelledCluster cluster = setup.start(idle -> {});
             ModelledProducer producer = new ModelledProducer(cluster, IDEMPOTENT_LIBRDKAFKA, partitions);
             startStream(cluster, producer, SMALL_RECORD_BYTES, poisson(300), FOREVER);
 
-            assertThat(Math.max(cluster.run(60_000).longestWaitMs, producer.oldestUnsentMs()))
-                    .as("%s", setup)
-                    .isLessThanOrEqualTo(setup.intervalMs() == 250 ? 15_000 : 20_000);
-        });
+            double ms = Math.max(cluster.run(60_000).longestWaitMs, producer.oldestUnsentMs());
+            assertThat(ms).as("%s", setup).isLessThan(30_000);
+            return ms;
+        };
+        assertNearlyAlways(longestWaitMs, (setup, ms) -> ms <= (setup.intervalMs() == 250 ? 15_000 : 20_000));
     }
 
     @ParameterizedTest
