@@ -25,6 +25,7 @@ from moto.dynamodb import comparisons
 from moto.dynamodb.exceptions import InvalidUpdateExpressionInvalidDocumentPath, ItemSizeTooLarge
 from moto.dynamodb.models import DynamoDBBackend, dynamo_type
 from moto.dynamodb.models.table import Table
+from moto.ec2.models.vpcs import VPCBackend
 from moto.ecs import models as ecs
 from moto.ecs.responses import EC2ContainerServiceResponse
 from moto.glue.exceptions import GlueClientError
@@ -195,6 +196,18 @@ def report_the_deployments_of_a_service_as_successful() -> None:
     EC2ContainerServiceResponse.describe_service_deployments = describe_deployments
 
 
+def forget_deleted_vpc_endpoints() -> None:
+    delete = VPCBackend.delete_vpc_endpoints
+
+    def delete_vpc_endpoints(backend: VPCBackend, vpce_ids: list[str]) -> None:
+        # moto lists them for ever. Older AWS providers wait until they are gone.
+        delete(backend, vpce_ids)
+        for vpce_id in vpce_ids:
+            backend.vpc_end_points.pop(vpce_id, None)
+
+    VPCBackend.delete_vpc_endpoints = delete_vpc_endpoints
+
+
 def query_only_the_items_of_the_partition_key():
     query = Table.query
 
@@ -298,6 +311,7 @@ def main():
     reject_updates_of_outdated_glue_tables()
     run_the_tasks_of_a_service_at_once()
     report_the_deployments_of_a_service_as_successful()
+    forget_deleted_vpc_endpoints()
     query_only_the_items_of_the_partition_key()
     serialize_only_the_type_that_a_value_has()
     application = recording(with_cbor_for_cloudwatch(DomainDispatcherApplication(create_backend_app)))
