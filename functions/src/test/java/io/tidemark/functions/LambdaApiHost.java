@@ -103,7 +103,10 @@ public final class LambdaApiHost implements ApiHost {
                     new ByteArrayInputStream(MAPPER.writeValueAsBytes(event)),
                     response,
                     FixedLambdaContext.with(timeLeft));
-            assertThat(response.size()).as("bytes of the response").isLessThanOrEqualTo(MAX_PAYLOAD_BYTES);
+            // The check of roles calls this without the libraries of tests.
+            if (response.size() > MAX_PAYLOAD_BYTES) {
+                throw new AssertionError("The response has " + response.size() + " bytes, more than Lambda accepts.");
+            }
             return MAPPER.readTree(
                     StrictUtf8Codec.decode(response.toByteArray()).orElseThrow());
         } catch (IOException e) {
