@@ -9,6 +9,7 @@ import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TableItem;
 import io.tidemark.layout.TopicItem;
@@ -140,6 +141,7 @@ public final class DataIntegrityAudit {
             findings.countPartition();
             checkPartition(topic, topic.partition(i), deep, findings);
         }
+        checkReadable(QueueBoard.range(topic.id(), ITEMS_PER_QUERY), QueueBoard::decode, findings);
     }
 
     /**

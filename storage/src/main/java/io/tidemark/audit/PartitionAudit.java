@@ -35,6 +35,7 @@ record PartitionAudit(
         checkSegmentsAhead();
         checkPagesAhead();
         checkCompactionCursor();
+        new QueueAudit(items, partition, findings).check();
     }
 
     private void checkHead(PartitionHead head) {

@@ -19,6 +19,7 @@ import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Stores a {@link Group}. The item has the partition key {@code G}, and the group id as sort key.
@@ -32,8 +33,8 @@ import java.util.Map;
 public record GroupItem(Group group, long revision) {
     public static final String PARTITION_KEY = "G";
 
-    private static final String LOWEST_SORT_KEY = "\u0000";
-    private static final String HIGHEST_SORT_KEY = "\uDBFF\uDFFF".repeat(GroupId.MAX_SIZE_BYTES / 4 + 1);
+    static final String LOWEST_SORT_KEY = "\u0000";
+    static final String HIGHEST_SORT_KEY = "\uDBFF\uDFFF".repeat(GroupId.MAX_SIZE_BYTES / 4 + 1);
     private static final AttributePath REVISION = AttributePath.of("revision");
     private static final AttributePath CONFIGS = AttributePath.of("configs");
     private static final String QUEUES = "queues";
@@ -49,7 +50,12 @@ public record GroupItem(Group group, long revision) {
 
     /** Returns the query for all groups, in the order of their ids. */
     public static ItemRangeQuery range(int limit) {
-        return ItemRangeQuery.ascending(PARTITION_KEY, LOWEST_SORT_KEY, HIGHEST_SORT_KEY, limit);
+        return range(Optional.empty(), limit);
+    }
+
+    public static ItemRangeQuery range(Optional<GroupId> first, int limit) {
+        return ItemRangeQuery.ascending(
+                PARTITION_KEY, first.map(GroupId::value).orElse(LOWEST_SORT_KEY), HIGHEST_SORT_KEY, limit);
     }
 
     /** Returns the item that replaces this one. */

@@ -31,6 +31,8 @@
  * <tr><td>same</td><td>{@code C}</td><td>{@link io.tidemark.layout.CompactionCursor}</td></tr>
  * <tr><td>same</td><td>{@code J}</td><td>{@link io.tidemark.layout.PlacesCursor}</td></tr>
  * <tr><td>same</td><td>{@code V#<subscription>}</td><td>{@link io.tidemark.layout.SubscriptionCursor}</td></tr>
+ * <tr><td>same</td><td>{@code Q#<group id>}</td><td>{@link io.tidemark.layout.ShareItem}</td></tr>
+ * <tr><td>{@code Q#<topic id>}</td><td>group id</td><td>{@link io.tidemark.layout.QueueBoard}</td></tr>
  * <tr><td>{@code V}</td><td>{@code <topic id>#<subscription>}</td>
  * <td>{@link io.tidemark.layout.Subscription}</td></tr>
  * <tr><td>{@code W}</td><td>{@code <time>#<topic id>#<partition>#<subscription>}</td>

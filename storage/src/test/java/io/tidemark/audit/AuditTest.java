@@ -7,11 +7,15 @@ import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.GroupItem;
+import io.tidemark.layout.Lease;
+import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.Mark;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.ShareItem;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionMaintenanceTask;
@@ -28,6 +32,7 @@ import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -75,6 +80,26 @@ final class AuditTest extends AuditTestLog {
         items.put(GroupItem.key(id), new Item(Map.of("v", ItemValue.of(2))), List.of());
 
         assertFound(QUICK, AuditRule.ITEM_IS_READABLE, "billing");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "9, 2, 2, 7, counters",
+        "9, 2, 1, 4, counters",
+        "9, 3, 2, 5, before offset 2",
+        "3, 2, 2, 4, before offset 3"
+    })
+    void auditReportsInconsistentShareItem(long next, int firstSize, int count, int span, String detail) {
+        ItemKey key = ShareItem.key(topic.partition(1), new GroupId("billing"));
+        Map<LeaseToken, Lease> leases = Map.of(
+                new LeaseToken(1), new Lease(0, 5, Collections.nCopies(firstSize, Mark.CLAIMED)),
+                new LeaseToken(2), new Lease(2, 5, Collections.nCopies(2, Mark.CLAIMED)));
+        items.put(key, new ShareItem(1, 2, next, leases, count, span, 0, 0).encode(), List.of());
+
+        assertThat(env.audit(QUICK).findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.rule()).isEqualTo(AuditRule.QUEUE_IS_CONSISTENT);
+            assertThat(finding.toString()).contains("orders-1 Q#billing", detail);
+        });
     }
 
     @Test

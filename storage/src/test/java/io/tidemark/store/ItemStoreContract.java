@@ -12,7 +12,8 @@ public abstract class ItemStoreContract
                 ItemConditionContract,
                 ItemUpdateContract,
                 ItemQueryContract,
-                ItemRaceContract {
+                ItemRaceContract,
+                ShareUpdateContract {
     private final String partition = "contract#" + UUID.randomUUID();
 
     @Override
