@@ -31,6 +31,7 @@ PLUMBING = (
     "useFilters(io.tidemark.delivery.RecordFilter$Compiler)",
     "registryStore()",
     "groups()",
+    "queues()",
     "newIntervalWriter(java.util.concurrent.Executor)",
 )
 LAYOUT = "io.tidemark.layout."

@@ -7,6 +7,7 @@ import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.DeliveryPools;
 import io.tidemark.delivery.RecordFilter;
@@ -51,6 +52,7 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.RecordProduceService;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.queue.QueueService;
 import io.tidemark.range.Histogram;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
@@ -124,6 +126,7 @@ public final class Tidemark {
     private final ServerRegistry servers;
     private final RegistryStore registryStore;
     private final GroupStore groups;
+    private final QueueService queues;
     private final SubscriptionService subscriptions;
     private final DeliveryPools deliveryPools = new DeliveryPools();
     private final TableRegistry tables;
@@ -187,6 +190,11 @@ public final class Tidemark {
         this.servers = new ServerRegistry(table);
         this.registryStore = new RegistryStore(items, environment);
         this.groups = new GroupStore(items, environment);
+        this.queues = new QueueService(
+                items,
+                new QueueService.LogAccess(
+                        partitions, groups, fetch, listOffsets, new DeadLetterTopics(topics, this::produce)),
+                environment);
         this.internalTopicWriter = new InternalTopicWriter(partitions, heads, append, transactions);
         this.subscriptions = new SubscriptionService(
                 heads.observedItems(),
@@ -477,6 +485,11 @@ public final class Tidemark {
     /** Returns the configs and the lists of queues of groups. It is internal, and may change. */
     public GroupStore groups() {
         return groups;
+    }
+
+    /** Returns the object that manages queues, and hands out their records. It is internal, and may change. */
+    public QueueService queues() {
+        return queues;
     }
 
     /** Returns the object that writes to internal topics. Clients cannot write to these topics. */

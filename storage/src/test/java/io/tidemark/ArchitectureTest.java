@@ -54,6 +54,7 @@ class ArchitectureTest {
                     "admin",
                     "table",
                     "delivery",
+                    "queue",
                     "sweep",
                     "compaction",
                     "maintenance",

@@ -95,7 +95,12 @@ public final class GroupStore {
      * Logs and skips a damaged one.
      */
     public Stream<Group> all() {
-        ItemIterator entries = new ItemIterator(items, GroupItem.range(GROUPS_PER_QUERY));
+        return from(Optional.empty());
+    }
+
+    /** Works like {@link #all}, but leaves out the groups before {@code first}. */
+    public Stream<Group> from(Optional<GroupId> first) {
+        ItemIterator entries = new ItemIterator(items, GroupItem.range(first, GROUPS_PER_QUERY));
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(entries, Spliterator.ORDERED), false)
                 .flatMap(entry -> decodeOrLog(entry).stream())
                 .filter(group -> !group.isUnused());

@@ -29,7 +29,7 @@ import java.util.function.Function;
  * separate topic. The headers of a dead letter say from which partition and offset the record came, and why the
  * function has failed. Thread-safe.
  */
-final class DeadLetterTopics {
+public final class DeadLetterTopics {
     private static final String HEADER_PREFIX = "tidemark-";
     private static final String TOPIC = HEADER_PREFIX + "topic";
     private static final String PARTITION = HEADER_PREFIX + "partition";
@@ -50,7 +50,8 @@ final class DeadLetterTopics {
     private final Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce;
 
     /** @param produce appends record batches */
-    DeadLetterTopics(TopicAdmin topics, Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {
+    public DeadLetterTopics(
+            TopicAdmin topics, Function<ProduceRequest, List<ResultOrError<BatchAppendResult>>> produce) {
         this.topics = topics;
         this.produce = produce;
     }
@@ -81,13 +82,6 @@ final class DeadLetterTopics {
 
     /** Appends a record to the topic for dead letters. */
     ResultOrError<BatchAppendResult> append(TopicName topic, DeliveredRecord delivered, String error) {
-        ResultOrError<BatchAppendResult> answer = tryToAppend(topic, delivered, error);
-        boolean isMissing = answer instanceof ResultOrError.Failure<BatchAppendResult> refused
-                && refused.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
-        return isMissing ? createTopic(topic).then(created -> tryToAppend(topic, delivered, error)) : answer;
-    }
-
-    private ResultOrError<BatchAppendResult> tryToAppend(TopicName topic, DeliveredRecord delivered, String error) {
         StoredRecord record = delivered.record();
         List<RecordHeader> headers = new ArrayList<>(withoutOurs(record.headers()));
         headers.add(header(TOPIC, delivered.source().topic().value()));
@@ -95,7 +89,19 @@ final class DeadLetterTopics {
         headers.add(header(OFFSET, Long.toString(delivered.sourceOffset())));
         headers.add(header(ERROR, error));
         NewRecord letter = new NewRecord(Math.max(-1, record.timestampMs()), record.key(), record.value(), headers);
-        Bytes batch = BatchWriter.plain(List.of(letter), Optional.empty());
+        return append(topic, List.of(letter));
+    }
+
+    /** Appends letters as one batch, and creates their topic if it is missing. Queues use this too. */
+    public ResultOrError<BatchAppendResult> append(TopicName topic, List<NewRecord> letters) {
+        Bytes batch = BatchWriter.plain(letters, Optional.empty());
+        ResultOrError<BatchAppendResult> answer = tryToAppend(topic, batch);
+        boolean isMissing = answer instanceof ResultOrError.Failure<BatchAppendResult> refused
+                && refused.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
+        return isMissing ? createTopic(topic).then(created -> tryToAppend(topic, batch)) : answer;
+    }
+
+    private ResultOrError<BatchAppendResult> tryToAppend(TopicName topic, Bytes batch) {
         PartitionBatch target = new PartitionBatch(new TopicPartition(topic, 0), batch);
         return produce.apply(new ProduceRequest(Optional.empty(), List.of(target)))
                 .get(0);

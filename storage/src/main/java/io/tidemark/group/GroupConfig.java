@@ -92,6 +92,13 @@ public final class GroupConfig {
         return Optional.empty();
     }
 
+    /** Returns those of the changes whose config is not set for this group. */
+    public List<TopicConfigChange> notSetAmong(List<TopicConfigChange> changes) {
+        return changes.stream()
+                .filter(change -> !overrides.containsKey(change.name()))
+                .toList();
+    }
+
     /** Returns the values that are set for this group, in the form that Kafka's DescribeConfigs returns. */
     public Map<String, String> overrides() {
         return overrides;

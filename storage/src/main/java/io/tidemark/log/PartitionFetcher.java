@@ -1,5 +1,6 @@
 package io.tidemark.log;
 
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
@@ -11,6 +12,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
@@ -95,6 +97,11 @@ public final class PartitionFetcher {
     /** Reads batches from a partition that the caller has already looked up. Does not wait for new records. */
     public FetchResult fetch(FetchRequest request, ResolvedPartition found) {
         return fetch(request, found, newScope(), ByteBuffer::allocate);
+    }
+
+    /** Works like {@link #fetch(FetchRequest, ResolvedPartition)}, but first tries a head that the caller already has. */
+    public FetchResult fetch(FetchRequest request, ResolvedPartition found, PartitionHead head) {
+        return fetch(request, found, new FetchScope(reader, (id, fetch) -> Optional.of(head)), ByteBuffer::allocate);
     }
 
     /** Returns a scope for a fetch that reads current heads. */

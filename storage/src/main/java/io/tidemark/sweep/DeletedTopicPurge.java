@@ -1,21 +1,28 @@
 package io.tidemark.sweep;
 
+import io.tidemark.admin.GroupStore;
+import io.tidemark.group.Group;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.PendingTopicPurge;
+import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
+import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -34,11 +41,13 @@ public final class DeletedTopicPurge {
     private final ItemStore items;
     private final Executor executor;
     private final SubscriptionStore subscriptions;
+    private final GroupStore groups;
 
     public DeletedTopicPurge(ItemStore items, RuntimeEnvironment environment) {
         this.items = items;
         this.executor = environment.executor();
         this.subscriptions = new SubscriptionStore(items, environment);
+        this.groups = new GroupStore(items, environment);
     }
 
     /**
@@ -99,7 +108,7 @@ public final class DeletedTopicPurge {
         }
 
         /**
-         * Deletes the subscriptions of the topic, and all items of its partitions. Returns false if the maintenance run
+         * Deletes the subscriptions and queues of the topic, and all items of its partitions. Returns false if the maintenance run
          * reached its deadline before all items were deleted.
          *
          * <p>Deletes the heads first, so that no process can read or write the partitions any more.
@@ -110,15 +119,30 @@ public final class DeletedTopicPurge {
                 items.delete(PartitionHead.key(new PartitionId(entry.topic(), i)), List.of());
             }
             for (int i = 0; i < entry.partitionCount(); i++) {
-                if (!deleteItems(new PartitionId(entry.topic(), i))) {
+                if (!deleteItems(PartitionItemKeys.everything(new PartitionId(entry.topic(), i), ITEMS_PER_QUERY))) {
                     return false;
                 }
             }
-            return true;
+            return deleteQueues(entry.topic());
         }
 
-        private boolean deleteItems(PartitionId partition) {
-            ItemIterator stored = new ItemIterator(items, PartitionItemKeys.everything(partition, ITEMS_PER_QUERY));
+        /** Deletes the boards and the entries in groups. The share items have gone with their partitions. */
+        private boolean deleteQueues(TopicId topic) {
+            Iterator<Group> all = groups.all().iterator();
+            while (all.hasNext()) {
+                Group group = all.next();
+                if (group.queue(topic).isPresent()) {
+                    if (isOver.getAsBoolean()) {
+                        return false;
+                    }
+                    groups.change(group.id(), stored -> ResultOrError.of(stored.withoutQueue(topic)));
+                }
+            }
+            return deleteItems(QueueBoard.range(topic, ITEMS_PER_QUERY));
+        }
+
+        private boolean deleteItems(ItemRangeQuery range) {
+            ItemIterator stored = new ItemIterator(items, range);
             while (stored.hasNextPage()) {
                 if (isOver.getAsBoolean()) {
                     return false;

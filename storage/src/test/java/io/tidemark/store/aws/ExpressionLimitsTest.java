@@ -7,10 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
+import io.tidemark.group.GroupId;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.queue.Acknowledgement;
+import io.tidemark.queue.Acknowledgements;
+import io.tidemark.queue.QueueName;
+import io.tidemark.queue.ReceivedRecord;
+import io.tidemark.range.PageLimits;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.VirtualTime;
 import io.tidemark.store.ConditionalWriteResult;
@@ -27,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +100,30 @@ final class ExpressionLimitsTest {
         assertThat(env.head(0).transactions().open()).isEmpty();
         assertThat(longest).isBetween(MAX_LENGTH / 4, MAX_LENGTH);
         assertThat(mostOperators).isBetween(MAX_OPERATORS / 4L, (long) MAX_OPERATORS);
+    }
+
+    @Test
+    void receiveWithTheMostLocksStaysWithinExpressionLimits() {
+        TopicEnvironment env =
+                new TopicEnvironment(new CheckedItemStore(), store.objects(), 1, new Random(3), Runnable::run);
+        Tidemark process = env.process();
+        QueueName name = new QueueName(TopicEnvironment.TOPIC, new GroupId("billing"));
+        value(process.queues().admin().create(name, Optional.empty(), List.of()));
+        value(TopicEnvironment.produce(process, 0, RawBatchBuilder.plain("v", new long[100])));
+        PageLimits page = new PageLimits(2, 1_000, record -> 1, RequestDeadline.NONE);
+        List<Acknowledgement> halves = new ArrayList<>();
+        for (int i = 0; i < Acknowledgements.MAX_LOCKS; i++) {
+            ReceivedRecord first = value(process.queues().receive(name, Acknowledgements.NONE, page))
+                    .records()
+                    .get(0);
+            halves.add(new Acknowledgement(
+                    first.lock(), Acknowledgement.Type.ACCEPT, Optional.of(Set.of(first.offset()))));
+        }
+
+        value(process.queues().receive(name, new Acknowledgements(halves, Optional.empty()), page));
+
+        assertThat(longest).isLessThan(MAX_LENGTH);
+        assertThat(mostOperators).isBetween(2L * Acknowledgements.MAX_LOCKS, (long) MAX_OPERATORS);
     }
 
     private static void beginTransaction(Tidemark process, String id, ProducerEpoch producer) {

@@ -1,0 +1,132 @@
+package io.tidemark.queue;
+
+import io.tidemark.concurrent.HeapShare;
+import io.tidemark.delivery.DeadLetterTopics;
+import io.tidemark.layout.Lease;
+import io.tidemark.layout.Mark;
+import io.tidemark.log.PartitionFetcher;
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.range.PageLimits;
+import io.tidemark.range.RangeRecord;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.topic.TopicName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends the dead letters of a lease, with the headers of KIP-1191. Thread-safe.
+ *
+ * <p>An offset stays dead until its letter is appended. If that fails, the next taker of the lease tries again. So a
+ * letter can be doubled, but it is lost only if its record is deleted first.
+ */
+final class DeadLetterWriter {
+    private static final String HEADER_PREFIX = "__dlq.errors.";
+
+    /** A request copies this much of a lease. The rest waits for the next taker. */
+    private static final int PAGE_BYTES = 4 << 20;
+
+    /** A batch of several letters fits into a topic with the default {@code max.message.bytes}. */
+    private static final int BATCH_BYTES = 900_000;
+
+    /** More than the headers of a letter need, with the longest names of a topic and a group. */
+    private static final int LETTER_FRAME_BYTES = 1_000;
+
+    private static final int HEADER_FRAME_BYTES = 10;
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
+
+    private final PartitionFetcher fetcher;
+    private final DeadLetterTopics topics;
+    private final StoreClock clock;
+
+    DeadLetterWriter(PartitionFetcher fetcher, DeadLetterTopics topics, StoreClock clock) {
+        this.fetcher = fetcher;
+        this.topics = topics;
+        this.clock = clock;
+    }
+
+    /** Appends as many letters as it can, and returns the dead offsets that need none any more. Logs a failure. */
+    List<Long> write(SharedPartition partition, Lease lease) {
+        List<Long> dead = lease.offsets(Mark.State.DEAD);
+        Optional<TopicName> topic = partition.queue().deadLetterTopic();
+        if (dead.isEmpty() || topic.isEmpty()) {
+            // This process may not know the configs yet. If there really is no topic, the next taker ends the offsets.
+            return List.of();
+        }
+        PageLimits limits = new PageLimits(dead.size(), PAGE_BYTES, DeadLetterWriter::sizeOf, RequestDeadline.NONE);
+        LeaseReader.Found found = new LeaseReader(fetcher, partition, limits, HeapShare.LARGEST_PIECE_BYTES).read(dead);
+        List<Long> finished = new ArrayList<>(found.withoutRecord());
+        for (List<RangeRecord> batch : batches(found.records())) {
+            ResultOrError<?> appended = PartitionErrorConverter.guard(
+                    topic.get(),
+                    () -> topics.append(
+                            topic.get(),
+                            batch.stream()
+                                    .map(record -> letter(partition, lease, record))
+                                    .toList()));
+            if (appended instanceof ResultOrError.Failure<?> failure) {
+                LOG.warn(
+                        "cannot append dead letters, group={} topic={} reason={}",
+                        partition.queue().group(),
+                        topic.get(),
+                        failure.details().message());
+                break;
+            }
+            batch.forEach(record -> finished.add(record.record().offset()));
+        }
+        return finished;
+    }
+
+    private static List<List<RangeRecord>> batches(List<RangeRecord> records) {
+        List<List<RangeRecord>> batches = new ArrayList<>();
+        long room = 0;
+        for (RangeRecord record : records) {
+            long sizeBytes = sizeOf(record.record());
+            if (sizeBytes > room) {
+                batches.add(new ArrayList<>());
+                room = BATCH_BYTES;
+            }
+            batches.get(batches.size() - 1).add(record);
+            room -= sizeBytes;
+        }
+        return batches;
+    }
+
+    private static long sizeOf(StoredRecord record) {
+        return LETTER_FRAME_BYTES
+                + (long) HEADER_FRAME_BYTES * record.headers().size()
+                + new NewRecord(0, record.key(), record.value(), record.headers()).payloadBytes();
+    }
+
+    /** A letter has the current time. With that of its record, retention could delete it at once. */
+    private NewRecord letter(SharedPartition partition, Lease lease, RangeRecord found) {
+        OpenQueue queue = partition.queue();
+        long offset = found.record().offset();
+        StoredRecord content =
+                queue.config().copiesDeadRecords() ? found.record() : StoredRecord.withoutContent(offset, 0);
+        int deliveries = lease.mark(offset).deliveries();
+        String message = deliveries >= queue.config().deliveryCountLimit()
+                ? "The record has reached the delivery limit."
+                : "A worker has rejected the record.";
+        List<RecordHeader> headers = new ArrayList<>(content.headers());
+        headers.removeIf(header -> header.name().startsWith(HEADER_PREFIX));
+        headers.add(header("topic", queue.topic().name()));
+        headers.add(header("partition", partition.number()));
+        headers.add(header("offset", offset));
+        headers.add(header("group", queue.group()));
+        headers.add(header("delivery.count", deliveries));
+        headers.add(header("message", found.isTooLarge() ? message + " It is too large to copy." : message));
+        return new NewRecord(clock.millis(), content.key(), content.value(), headers);
+    }
+
+    private static RecordHeader header(String name, Object value) {
+        return new RecordHeader(HEADER_PREFIX + name, Optional.of(Bytes.utf8(value.toString())));
+    }
+}

@@ -1,0 +1,160 @@
+package io.tidemark.queue;
+
+import io.tidemark.log.FetchRequest;
+import io.tidemark.log.FetchResult;
+import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.PartitionFetcher;
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.range.PageLimits;
+import io.tidemark.range.RangeRecord;
+import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.StoredBatch;
+import io.tidemark.record.StoredRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Reads the records at given offsets of one partition, until they fill a page. Several reads can share the page. Not
+ * thread-safe.
+ */
+final class LeaseReader {
+    private static final int FETCH_BYTES = 1 << 20;
+
+    /** Limits the work for a lease whose records are far apart, or in many small objects. */
+    private static final int MAX_FETCHES = 8;
+
+    private final PartitionFetcher fetcher;
+    private final SharedPartition partition;
+    private final PageLimits limits;
+    private final int maxRecordBytes;
+    private long usedBytes;
+
+    /**
+     * The result of a read.
+     *
+     * @param withoutRecord the offsets that the read has passed without finding a record that the queue delivers
+     * @param notReached the other offsets without a record in {@code records}
+     * @param emptyAfter the offsets after the last wanted one that the read has also seen without a record
+     * @param failure why the read has ended early, unless the page is full
+     */
+    record Found(
+            List<RangeRecord> records,
+            List<Long> withoutRecord,
+            List<Long> notReached,
+            OffsetRange emptyAfter,
+            Optional<KafkaErrorDetails> failure) {}
+
+    /** @param maxRecordBytes a larger record comes without its content. Only the first record can exceed the page. */
+    LeaseReader(PartitionFetcher fetcher, SharedPartition partition, PageLimits limits, int maxRecordBytes) {
+        this.fetcher = fetcher;
+        this.partition = partition;
+        this.limits = limits;
+        this.maxRecordBytes = maxRecordBytes;
+    }
+
+    /** @param offsets at least one, in ascending order */
+    Found read(List<Long> offsets) {
+        Read read = new Read(offsets);
+        Optional<KafkaErrorDetails> failure = PartitionErrorConverter.guard(
+                partition.queue().topicPartition(partition.number()), read::fetchAll, Optional::of);
+        Set<Long> found =
+                read.records.stream().map(each -> each.record().offset()).collect(Collectors.toSet());
+        return new Found(
+                read.records,
+                read.wanted.headSet(read.next).stream()
+                        .filter(offset -> !found.contains(offset))
+                        .toList(),
+                List.copyOf(read.wanted.tailSet(read.next)),
+                new OffsetRange(read.wanted.last() + 1, read.next),
+                failure);
+    }
+
+    private final class Read {
+        private final NavigableSet<Long> wanted;
+        private final List<RangeRecord> records = new ArrayList<>();
+
+        /** Each wanted record below this offset is in {@link #records}. */
+        private long next;
+
+        private boolean isOver;
+
+        Read(List<Long> offsets) {
+            this.wanted = new TreeSet<>(offsets);
+            this.next = wanted.first();
+        }
+
+        Optional<KafkaErrorDetails> fetchAll() {
+            for (int i = 0; i < MAX_FETCHES && !isOver && next <= wanted.last(); i++) {
+                next = Objects.requireNonNull(wanted.ceiling(next));
+                FetchResult result = fetch();
+                if (result instanceof FetchResult.FailedFetch failed) {
+                    return Optional.of(failed.details());
+                }
+                long from = next;
+                if (result instanceof FetchedBatches fetched) {
+                    collect(fetched);
+                } else {
+                    next = Math.max(next, ((FetchResult.OutOfRange) result).logStartOffset());
+                }
+                // Without progress, the lease is beyond the end that this request knows.
+                isOver |= next == from;
+            }
+            return Optional.empty();
+        }
+
+        private FetchResult fetch() {
+            OpenQueue queue = partition.queue();
+            FetchRequest request = new FetchRequest(
+                    queue.topicPartition(partition.number()),
+                    next,
+                    FETCH_BYTES,
+                    queue.isolation(),
+                    Duration.ZERO,
+                    Optional.empty(),
+                    wanted.last() - next + 1);
+            var found = new TopicAndPartitionFinder.ResolvedPartition(
+                    queue.topic(), queue.topic().partition(partition.number()));
+            return fetcher.fetch(request, found, partition.head());
+        }
+
+        private void collect(FetchedBatches fetched) {
+            for (StoredBatch batch : fetched.visibleBatches(partition.queue().isolation())) {
+                batch.visit(maxRecordBytes, (record, isTooLarge) -> take(batch, record, isTooLarge));
+                if (isOver) {
+                    return;
+                }
+            }
+            next = Math.max(next, fetched.nextOffset());
+        }
+
+        private boolean take(StoredBatch batch, StoredRecord record, boolean isTooLarge) {
+            if (record.offset() < next) {
+                return true;
+            }
+            next = record.offset();
+            if (!wanted.contains(next)) {
+                isOver = next > wanted.last();
+                return !isOver;
+            }
+            long sizeBytes = limits.sizeOf().applyAsLong(record);
+            if (sizeBytes > maxRecordBytes && !isTooLarge) {
+                return take(batch, StoredRecord.withoutContent(next, record.timestampMs()), true);
+            }
+            isOver = usedBytes > 0 && usedBytes + sizeBytes > limits.maxBytes();
+            if (!isOver) {
+                records.add(new RangeRecord(partition.number(), record, batch.timestampType(), false, isTooLarge));
+                usedBytes += sizeBytes;
+                next++;
+            }
+            return !isOver;
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.tidemark.queue;
+
+import io.tidemark.admin.GroupStore;
+import io.tidemark.group.Group;
+import io.tidemark.group.GroupConfig;
+import io.tidemark.group.GroupConfigKey;
+import io.tidemark.group.GroupId;
+import io.tidemark.group.QueueEntry;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.ShareItem;
+import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.TopicAndPartitionFinder;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicName;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Creates, describes, moves, deletes and lists queues. All of it works while workers run. After an error, repeat the
+ * call. Thread-safe.
+ *
+ * <p>The entry in the group's item decides whether a queue exists. It is written before the share items, and removed
+ * before them.
+ */
+public final class QueueAdmin {
+    private static final String DEAD_LETTER_PREFIX = "dlq.";
+    private static final Set<KafkaError> GONE =
+            Set.of(KafkaError.RESOURCE_NOT_FOUND, KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+
+    private final TopicAndPartitionFinder topics;
+    private final GroupStore groups;
+    private final QueueFinder queues;
+    private final ShareStore shares;
+    private final WorkFinder work;
+    private final RuntimeEnvironment environment;
+
+    /** @param isNew false if the queue existed before */
+    public record Created(QueueStatus status, boolean isNew) {}
+
+    QueueAdmin(
+            QueueService.LogAccess log,
+            QueueFinder queues,
+            ShareStore shares,
+            WorkFinder work,
+            RuntimeEnvironment environment) {
+        this.topics = log.topics();
+        this.groups = log.groups();
+        this.queues = queues;
+        this.shares = shares;
+        this.work = work;
+        this.environment = environment;
+    }
+
+    /** Returns the configs that give a group dead letters with content, in the topic {@code dlq.<group id>}. */
+    public static List<TopicConfigChange> deadLetterDefaults(GroupId group) {
+        return List.of(
+                TopicConfigChange.set(GroupConfigKey.DEAD_LETTER_TOPIC.configName(), DEAD_LETTER_PREFIX + group),
+                TopicConfigChange.set(GroupConfigKey.DEAD_LETTER_COPY.configName(), "true"));
+    }
+
+    /**
+     * Creates a queue. If it exists, changes nothing. So each worker may call this when it starts.
+     *
+     * @param start as in {@link QueueEntry#start}; empty for the group's {@code share.auto.offset.reset}
+     * @param defaults configs that the group gets together with the queue, unless it has set them
+     */
+    public ResultOrError<Created> create(QueueName name, Optional<Long> start, List<TopicConfigChange> defaults) {
+        long queueId = environment.random().nextLong();
+        return PartitionErrorConverter.guard(
+                        name.topic(),
+                        () -> topics.topicNow(name.topic(), List.of())
+                                .then(topic -> groups.change(
+                                        name.group(), group -> withQueue(group, topic, queueId, start, defaults))))
+                .then(entered -> queues.withFresh(
+                        name,
+                        List.of(),
+                        queue -> ResultOrError.of(
+                                new Created(status(queue), queue.entry().queueId() == queueId))));
+    }
+
+    private ResultOrError<Group> withQueue(
+            Group group, Topic topic, long queueId, Optional<Long> start, List<TopicConfigChange> defaults) {
+        if (group.queue(topic.id()).isPresent()) {
+            return ResultOrError.of(group);
+        }
+        GroupConfig config = group.config();
+        long chosen =
+                start.orElseGet(() -> config.queueStart(environment.clock().instant()));
+        return config.altered(config.notSetAmong(defaults))
+                .map(group::withConfig)
+                .then(configured ->
+                        configured.withQueue(new QueueEntry(topic.id(), topic.name(), queueId, chosen, false)));
+    }
+
+    public ResultOrError<QueueStatus> describe(QueueName name) {
+        return queues.withFresh(name, List.of(), queue -> ResultOrError.of(status(queue)));
+    }
+
+    private QueueStatus status(OpenQueue queue) {
+        ShareItem ofAddedPartition = ShareItem.startingAt(0, queue.entry().queueId(), 0, 0);
+        List<QueueStatus.Partition> partitions = shares.read(queue, queue.partitions()).stream()
+                .map(stored -> QueueStatus.Partition.of(
+                        stored.number(),
+                        stored.head().offsets(),
+                        stored.shared().map(SharedPartition::share).orElse(ofAddedPartition)))
+                .toList();
+        return new QueueStatus(queue.name(), queue.deadLetterTopic(), partitions);
+    }
+
+    /**
+     * Moves all partitions to their first record at or after a time, or else to their end. Ends all locks.
+     *
+     * @param start as in {@link QueueEntry#start}
+     */
+    public ResultOrError<QueueStatus> seek(QueueName name, long start) {
+        return queues.withFresh(
+                name,
+                List.of(),
+                queue -> queues.offsetsAt(queue, queue.partitions(), start).map(offsets -> restart(queue, offsets)));
+    }
+
+    /** Moves one partition to an offset from its log start to its end. Ends the locks of that partition. */
+    public ResultOrError<QueueStatus> seek(QueueName name, int partition, long offset) {
+        return queues.withFresh(name, List.of(partition), queue -> {
+            PartitionHead.Offsets log =
+                    shares.read(queue, List.of(partition)).get(0).head().offsets();
+            if (offset < log.low() || offset > log.high()) {
+                return ResultOrError.failure(
+                        KafkaError.OFFSET_OUT_OF_RANGE,
+                        "Offset " + offset + " is out of range: the log start offset is " + log.low()
+                                + " and the end offset is " + log.high() + ".");
+            }
+            return ResultOrError.of(restart(queue, Map.of(partition, offset)));
+        });
+    }
+
+    private QueueStatus restart(OpenQueue queue, Map<Integer, Long> offsets) {
+        queues.restart(queue, offsets);
+        work.forget(queue);
+        return status(queue);
+    }
+
+    /**
+     * Deletes a queue. The group keeps its configs. If this stops half way, share items stay until the queue is created
+     * again or the topic is deleted. They have no effect once the processes have read the group again.
+     */
+    public ResultOrError<QueueName> delete(QueueName name) {
+        return PartitionErrorConverter.guard(
+                name.topic(),
+                () -> queues.fresh(name, List.of())
+                        .then(queue -> groups.change(name.group(), group -> ResultOrError.of(without(group, queue)))
+                                .map(removed -> deleteItems(queue))));
+    }
+
+    /** Deletes all queues of a group, and returns their names. The group keeps its configs. Throws like {@link #list}. */
+    public ResultOrError<List<QueueName>> deleteAll(GroupId group) {
+        List<QueueName> names = list(group);
+        for (QueueName name : names) {
+            // Somebody else may have deleted the queue or its topic meanwhile.
+            if (delete(name) instanceof ResultOrError.Failure<QueueName> failure
+                    && !GONE.contains(failure.details().error())) {
+                return ResultOrError.failure(failure.details());
+            }
+        }
+        return ResultOrError.of(names);
+    }
+
+    private static Group without(Group group, OpenQueue queue) {
+        return group.queue(queue.topic().id())
+                .filter(entry -> entry.queueId() == queue.entry().queueId())
+                .map(entry -> group.withoutQueue(entry.topicId()))
+                .orElse(group);
+    }
+
+    private QueueName deleteItems(OpenQueue queue) {
+        ParallelTaskRunner.map(
+                environment.executor(),
+                QueueFinder.WRITES_AT_ONCE,
+                queue.partitions(),
+                partition -> shares.delete(queue, partition));
+        work.forget(queue);
+        return queue.name();
+    }
+
+    /**
+     * Returns the queues in the order of their groups, and then of their topics. Reads them as the stream is consumed, and
+     * throws {@link io.tidemark.store.StoreUnavailableException} if that fails.
+     *
+     * @param after the last queue that the caller already has
+     */
+    public Stream<QueueName> list(Optional<QueueName> after) {
+        return groups.from(after.map(QueueName::group))
+                .flatMap(group -> queuesOf(
+                        group,
+                        after.filter(last -> last.group().equals(group.id())).map(QueueName::topic)));
+    }
+
+    /** Returns the queues of one group, in the order of their topics. Throws like {@link #list(Optional)}. */
+    public List<QueueName> list(GroupId group) {
+        return queuesOf(groups.fresh(group), Optional.empty()).toList();
+    }
+
+    private Stream<QueueName> queuesOf(Group group, Optional<TopicName> after) {
+        return group.queues().values().stream()
+                .filter(entry -> after.isEmpty() || after.get().compareTo(entry.topic()) < 0)
+                .sorted(Comparator.comparing(QueueEntry::topic))
+                .filter(this::hasTopic)
+                .map(entry -> new QueueName(entry.topic(), group.id()));
+    }
+
+    /** The entry of a deleted topic stays until the purge. */
+    private boolean hasTopic(QueueEntry entry) {
+        return topics.topicNow(entry.topic(), List.of()) instanceof ResultOrError.Success<Topic> found
+                && found.value().id().equals(entry.topicId());
+    }
+}

@@ -1,0 +1,244 @@
+package io.tidemark.queue;
+
+import io.tidemark.layout.Lease;
+import io.tidemark.layout.LeaseToken;
+import io.tidemark.layout.Mark;
+import io.tidemark.layout.Mark.State;
+import io.tidemark.layout.ShareItem;
+import io.tidemark.layout.ShareUpdate;
+import io.tidemark.queue.Acknowledgement.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+
+/**
+ * The state machine of a queue in one partition. It collects the steps of one or more requests into one
+ * {@link ShareUpdate}. Does no I/O. Not thread-safe.
+ *
+ * <p>What a step returns is true only if the update applies. If the update changes nothing, it is as old as the item.
+ *
+ * <p>Tokens decide what is settled. The clock decides only when a record is delivered again.
+ */
+final class SharePlan {
+    /** A taker waits this long beyond a deadline, because clocks differ. */
+    static final Duration GRACE = Duration.ofSeconds(2);
+
+    /** No lock lasts this long. So a deadline that is further ahead comes from a wrong clock, and counts as passed. */
+    static final Duration MAX_AHEAD = Duration.ofHours(2);
+
+    private final ShareItem item;
+    private final OffsetRange log;
+    private final ShareRules rules;
+    private final long nowMs;
+    private final RandomGenerator random;
+    private final Map<LeaseToken, Lease> leases;
+    private final List<ShareUpdate.Claim> claims = new ArrayList<>();
+    private long start;
+
+    /** @param log from the log start to the end that this queue may read */
+    SharePlan(ShareItem item, OffsetRange log, ShareRules rules, long nowMs, RandomGenerator random) {
+        this.item = item;
+        this.log = log;
+        this.rules = rules;
+        this.nowMs = nowMs;
+        this.random = random;
+        this.leases = new TreeMap<>(item.leases());
+        this.start = item.next();
+    }
+
+    ShareUpdate update() {
+        long skipped = Math.max(0, Math.min(start, log.from()) - item.next());
+        return new ShareUpdate(item, leases, claims, start, skipped, log.to(), rules.maxSpan(), nowMs);
+    }
+
+    /**
+     * Changes the named offsets that are held under the lock's token. That works after the deadline too, until somebody
+     * takes the lease.
+     *
+     * @param lockTime how long a renewed lock lasts
+     */
+    Result acknowledge(Acknowledgement acknowledgement, Duration lockTime) {
+        RecordLock lock = acknowledgement.lock();
+        if (lock.epoch() != item.epoch() || lock.last() >= item.next()) {
+            return Result.LOCK_LOST;
+        }
+        List<Long> held = offsets(lock.token(), State.HELD).stream()
+                .filter(acknowledgement::names)
+                .toList();
+        if ((held.isEmpty() || acknowledgement.offsets().isPresent()) && namesLostOffset(acknowledgement)) {
+            return Result.LOCK_LOST;
+        }
+        if (held.isEmpty()) {
+            return Result.FINISHED;
+        }
+        Lease lease = lease(lock.token());
+        switch (acknowledgement.type()) {
+            case ACCEPT -> change(lock.token(), held, mark -> Mark.DONE);
+            case RELEASE -> change(lock.token(), held, rules::released);
+            case REJECT -> change(lock.token(), held, rules::rejected);
+            case RENEW -> store(lock.token(), lease.first(), nowMs + lockTime.toMillis(), lease.marks());
+        }
+        return Result.APPLIED;
+    }
+
+    /** Returns whether a named offset waits for another delivery, or has got one. */
+    private boolean namesLostOffset(Acknowledgement acknowledgement) {
+        RecordLock lock = acknowledgement.lock();
+        for (Map.Entry<LeaseToken, Lease> entry : leases.entrySet()) {
+            Lease lease = entry.getValue();
+            boolean isOwn = entry.getKey().equals(lock.token());
+            long end = Math.min(lease.end(), lock.last() + 1);
+            for (long offset = Math.max(lease.first(), lock.first()); offset < end; offset++) {
+                Mark mark = lease.mark(offset);
+                if ((mark.is(State.FREE) || (mark.is(State.HELD) && !isOwn)) && acknowledgement.names(offset)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Applies as much of the correction as is still true. */
+    void correct(Correction correction) {
+        State from = correction.reason() == Correction.Reason.COPIED ? State.DEAD : State.HELD;
+        Set<Long> named = Set.copyOf(correction.offsets());
+        List<Long> offsets = offsets(correction.token(), from).stream()
+                .filter(named::contains)
+                .toList();
+        if (offsets.isEmpty()) {
+            return;
+        }
+        boolean isFree = correction.reason() == Correction.Reason.NOT_SENT;
+        change(correction.token(), offsets, mark -> isFree ? new Mark(State.FREE, mark.deliveries() - 1) : Mark.DONE);
+    }
+
+    /** Moves {@code next} over deleted offsets, and over a range that has no records. Call it before {@link #acquire}. */
+    void jumpOver(OffsetRange empty) {
+        start = empty.skip(Math.max(start, log.from()));
+    }
+
+    /**
+     * Takes one random lease that is due, and claims new offsets for the rest. Returns the new tokens, older offsets
+     * first. A taken lease may turn out to be finished, or to have only dead offsets.
+     *
+     * @param prefersClaim takes no lease if it can claim. Claims do not conflict with each other, but takers do.
+     */
+    List<LeaseToken> acquire(int wanted, Duration lockTime, boolean prefersClaim) {
+        long deadlineMs = nowMs + lockTime.toMillis();
+        List<LeaseToken> tokens = new ArrayList<>();
+        List<LeaseToken> due = prefersClaim && claimable() > 0 ? List.of() : due();
+        int left = wanted;
+        if (!due.isEmpty()) {
+            LeaseToken token = LeaseToken.random(random);
+            left = take(due.get(random.nextInt(due.size())), token, wanted, deadlineMs);
+            tokens.add(token);
+        }
+        int claimed = Math.min(left, claimable());
+        if (claimed > 0) {
+            LeaseToken token = LeaseToken.random(random);
+            claims.add(new ShareUpdate.Claim(token, claimed, deadlineMs));
+            tokens.add(token);
+        }
+        return tokens;
+    }
+
+    /** Returns whether {@link #jumpOver} or {@link #acquire} would change something. */
+    boolean hasWork() {
+        return start < log.from() || claimable() > 0 || !due().isEmpty();
+    }
+
+    private List<LeaseToken> due() {
+        return leases.keySet().stream()
+                .filter(token -> isPassed(lease(token).deadlineMs()))
+                .toList();
+    }
+
+    private boolean isPassed(long deadlineMs) {
+        return deadlineMs == Lease.DUE
+                || deadlineMs < nowMs - GRACE.toMillis()
+                || deadlineMs > nowMs + MAX_AHEAD.toMillis();
+    }
+
+    private int claimable() {
+        int claimed = claims.stream().mapToInt(ShareUpdate.Claim::offsets).sum();
+        int room = hasRoomForLeases(1) ? rules.maxSpan() - ShareItem.spanOf(leases.values()) : 0;
+        return (int) Math.max(0, Math.min(room, log.to() - start) - claimed);
+    }
+
+    private boolean hasRoomForLeases(int more) {
+        return leases.size() + claims.size() + more <= ShareItem.MAX_LEASES;
+    }
+
+    /** Gives a lease to a new token, with up to {@code wanted} held offsets. Returns how many the taker still wants. */
+    private int take(LeaseToken old, LeaseToken token, int wanted, long deadlineMs) {
+        Lease lease = lease(old);
+        leases.remove(old);
+        List<Mark> marks = new ArrayList<>(lease.marks());
+        marks.replaceAll(this::withoutWorker);
+        int left = wanted;
+        int cut = 0;
+        for (; cut < marks.size(); cut++) {
+            Mark mark = marks.get(cut);
+            if (mark.is(State.FREE)) {
+                if (left == 0 || (left < wanted && rules.goesAlone(mark))) {
+                    break;
+                }
+                marks.set(cut, new Mark(State.HELD, mark.deliveries() + 1));
+                left = rules.goesAlone(mark) ? 0 : left - 1;
+            }
+        }
+        // Other workers can have the rest at once. If the item has no room for that, the rest waits for this worker.
+        int split = hasRoomForLeases(2) ? cut : marks.size();
+        store(token, lease.first(), deadlineMs, marks.subList(0, split));
+        store(LeaseToken.random(random), lease.first() + split, Lease.DUE, marks.subList(split, marks.size()));
+        return cut == marks.size() ? left : 0;
+    }
+
+    /** Free and dead marks are decided again, because the configs may have changed since they were written. */
+    private Mark withoutWorker(Mark mark) {
+        return switch (mark.state()) {
+            case HELD, FREE -> rules.released(mark);
+            case DEAD -> rules.rejected(mark);
+            case DONE -> mark;
+        };
+    }
+
+    private void change(LeaseToken token, List<Long> offsets, UnaryOperator<Mark> change) {
+        Lease lease = lease(token);
+        List<Mark> marks = new ArrayList<>(lease.marks());
+        offsets.forEach(offset -> marks.set((int) (offset - lease.first()), change.apply(lease.mark(offset))));
+        store(token, lease.first(), lease.deadlineMs(), marks);
+    }
+
+    /** Cuts off the finished ends of a lease, and removes it if nothing is left. It is due if nobody works on it. */
+    private void store(LeaseToken token, long first, long deadlineMs, List<Mark> marks) {
+        int from = 0;
+        int to = marks.size();
+        while (from < to && marks.get(from).is(State.DONE)) {
+            from++;
+        }
+        while (from < to && marks.get(to - 1).is(State.DONE)) {
+            to--;
+        }
+        if (from == to) {
+            leases.remove(token);
+            return;
+        }
+        boolean isBusy = marks.stream().anyMatch(mark -> mark.is(State.HELD) || mark.is(State.DEAD));
+        leases.put(token, new Lease(first + from, isBusy ? deadlineMs : Lease.DUE, marks.subList(from, to)));
+    }
+
+    private List<Long> offsets(LeaseToken token, State state) {
+        return leases.containsKey(token) ? lease(token).offsets(state) : List.of();
+    }
+
+    private Lease lease(LeaseToken token) {
+        return Objects.requireNonNull(leases.get(token));
+    }
+}

@@ -1,0 +1,26 @@
+package io.tidemark.queue;
+
+import io.tidemark.layout.Mark;
+
+/**
+ * The configs that the states of records depend on.
+ *
+ * @param maxSpan how many offsets the leases of a partition may cover together
+ */
+record ShareRules(int deliveryLimit, int maxSpan, boolean hasDeadLetters) {
+    /** A record gets this many of its last deliveries alone. So one that crashes workers spares its neighbours. */
+    private static final int DELIVERIES_ALONE = 2;
+
+    /** Returns the mark of an offset that no worker holds any more, and that nobody has accepted. */
+    Mark released(Mark mark) {
+        return mark.deliveries() >= deliveryLimit ? rejected(mark) : new Mark(Mark.State.FREE, mark.deliveries());
+    }
+
+    Mark rejected(Mark mark) {
+        return hasDeadLetters ? new Mark(Mark.State.DEAD, mark.deliveries()) : Mark.DONE;
+    }
+
+    boolean goesAlone(Mark free) {
+        return free.deliveries() > 0 && free.deliveries() + DELIVERIES_ALONE >= deliveryLimit;
+    }
+}

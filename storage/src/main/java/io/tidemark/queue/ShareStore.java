@@ -1,0 +1,180 @@
+package io.tidemark.queue;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.ShareItem;
+import io.tidemark.layout.ShareUpdate;
+import io.tidemark.store.Backoff;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads share items together with their heads, and applies plans to them. Thread-safe.
+ *
+ * <p>Every method throws {@link StoreUnavailableException} if the store fails. An update may then still apply. A lease
+ * that it creates has no worker, so it expires and costs its records one delivery.
+ */
+final class ShareStore {
+    private static final int PARTITIONS_PER_READ = ItemStore.MAX_KEYS / 2;
+    private static final int MAX_ATTEMPTS = 16;
+
+    /** A reply that gets lost takes seconds. So only the first attempts are repeated after that. */
+    private static final int MAX_ATTEMPTS_WITHOUT_REPLY = 2;
+
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(10), Duration.ofMillis(300));
+
+    private final ItemStore items;
+    private final StoreClock clock;
+    private final RuntimeEnvironment environment;
+
+    /** The steps of an update. They run again after each conflict, so they must have no other effect. */
+    @FunctionalInterface
+    interface Steps<T> {
+        T addTo(SharePlan plan, boolean hadConflict);
+    }
+
+    /** The partition after an update, and what the steps of that update have returned. */
+    record Updated<T>(SharedPartition partition, T result) {}
+
+    /** The items of one partition, not decoded yet. So a damaged one fails only the requests that need it. */
+    record Stored(OpenQueue queue, int number, Optional<Item> headItem, Optional<Item> shareItem) {
+        /** @throws StaleQueueException if there is none */
+        PartitionHead head() {
+            return PartitionHead.decode(
+                    PartitionHead.key(queue.topic().partition(number)),
+                    headItem.orElseThrow(() -> new StaleQueueException("partition " + number + " has no head")));
+        }
+
+        /** Returns the share item, even if it is that of another queue. */
+        Optional<ShareItem> anyShare() {
+            return shareItem.map(item -> ShareItem.decode(queue.shareKey(number), item));
+        }
+
+        /** Returns empty if the queue has no share item in this partition. */
+        Optional<SharedPartition> shared() {
+            PartitionHead head = head();
+            return anyShare()
+                    .filter(share -> share.queueId() == queue.entry().queueId())
+                    .map(share -> new SharedPartition(queue, number, head, share));
+        }
+    }
+
+    ShareStore(ItemStore items, StoreClock clock, RuntimeEnvironment environment) {
+        this.items = items;
+        this.clock = clock;
+        this.environment = environment;
+    }
+
+    List<Stored> read(OpenQueue queue, List<Integer> partitions) {
+        return read(queue, partitions, items::getAll);
+    }
+
+    /** Reads all partitions at half the price. The items may be old. */
+    List<Stored> poll(OpenQueue queue) {
+        return read(queue, queue.partitions(), items::getAllEventuallyConsistent);
+    }
+
+    private static List<Stored> read(
+            OpenQueue queue, List<Integer> partitions, Function<Set<ItemKey>, Map<ItemKey, Item>> getAll) {
+        List<Stored> stored = new ArrayList<>();
+        for (int from = 0; from < partitions.size(); from += PARTITIONS_PER_READ) {
+            List<Integer> some = partitions.subList(from, Math.min(from + PARTITIONS_PER_READ, partitions.size()));
+            Function<Integer, ItemKey> headKey =
+                    number -> PartitionHead.key(queue.topic().partition(number));
+            Map<ItemKey, Item> found = getAll.apply(some.stream()
+                    .flatMap(number -> Stream.of(headKey.apply(number), queue.shareKey(number)))
+                    .collect(Collectors.toSet()));
+            some.forEach(number -> stored.add(new Stored(
+                    queue,
+                    number,
+                    Optional.ofNullable(found.get(headKey.apply(number))),
+                    Optional.ofNullable(found.get(queue.shareKey(number))))));
+        }
+        return stored;
+    }
+
+    /**
+     * Plans and writes until an update applies, or until there is nothing to change.
+     *
+     * @param seen may be old. That costs a failed write, or gives an old answer if the steps change nothing.
+     * @throws StaleQueueException if the share item is gone
+     */
+    <T> Updated<T> update(SharedPartition seen, Steps<T> steps) {
+        ItemKey key = seen.queue().shareKey(seen.number());
+        SharedPartition partition = seen;
+        int lostReplies = 0;
+        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+            SharePlan plan = partition.plan(clock.millis(), environment.random());
+            T result = steps.addTo(plan, attempt > 1);
+            ShareUpdate update = plan.update();
+            if (update.changesNothing()) {
+                return new Updated<>(partition, result);
+            }
+            try {
+                ConditionalWriteResult<Item> written = items.update(key, update.encode());
+                if (written instanceof ConditionalWriteResult.Applied<Item> applied) {
+                    return new Updated<>(partition.with(ShareItem.decode(key, applied.item())), result);
+                }
+                partition = with(partition, ((ConditionalWriteResult.ConditionFailed<Item>) written).current());
+            } catch (StoreUnavailableException e) {
+                if (e.effect() == StoreUnavailableException.Effect.NONE
+                        || ++lostReplies == MAX_ATTEMPTS_WITHOUT_REPLY) {
+                    throw e;
+                }
+                partition = with(partition, items.get(key));
+                if (update.isShownBy(partition.share())) {
+                    return new Updated<>(partition, result);
+                }
+            }
+            if (attempt > 1) {
+                environment.sleeper().sleep(BACKOFF.pause(attempt - 1, environment.random()));
+                partition = with(partition, items.get(key));
+            }
+        }
+        throw new StoreUnavailableException(
+                StoreUnavailableException.Effect.NONE,
+                StoreUnavailableException.Kind.THROTTLED,
+                "too many workers change partition " + seen.number() + " of the "
+                        + seen.queue().name());
+    }
+
+    private static SharedPartition with(SharedPartition partition, Optional<Item> stored) {
+        return stored.map(item -> ShareItem.decode(partition.queue().shareKey(partition.number()), item))
+                .filter(share -> share.queueId() == partition.share().queueId())
+                .map(partition::with)
+                .orElseThrow(() -> new StaleQueueException("partition " + partition.number() + " has no share item"));
+    }
+
+    /**
+     * Replaces the share item with one that begins at {@code next}. Returns false if somebody else has replaced it since
+     * it was read. Read the group after the item: only that shows that the item is not of a newer queue.
+     */
+    boolean replace(Stored stored, long next) {
+        ShareItem item = ShareItem.startingAt(
+                next, stored.queue().entry().queueId(), environment.random().nextLong(), clock.millis());
+        ItemCondition unchanged =
+                stored.anyShare().map(ShareItem::sameEpochCondition).orElseGet(ItemFormatVersion::absentCondition);
+        return items.put(stored.queue().shareKey(stored.number()), item.encode(), List.of(unchanged))
+                instanceof ConditionalWriteResult.Applied;
+    }
+
+    /** Deletes the share item, unless it is already that of a newer queue. */
+    boolean delete(OpenQueue queue, int partition) {
+        ItemCondition isOwn = ShareItem.ofQueueCondition(queue.entry().queueId());
+        return items.delete(queue.shareKey(partition), List.of(isOwn)) instanceof ConditionalWriteResult.Applied;
+    }
+}

@@ -1,0 +1,138 @@
+package io.tidemark.queue;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.QueueBoard;
+import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.queue.ShareStore.Stored;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * Says in which partitions of a queue a worker should look for records. Thread-safe.
+ *
+ * <p>Producers do nothing for queues, so somebody must read all heads. The workers share that scan through the
+ * {@link QueueBoard}: one that finds it too old takes the turn, and the others read only the board. A wrong board delays
+ * records until the next scan, and does no other harm.
+ */
+final class WorkFinder {
+    /** A topic with so few partitions has no board. A worker tries them all. */
+    static final int MAX_WITHOUT_BOARD = 4;
+
+    private static final int MAX_FROM_BOARD = 3;
+    private static final long MIN_PAUSE_SECONDS = 1;
+    private static final long MAX_PAUSE_SECONDS = 5;
+    private static final long MIN_PAUSE_MS_PER_PARTITION = 10;
+
+    /** The pause is this part of the time since the queue's last write. */
+    private static final long IDLE_TIME_DIVISOR = 10;
+
+    private final ItemStore items;
+    private final ShareStore shares;
+    private final StoreClock clock;
+    private final RandomGenerator random;
+
+    /**
+     * Where to look.
+     *
+     * @param partitions in random order
+     * @param pause how long to wait if they have nothing; empty if the queue has no board
+     */
+    record Hint(List<Integer> partitions, Optional<Duration> pause) {}
+
+    WorkFinder(ItemStore items, ShareStore shares, StoreClock clock, RandomGenerator random) {
+        this.items = items;
+        this.shares = shares;
+        this.clock = clock;
+        this.random = random;
+    }
+
+    Hint find(OpenQueue queue) {
+        if (queue.topic().partitionCount() <= MAX_WITHOUT_BOARD) {
+            return new Hint(pick(queue.partitions(), MAX_WITHOUT_BOARD), Optional.empty());
+        }
+        QueueBoard board = currentBoard(queue);
+        List<Integer> known =
+                board.partitions().stream().filter(queue.topic()::hasPartition).toList();
+        return new Hint(pick(known, MAX_FROM_BOARD), Optional.of(Duration.ofMillis(board.pauseMs())));
+    }
+
+    /** Makes the next worker scan at once. */
+    void forget(OpenQueue queue) {
+        items.delete(queue.boardKey(), List.of());
+    }
+
+    /** Returns the time between two looks at a queue. It has whole seconds if it can, so that the board seldom changes. */
+    Duration pause(OpenQueue queue, long lastWriteMs) {
+        long seconds = Duration.ofMillis(clock.millis() - lastWriteMs).toSeconds() / IDLE_TIME_DIVISOR;
+        long pauseMs = 1_000 * Math.max(MIN_PAUSE_SECONDS, Math.min(seconds, MAX_PAUSE_SECONDS));
+        return Duration.ofMillis(
+                Math.max(pauseMs, MIN_PAUSE_MS_PER_PARTITION * queue.topic().partitionCount()));
+    }
+
+    private QueueBoard currentBoard(OpenQueue queue) {
+        ItemKey key = queue.boardKey();
+        Optional<QueueBoard> seen = Optional.ofNullable(
+                        items.getAllEventuallyConsistent(Set.of(key)).get(key))
+                .map(item -> QueueBoard.decode(key, item));
+        long nowMs = clock.millis();
+        // A turn far in the future comes from a wrong clock, and must not stop the scans.
+        if (seen.isPresent()
+                && Math.abs(nowMs - seen.get().turnAtMs()) < seen.get().pauseMs()) {
+            return seen.get();
+        }
+        QueueBoard turn = seen.map(old -> new QueueBoard(nowMs, old.pauseMs(), old.partitions()))
+                .orElseGet(() -> new QueueBoard(nowMs, pause(queue, nowMs).toMillis(), queue.partitions()));
+        ItemCondition isFirst = seen.map(QueueBoard::sameTurnCondition).orElseGet(ItemFormatVersion::absentCondition);
+        if (items.put(key, turn.encode(), List.of(isFirst))
+                instanceof ConditionalWriteResult.ConditionFailed<Item> lost) {
+            return lost.current().map(item -> QueueBoard.decode(key, item)).orElse(turn);
+        }
+        QueueBoard scanned = scan(queue, nowMs);
+        if (!scanned.equals(turn)) {
+            items.put(key, scanned.encode(), List.of(turn.sameTurnCondition()));
+        }
+        return scanned;
+    }
+
+    private QueueBoard scan(OpenQueue queue, long nowMs) {
+        List<Integer> withWork = new ArrayList<>();
+        long lastWriteMs = 0;
+        for (Stored stored : shares.poll(queue)) {
+            Optional<SharedPartition> partition = readable(stored);
+            if (partition.isEmpty() || partition.get().plan(nowMs, random).hasWork()) {
+                withWork.add(stored.number());
+            }
+            lastWriteMs = Math.max(
+                    lastWriteMs,
+                    partition.map(each -> each.share().writtenAtMs()).orElse(0L));
+        }
+        return new QueueBoard(nowMs, pause(queue, lastWriteMs).toMillis(), withWork);
+    }
+
+    /** A missing or damaged item counts as work. The worker that goes there creates it, or gets the error. */
+    private static Optional<SharedPartition> readable(Stored stored) {
+        try {
+            return stored.shared();
+        } catch (UnreadableItemException | StaleQueueException e) {
+            return Optional.empty();
+        }
+    }
+
+    private List<Integer> pick(List<Integer> partitions, int most) {
+        List<Integer> left = new ArrayList<>(partitions);
+        List<Integer> picked = new ArrayList<>();
+        while (picked.size() < most && !left.isEmpty()) {
+            picked.add(left.remove(random.nextInt(left.size())));
+        }
+        return picked;
+    }
+}
