@@ -13,6 +13,7 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -62,7 +63,7 @@ public final class TopicEnvironment extends TestEnvironment {
     }
 
     public PartitionHead head(int partition) {
-        return head(topic.partition(partition));
+        return head(new PartitionId(topic.id(), partition));
     }
 
     public static TopicPartition partition(int partition) {

@@ -1,0 +1,232 @@
+package io.tidemark.simulation.queue;
+
+import io.tidemark.group.GroupConfig;
+import io.tidemark.layout.GroupItem;
+import io.tidemark.layout.LeaseToken;
+import io.tidemark.layout.Mark;
+import io.tidemark.layout.Mark.State;
+import io.tidemark.layout.ShareItem;
+import io.tidemark.queue.Acknowledgement;
+import io.tidemark.queue.ReceivedRecord;
+import io.tidemark.queue.RecordLock;
+import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.store.ItemKey;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Knows what the workers were sent and what they have said. It demands a reason for each change of a share item, at the
+ * moment of the write. What needs the log is checked at the end.
+ */
+final class QueueModel implements WatchedItemStore.Listener {
+    private final TopicEnvironment env;
+    private final GroupConfig config;
+    private final Map<LeaseToken, Worker> workers = new HashMap<>();
+    private final Map<InEpoch, Set<Integer>> deliveryCounts = new HashMap<>();
+    private final Set<InEpoch> confirmed = new HashSet<>();
+    private final Map<Position, String> needsNoRecord = new HashMap<>();
+    private final Set<Position> needsLetter = new HashSet<>();
+    private final Map<String, Integer> events = new TreeMap<>();
+    private Optional<Long> seekTarget = Optional.empty();
+
+    record Position(int partition, long offset) {}
+
+    private record InEpoch(long epoch, long offset) {}
+
+    private record Pending(LeaseToken token, Mark mark) {}
+
+    /** What the worker with one token was sent, what it has asked for, and until when its lock was promised. */
+    private static final class Worker {
+        final Set<Long> sent = new HashSet<>();
+        final Map<Long, Set<Acknowledgement.Type>> asked = new HashMap<>();
+        long promisedMs;
+
+        boolean hasAsked(long offset, Acknowledgement.Type type) {
+            return asked.getOrDefault(offset, Set.of()).contains(type);
+        }
+    }
+
+    QueueModel(TopicEnvironment env, GroupConfig config) {
+        this.env = env;
+        this.config = config;
+    }
+
+    static void require(boolean condition, String violation) {
+        if (!condition) {
+            throw new AssertionError(violation);
+        }
+    }
+
+    /** Returns how often each kind of event has happened. */
+    Map<String, Integer> events() {
+        return events;
+    }
+
+    void count(String event) {
+        events.merge(event, 1, Integer::sum);
+    }
+
+    /** @param offset to which partitions may now be moved, beside their beginning; empty once the seek has succeeded */
+    void seeking(Optional<Long> offset) {
+        seekTarget = offset;
+    }
+
+    void received(ReceivedRecord record, long requestedAtMs) {
+        Worker worker = worker(record.lock().token());
+        worker.sent.add(record.offset());
+        worker.promisedMs = requestedAtMs + config.lockDuration().toMillis();
+        Set<Integer> counts = deliveryCounts.computeIfAbsent(
+                new InEpoch(record.lock().epoch(), record.offset()), unused -> new HashSet<>());
+        require(counts.add(record.deliveryCount()), "two deliveries of a record have the same count");
+        require(record.deliveryCount() <= config.deliveryCountLimit(), "a record was delivered too often");
+        count(record.deliveryCount() == 1 ? "first delivery" : "later delivery");
+    }
+
+    void sending(Acknowledgement acknowledgement) {
+        Worker worker = worker(acknowledgement.lock().token());
+        offsetsOf(acknowledgement)
+                .forEach(offset -> worker.asked
+                        .computeIfAbsent(offset, unused -> EnumSet.noneOf(Acknowledgement.Type.class))
+                        .add(acknowledgement.type()));
+    }
+
+    void answered(Acknowledgement acknowledgement, Acknowledgement.Result result, long requestedAtMs) {
+        count(result.name());
+        RecordLock lock = acknowledgement.lock();
+        if (acknowledgement.type() == Acknowledgement.Type.ACCEPT && result != Acknowledgement.Result.LOCK_LOST) {
+            offsetsOf(acknowledgement).forEach(offset -> confirmed.add(new InEpoch(lock.epoch(), offset)));
+        }
+        if (acknowledgement.type() == Acknowledgement.Type.RENEW && result == Acknowledgement.Result.APPLIED) {
+            worker(lock.token()).promisedMs =
+                    requestedAtMs + config.lockDuration().toMillis();
+        }
+    }
+
+    private Set<Long> offsetsOf(Acknowledgement acknowledgement) {
+        return acknowledgement.offsets().orElse(worker(acknowledgement.lock().token()).sent);
+    }
+
+    private Worker worker(LeaseToken token) {
+        return workers.computeIfAbsent(token, unused -> new Worker());
+    }
+
+    @Override
+    public void changed(int partition, Optional<ShareItem> before, Optional<ShareItem> after) {
+        if (before.isPresent()
+                && after.isPresent()
+                && before.get().epoch() == after.get().epoch()) {
+            checkLimits(partition, after.get());
+            checkUpdate(partition, before.get(), after.get());
+            return;
+        }
+        if (before.filter(this::isOfCurrentQueue).isPresent()) {
+            require(after.filter(this::isOfCurrentQueue).isPresent(), "a deleted queue took the item of a newer one");
+            require(seekTarget.isPresent(), "an item was replaced without a seek");
+        }
+        after.filter(this::isOfCurrentQueue)
+                .ifPresent(started -> require(
+                        started.next() <= env.head(partition).offsets().low()
+                                || seekTarget.equals(Optional.of(started.next())),
+                        "a partition starts behind records"));
+    }
+
+    private boolean isOfCurrentQueue(ShareItem share) {
+        ItemKey key = GroupItem.key(QueueSimulation.QUEUE.group());
+        return env.items()
+                .get(key)
+                .flatMap(item ->
+                        GroupItem.decode(key, item).group().queue(env.topic().id()))
+                .filter(entry -> entry.queueId() == share.queueId())
+                .isPresent();
+    }
+
+    private void checkLimits(int partition, ShareItem share) {
+        require(share.count() == share.leases().size(), "the count is wrong");
+        require(share.span() == ShareItem.spanOf(share.leases().values()), "the span is wrong");
+        require(share.count() <= ShareItem.MAX_LEASES, "there are too many leases");
+        require(share.span() <= config.maxRecordLocks(), "the leases have too many offsets");
+        require(share.next() <= env.head(partition).offsets().high(), "an offset was claimed before its record");
+        if (share.count() == ShareItem.MAX_LEASES) {
+            count("most leases");
+        }
+    }
+
+    private void checkUpdate(int partition, ShareItem before, ShareItem after) {
+        require(after.next() >= before.next(), "next went back");
+        Map<Long, Pending> was = pending(before);
+        Map<Long, Pending> is = pending(after);
+        was.forEach((offset, old) ->
+                checkChange(new Position(partition, offset), old, Optional.ofNullable(is.get(offset))));
+        is.forEach((offset, now) -> {
+            require(was.containsKey(offset) || offset >= before.next(), "a finished offset came back");
+            require(
+                    !now.mark().is(State.HELD) || !confirmed.contains(new InEpoch(after.epoch(), offset)),
+                    "a record is held after its acceptance was confirmed");
+        });
+        for (long offset = before.next(); offset < after.next(); offset++) {
+            if (!is.containsKey(offset)) {
+                needsNoRecord.put(new Position(partition, offset), "a jump passed it");
+                count("jumped offset");
+            }
+        }
+    }
+
+    private void checkChange(Position position, Pending old, Optional<Pending> now) {
+        long offset = position.offset();
+        Worker worker = worker(old.token());
+        boolean isWithWorker = old.mark().is(State.HELD) && worker.sent.contains(offset);
+        if (now.isEmpty()) {
+            if (old.mark().is(State.DEAD)) {
+                needsLetter.add(position);
+            } else if (!isWithWorker || !worker.hasAsked(offset, Acknowledgement.Type.ACCEPT)) {
+                needsNoRecord.put(position, "it was finished, but the worker that held it has not accepted it");
+            }
+            return;
+        }
+        Mark mark = now.get().mark();
+        if (mark.is(State.DEAD) && !old.mark().is(State.DEAD)) {
+            boolean isRejected =
+                    worker.asked.values().stream().anyMatch(types -> types.contains(Acknowledgement.Type.REJECT));
+            require(isRejected || mark.deliveries() >= config.deliveryCountLimit(), "a record died too early");
+        }
+        boolean isKept = now.get().equals(old);
+        boolean isGivenUp = worker.hasAsked(offset, Acknowledgement.Type.RELEASE)
+                || worker.hasAsked(offset, Acknowledgement.Type.REJECT);
+        if (isWithWorker && !isKept && !isGivenUp) {
+            require(!now.get().token().equals(old.token()), "an acknowledgement settled another delivery");
+            require(env.clock().millis() >= worker.promisedMs, "a lock was taken before its deadline");
+            count("expired lock");
+        }
+    }
+
+    private static Map<Long, Pending> pending(ShareItem share) {
+        Map<Long, Pending> pending = new HashMap<>();
+        share.leases().forEach((token, lease) -> {
+            require(lease.end() <= share.next(), "a lease reaches beyond next");
+            for (long offset = lease.first(); offset < lease.end(); offset++) {
+                if (!lease.mark(offset).is(State.DONE)) {
+                    require(pending.put(offset, new Pending(token, lease.mark(offset))) == null, "leases overlap");
+                }
+            }
+        });
+        return pending;
+    }
+
+    /**
+     * Checks that no record was lost. The queue has no lag any more, so each offset has had its reason to be finished.
+     *
+     * @param records all that the queue can still deliver
+     */
+    void checkAtTheEnd(Set<Position> records, Set<Position> letters) {
+        for (Position record : records) {
+            require(!needsNoRecord.containsKey(record), record + " was lost: " + needsNoRecord.get(record));
+            require(!needsLetter.contains(record) || letters.contains(record), record + " has no dead letter");
+        }
+        letters.forEach(letter -> count("dead letter"));
+    }
+}

@@ -1,0 +1,211 @@
+package io.tidemark.simulation.queue;
+
+import static io.tidemark.simulation.TestEnvironment.value;
+
+import io.tidemark.Tidemark;
+import io.tidemark.group.GroupConfig;
+import io.tidemark.group.GroupId;
+import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.queue.QueueAdmin;
+import io.tidemark.queue.QueueName;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.simulation.VirtualTime;
+import io.tidemark.simulation.queue.QueueModel.Position;
+import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicName;
+import io.tidemark.topic.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * Runs workers, a producer and an operator on one queue until it has no lag, while {@link QueueModel} checks each write.
+ * The seed decides the number of partitions, the configs and the rate of faults. With six partitions, there is a board.
+ */
+final class QueueSimulation {
+    static final QueueName QUEUE = new QueueName(TopicEnvironment.TOPIC, new GroupId("billing"));
+    static final long LOCK_MS = 5_000;
+
+    private static final TopicPartition LETTERS = new TopicPartition(new TopicName("dlq.billing"), 0);
+    private static final int[] PARTITIONS = {1, 1, 2, 6};
+    private static final int[] FAULTS_ONE_IN = {0, 200, 50, 25};
+    private static final Duration MAX_TIME = Duration.ofHours(1);
+
+    private final Random random;
+    private final EmbeddedStore store = EmbeddedStore.inMemory();
+    private final TopicEnvironment env;
+    private final VirtualTime time;
+    private final GroupConfig config;
+    private final QueueModel model;
+    private final int faultsOneIn;
+
+    /** Whether workers begin by hoarding locks, until the share item is full. */
+    private final boolean isCrowded;
+
+    private int unfinishedActors;
+    private boolean isOver;
+
+    QueueSimulation(long seed) {
+        this.random = new Random(new SplittableRandom(seed).nextLong());
+        this.isCrowded = seed % 8 == 0;
+        WatchedItemStore items = new WatchedItemStore(store.items(), random());
+        this.env =
+                new TopicEnvironment(items, store.objects(), isCrowded ? 1 : pick(PARTITIONS), random(), Runnable::run);
+        this.time = new VirtualTime(env::passes);
+        this.faultsOneIn = pick(FAULTS_ONE_IN);
+        this.config = configure();
+        this.model = new QueueModel(env, config);
+        items.setListener(model);
+    }
+
+    private GroupConfig configure() {
+        value(env.process()
+                .topics()
+                .alterConfigs(
+                        QUEUE.topic(),
+                        List.of(
+                                TopicConfigChange.set("cleanup.policy", "compact,delete"),
+                                TopicConfigChange.set("max.compaction.lag.ms", "60000"))));
+        String isolation = random.nextInt(4) == 0 ? "read_uncommitted" : "read_committed";
+        return value(env.process()
+                .groups()
+                .alterConfigs(
+                        QUEUE.group(),
+                        List.of(
+                                TopicConfigChange.set("share.record.lock.duration.ms", Long.toString(LOCK_MS)),
+                                TopicConfigChange.set(
+                                        "share.delivery.count.limit", Integer.toString(2 + random.nextInt(4))),
+                                TopicConfigChange.set("share.partition.max.record.locks", isCrowded ? "4000" : "100"),
+                                TopicConfigChange.set("share.isolation.level", isolation))));
+    }
+
+    /** Returns how often each kind of event has happened. */
+    Map<String, Integer> run() throws InterruptedException {
+        QueueProducer producer = new QueueProducer(this, env, env.process(), random());
+        producer.append(isCrowded ? 25 : 15, 1);
+        // The first records are old enough for a compaction.
+        env.passes(Duration.ofHours(1));
+        List<Runnable> actors = new ArrayList<>();
+        actors.add(finite(() -> producer.append(15, 1_500)));
+        actors.add(finite(new QueueOperator(this, env, faultyProcess(), random())));
+        for (int i = isCrowded ? 8 : 1 + random.nextInt(6); i > 0; i--) {
+            actors.add(new QueueWorker(this, random(), isCrowded ? 25 : 0));
+        }
+        actors.add(this::endWithoutLag);
+        time.run(actors.stream().map(this::endingAllOnFailure).toList());
+        model.checkAtTheEnd(records(), letters());
+        env.assertAudited("at the end");
+        store.close();
+        return model.events();
+    }
+
+    private Runnable finite(Runnable actor) {
+        unfinishedActors++;
+        return () -> {
+            actor.run();
+            unfinishedActors--;
+        };
+    }
+
+    private Runnable endingAllOnFailure(Runnable actor) {
+        return () -> {
+            try {
+                actor.run();
+            } catch (RuntimeException | AssertionError e) {
+                isOver = true;
+                throw e;
+            }
+        };
+    }
+
+    private void endWithoutLag() {
+        QueueAdmin admin = env.process().queues().admin();
+        while (!isOver && (unfinishedActors > 0 || value(admin.describe(QUEUE)).lag() > 0)) {
+            QueueModel.require(time.elapsed().compareTo(MAX_TIME) < 0, "the queue never drains");
+            pause(2_000);
+        }
+        isOver = true;
+    }
+
+    private Set<Position> records() {
+        Set<Position> records = new HashSet<>();
+        for (int i = 0; i < env.partitionCount(); i++) {
+            int partition = i;
+            read(TopicEnvironment.partition(i), env.head(i).offsets().low()).stream()
+                    .filter(record -> !hides(record.value().orElseThrow().utf8()))
+                    .forEach(record -> records.add(new Position(partition, record.offset())));
+        }
+        return records;
+    }
+
+    private Set<Position> letters() {
+        Set<Position> letters = new HashSet<>();
+        for (StoredRecord letter : read(LETTERS, 0)) {
+            Map<String, String> headers = new HashMap<>();
+            letter.headers()
+                    .forEach(header -> headers.put(
+                            header.name(), header.value().orElseThrow().utf8()));
+            letters.add(new Position(
+                    Integer.parseInt(headers.get("__dlq.errors.partition")),
+                    Long.parseLong(headers.get("__dlq.errors.offset"))));
+        }
+        return letters;
+    }
+
+    private List<StoredRecord> read(TopicPartition partition, long start) {
+        List<StoredRecord> records = new ArrayList<>();
+        Tidemark log = env.process();
+        long next = start;
+        while (TestEnvironment.fetch(log, partition, next, 1 << 20, IsolationLevel.READ_UNCOMMITTED)
+                        instanceof FetchedBatches fetched
+                && fetched.nextOffset() > next) {
+            fetched.visibleBatches(IsolationLevel.READ_UNCOMMITTED).forEach(batch -> records.addAll(batch.records()));
+            next = fetched.nextOffset();
+        }
+        records.removeIf(record -> record.offset() < start);
+        return records;
+    }
+
+    /** Returns whether the queue must not deliver a record with this value. */
+    boolean hides(String value) {
+        return config.readsCommitted() && value.equals(QueueProducer.ABORTED);
+    }
+
+    FaultyProcess faultyProcess() {
+        return new FaultyProcess(env, time, random(), faultsOneIn);
+    }
+
+    QueueModel model() {
+        return model;
+    }
+
+    boolean isOver() {
+        return isOver;
+    }
+
+    long nowMs() {
+        return env.clock().millis();
+    }
+
+    void pause(long millis) {
+        time.sleep(Duration.ofMillis(millis));
+    }
+
+    private int pick(int[] choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
+    private Random random() {
+        return new Random(random.nextLong());
+    }
+}
