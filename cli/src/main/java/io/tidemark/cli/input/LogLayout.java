@@ -140,6 +140,13 @@ final class LogLayout {
         return w3cDateColumn().isPresent() && headerLines().stream().noneMatch("#Time Format: Local"::equals);
     }
 
+    /** Returns whether nearly all of the first times of day have a zone. */
+    boolean hasZones() {
+        List<Style> styles =
+                timedLines.stream().map(this::style).filter(Style::hasTimeOfDay).toList();
+        return TextBesideTime.isNearlyAll(styles.stream().filter(Style::hasZone).count(), styles.size());
+    }
+
     /** Returns whether the line describes the file, and so belongs to no record. */
     boolean isHeader(String line, boolean isBeforeRecords) {
         if (!line.startsWith("#")) {

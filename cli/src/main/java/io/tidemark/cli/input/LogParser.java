@@ -52,6 +52,9 @@ final class LogParser implements RecordParser {
         if (layout.statesUtc()) {
             times.assumeZone(ZoneOffset.UTC);
         }
+        if (!layout.hasZones()) {
+            times.spellings().zones().expectNoZones();
+        }
         this.starts = new RecordStarts(options, times, layout);
         this.beside = new TextBesideTime(options, times);
     }
@@ -229,6 +232,7 @@ final class LogParser implements RecordParser {
             notes.add("lines without a time, joined to the record before: " + joinedLines);
         }
         notes.addAll(starts.notes());
+        beside.note().ifPresent(notes::add);
         if (headerLines > 0) {
             notes.add("skipped header lines" + (layout.isFlowLog() ? ": " : " with #: ") + headerLines);
         }

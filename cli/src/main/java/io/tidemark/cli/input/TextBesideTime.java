@@ -10,12 +10,17 @@ import io.tidemark.cli.input.WrittenTime.Form;
 import io.tidemark.cli.input.WrittenTime.Zone;
 import java.time.LocalTime;
 import java.util.EnumMap;
+import java.util.IntSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Refuses a time of a log line if the text beside it could change its meaning. Used for one pass. */
+/**
+ * Refuses a log if the text beside its times could change their meaning. Used for one pass.
+ *
+ * <p>A message can begin with anything. So text is a zone or a time of day only if nearly all records have one.
+ */
 final class TextBesideTime {
     private static final String IGNORE = " If it does not belong to the time, give --ignore-beside-time.";
 
@@ -32,9 +37,13 @@ final class TextBesideTime {
     private static final Pattern CLOCK_NEXT = Pattern.compile(
             "(?:T|[^\\p{L}\\d]{1,5})(?:\\d{1,2}:\\d{1,2}|\\d\\d([.-])\\d\\d\\1\\d\\d(?!\\d|\\.\\d\\d?\\b))\\S*"
                     + "|([.-])\\d\\d\\2\\d\\d\\S*");
-    private static final Pattern CLOCK_ANYWHERE = Pattern.compile(
-            "(?<![\\d:.])(?:\\d{1,2}[:h時时]\\d\\S*|\\d{1,2} ?[AP]M\\b)"
-                    + "|\\G\\D{1,6}(?:[01]\\d|2[0-3])(?:[0-5]\\d(?:[0-5]\\d)?|([.-])[0-5]\\d\\1[0-5]\\d)(?!\\d|\\.\\d\\d?\\b)");
+    /** Deep in a message, or at its end, 00:15 is rather a duration. */
+    private static final Pattern CLOCK_ANYWHERE =
+            Pattern.compile("(?<![\\d:.])(?:\\d{1,2}(?::\\d\\d?:|[h時时])\\d\\S*|\\d{1,2}(?::\\d\\d)? ?[AP]M\\b)"
+                    + "|\\G(?:\\S*\\h+){0,3}\\W?\\d{1,2}:\\d\\d(?=\\W?\\h)"
+                    + "|\\G\\D{1,6}(?:(?<count>(?:1\\d|2[0-3])[0-5]\\d)"
+                    + "|(?:[01]\\d|2[0-3])(?:[0-5]\\d(?:[0-5]\\d)?|([.-])[0-5]\\d\\2[0-5]\\d))(?!\\d|\\.\\d\\d?\\b)");
+
     private static final Pattern ZONE_KEY = Pattern.compile(" (?:tz|timezone)=\"?([^\\s\"]+)");
 
     private final InputOptions options;
@@ -54,6 +63,10 @@ final class TextBesideTime {
     /** Whether the first time of each spelling ends with AM or PM. */
     private final Map<Form, Boolean> hasHalf = new EnumMap<>(Form.class);
 
+    private long recordsWithZone;
+    private Optional<TimeDoubt> zoneNearby = Optional.empty();
+    private final IntSummaryStatistics signedNumbers = new IntSummaryStatistics();
+    private String lastDate = "";
     private long datesWithClockElsewhere;
     private Optional<TimeDoubt> clockElsewhere = Optional.empty();
     private boolean hasNumberAfterComma;
@@ -93,6 +106,7 @@ final class TextBesideTime {
             return time;
         }
         if (time.zone().isPresent()) {
+            recordsWithZone++;
             requireSteadyOffset(number, line, found, time.zone().get());
             return time;
         }
@@ -179,6 +193,12 @@ final class TextBesideTime {
         if (clock.region(found.end(), line.length()).find()
                 || clock.region(0, Math.min(found.start(), found.end())).find()) {
             datesWithClockElsewhere++;
+            // In a file with one line a day, 1000 is a count.
+            String before = lastDate;
+            lastDate = found.time().text();
+            if (clock.group("count") != null && !before.equals(lastDate)) {
+                return;
+            }
             String advice = clock.group().contains(":")
                     ? TimeAdvice.regexForParts(found.time().text())
                     : TimeAdvice.format(line.substring(found.start())).orElse("--time-format");
@@ -216,6 +236,7 @@ final class TextBesideTime {
             stated = key.find() ? zones.whole(key.group(1)) : Optional.empty();
         }
         if (stated.isPresent()) {
+            recordsWithZone++;
             return time.with(time.text(), stated);
         }
         if (zoneAbove.filter(zone -> times.isChangedBy(time, zone)).isPresent()) {
@@ -224,23 +245,18 @@ final class TextBesideTime {
                     time.text(),
                     "has no zone, but a line above it names " + zoneAbove.get().name() + ". Give the --zone.");
         }
-        Optional<String> doubt = zones.near(line, end)
-                .or(() -> zoneBefore(line, found))
-                .filter(zone -> times.isChangedBy(time, zone))
+        Optional<Zone> near = zones.near(line, end).or(() -> zoneBefore(line, found));
+        Optional<String> doubt = near.filter(zone -> times.isChangedBy(time, zone))
                 .map(Zone::name)
                 .or(() -> zones.unknownAfter(line, end));
-        // The first record had no zone, or there would have been a doubt. So this number begins a message.
-        boolean isMessage = records > 1
-                && doubt.filter(SIGNED_NUMBER.asMatchPredicate())
-                        .filter(text ->
-                                line.startsWith(" " + text + " ", end) && !line.startsWith(" " + text + " [", end))
-                        .isPresent();
-        if (doubt.isPresent() && !isMessage) {
-            throw new TimeDoubt(
+        recordsWithZone += near.isPresent() || doubt.isPresent() ? 1 : 0;
+        doubt.filter(SIGNED_NUMBER.asMatchPredicate()).map(Integer::parseInt).ifPresent(signedNumbers::accept);
+        if (doubt.isPresent() && zoneNearby.isEmpty()) {
+            zoneNearby = Optional.of(new TimeDoubt(
                     number,
                     time.text(),
                     "stands beside " + InputException.quote(doubt.get()) + ", which may be its zone. Name the zone of"
-                            + " the times with --zone, and give --ignore-beside-time.");
+                            + " the times with --zone, and give --ignore-beside-time."));
         }
         return time;
     }
@@ -251,11 +267,23 @@ final class TextBesideTime {
                 : zones.near(" " + line.substring(0, found.start()), 0);
     }
 
-    /** Call this after the last line. A few dates with a time of day in their message are no doubt. */
+    static boolean isNearlyAll(long count, long all) {
+        return count * 10 >= all * 9;
+    }
+
+    /** Call this after the last line. */
     void finish() {
-        if (datesWithClockElsewhere * 2 > records) {
-            throw clockElsewhere.orElseThrow();
+        if (clockElsewhere.isPresent() && isNearlyAll(datesWithClockElsewhere, records)) {
+            throw clockElsewhere.get();
         }
+        boolean isSteady = (long) signedNumbers.getMax() - signedNumbers.getMin() <= 1;
+        if (zoneNearby.isPresent() && isSteady && isNearlyAll(recordsWithZone, records)) {
+            throw zoneNearby.get();
+        }
+    }
+
+    Optional<String> note() {
+        return zoneNearby.map(doubt -> "text like a zone is a part of the message, first in line " + doubt.line());
     }
 
     private TimeDoubt readInPart(long number, String line, Found found, String rest) {

@@ -3,6 +3,7 @@ package io.tidemark.cli.input;
 import io.tidemark.cli.input.WrittenTime.Zone;
 import java.text.DateFormatSymbols;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -81,10 +82,8 @@ final class ZoneSpellings {
     private static final Pattern UNKNOWN_ZONE = Pattern.compile(SIGN + "\\d{1,4}(?::\\d\\d)?(?![\\w.])"
             + "|\\h{1,2}+(?:" + SIGN
             + "(?:1[0-4](?![\\w%]|[.,]\\d)|[01]\\d[0-5]\\d(?![\\w%]|[.,]\\d)|\\d(?::\\d\\d|(?=]| \\[)))"
-            + "|(?!" + LinePlaces.LEVEL
-            + "|(?:POST|TEST|LIST|HOST|LAST|FAST|REST|COST|LOST|MUST|JUST|BEST|RST|DST"
-            + "|MQTT|JWT|TXT|EVT|MGMT|STMT|FMT|CNT|ACCT|TGT|CRT|RTT|NFT)\\b)"
-            + "(?:[A-Z]{1,2}[SD]T\\b|[A-Z]?[A-Z&&[^AEIOU]]{2}T\\b|[A-Z]{2,3}T(?=])|\\p{L}{2,9}(?= \\[\\d+(?:-\\d+)?]:? .*?[A-Z]{3,}:  ?)"
+            + "|(?!" + LinePlaces.LEVEL + ")"
+            + "(?:[A-Z][SD]T\\b|[A-Z]{2,3}T(?=])|\\p{L}{2,9}(?= \\[\\d+(?:-\\d+)?]:? .*?[A-Z]{3,}:  ?)"
             + "|[A-Z]{2,5}(?= \\[\\d+] )|[ECMP]T\\b|Z(?= ))"
             + "|\\(?(?<words>(?:[A-Z][\\w.-]++ ){1,4}?Time)\\b)");
 
@@ -98,6 +97,7 @@ final class ZoneSpellings {
     private final Matcher unknown = UNKNOWN_ZONE.matcher("");
     private String lastName = "Z";
     private ZoneId lastZone = ZoneOffset.UTC;
+    private boolean expectsZones = true;
 
     /** Abbreviations are understood only if they belong to this zone. */
     ZoneSpellings(ZoneId own) {
@@ -110,6 +110,11 @@ final class ZoneSpellings {
         return TimeZone.getTimeZone(zone).getDisplayName(isSummer, TimeZone.SHORT, Locale.ENGLISH);
     }
 
+    /** Notes that the times of the file have no zones as a rule. Then a zone that can begin a message is not read. */
+    void expectNoZones() {
+        expectsZones = false;
+    }
+
     /** Returns the zone that follows a time which ends at this position. */
     Optional<Zone> after(String text, int position) {
         if (!mayFollow(text, position)
@@ -119,7 +124,21 @@ final class ZoneSpellings {
         int length = zone.end() - position;
         return zone.start(1) >= 0
                 ? Optional.of(new Zone(zone.group(1), length, true))
-                : name(zone, 2).map(name -> new Zone(name, length, false));
+                : name(zone, 2)
+                        .filter(name -> expectsZones || !mayBeginMessage(name, text, zone.end()))
+                        .map(name -> new Zone(name, length, false));
+    }
+
+    /** UTC and +01:00 are clear, and so is a zone that ends the line or stands at a bracket. */
+    private boolean mayBeginMessage(String name, String text, int end) {
+        boolean isWordOrNumber = name.contains("/")
+                || (name.length() == 3 && TimeSpellings.isDigit(name, 1))
+                || (isAbbreviation(name)
+                        && ownOffset(name, LocalDate.EPOCH.atStartOfDay()).isEmpty());
+        return isWordOrNumber
+                && end < text.length()
+                && "])".indexOf(text.charAt(end)) < 0
+                && !text.startsWith(" [", end);
     }
 
     /** Returns the zone that is the whole text. */

@@ -156,6 +156,42 @@ class TimesInContextTest {
         assertThat(load("a.log", rows, option).times()).hasSize(3).containsOnly(Instant.parse("2024-03-09T08:15:02Z"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2026-03-09          | 1000 visitors                 | 987 visitors
+            2026-03-09          | 1000 visitors                 |
+            2026-03-09          | backup of 0 files took 00:00  | backup of 1 files took 00:01
+            2026-03-09          | 0815 parts~0816 parts         | 7 parts
+            2026-03-09 08:15:02 | +10 credits                   | login
+            2026-03-09 08:15:02 | +10 credits~-12 credits       |
+            2026-03-09 08:15:02 | +05 credits                   | login
+            2026-03-09 08:15:09 | MSFT 101.5                    | MSFT 101.6
+            2026-03-09 08:15:09 | CAT 101.5~WEST 7~QST 1        | IBM 7
+            2026-03-09 08:15:09 | Asia/Tokyo selected           | login
+            """)
+    void textThatIsNoZoneOrTimeOfDayInNearlyAllLinesIsAMessage(String time, String first, String last) {
+        List<String> lines = Stream.concat(Stream.of(first.split("~", -1)), Stream.ofNullable(last))
+                .map(message -> time + " " + message)
+                .toList();
+
+        Loaded log = load("a.log", String.join("\n", lines));
+
+        assertThat(log.values()).isEqualTo(lines);
+        assertThat(log.times()).containsOnly(load("b.log", time + " a").times().get(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2026-03-09 08:15:02 +10 a, 2026-03-09 08:15:02 a",
+        "2026-03-09 08:15:02 +03 a, 2026-03-09 08:15:02 QST a",
+        "2026-03-09 1415 a, 2026-03-09 a",
+        "2026-03-09 web1 08:15 a, 2026-03-09 a"
+    })
+    void textThatMayBeAZoneOrTimeOfDayInNearlyAllLinesIsADoubt(String usual, String first) {
+        assertThatThrownBy(() -> load("a.log", first + "\n" + (usual + "\n").repeat(19)))
+                .hasMessageContaining("--ignore-beside-time");
+    }
+
     @Test
     void oneTimeInAUsualPlaceDoesNotHideManyInAnother() {
         String content = "2024-03-09 08:15:00 started\n" + "job 7 ran 2024-03-09 08:15:02\n".repeat(5);
