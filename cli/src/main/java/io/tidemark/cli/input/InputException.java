@@ -1,10 +1,15 @@
 package io.tidemark.cli.input;
 
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /** Thrown if a file cannot be loaded. The message says what is wrong, and what to do. */
 public class InputException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final long line;
+    private @Nullable String example;
+    private String advice = "";
 
     public InputException(String problem) {
         super(problem);
@@ -52,14 +57,38 @@ public class InputException extends RuntimeException {
             this.isLikelyAlone = isLikelyAlone;
         }
 
-        BadRow withAdvice(String sentence) {
-            return new BadRow(line(), problem + sentence, isLikelyAlone);
+        InputException withAdvice(String sentence) {
+            return new BadRow(line(), problem + sentence, isLikelyAlone).withExampleOf(this);
         }
 
         /** Returns the refusal of the whole file. */
         InputException refusal() {
-            return new InputException(line(), problem + (isLikelyAlone ? " --skip-bad leaves such rows out." : ""));
+            return new InputException(line(), problem + (isLikelyAlone ? " --skip-bad leaves such rows out." : ""))
+                    .withExampleOf(this);
         }
+    }
+
+    /** Notes a text whose time another option may read. {@link InputFile#check} then adds the advice to the message. */
+    InputException withExample(@Nullable String text) {
+        example = text;
+        return this;
+    }
+
+    InputException withExampleOf(InputException other) {
+        return withExample(other.example);
+    }
+
+    Optional<String> example() {
+        return Optional.ofNullable(example);
+    }
+
+    void advise(String sentences) {
+        advice = " " + sentences;
+    }
+
+    @Override
+    public String getMessage() {
+        return super.getMessage() + advice;
     }
 
     /** Returns the line of the problem, or 0 if it concerns the whole file. */

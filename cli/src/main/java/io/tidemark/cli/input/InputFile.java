@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.CharBuffer;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,25 @@ public final class InputFile {
             InputFormat format,
             String beginning,
             Optional<ValueEncoder> encoder,
-            Consumer<InputRecord> progress) {}
+            Consumer<InputRecord> progress) {
+        static Source of(
+                FileBytes file,
+                InputOptions options,
+                Clock clock,
+                Optional<Instant> above,
+                Optional<ValueEncoder> encoder,
+                Consumer<InputRecord> progress) {
+            String beginning = InputFile.beginning(file, options);
+            InputFormat format = FormatDetector.detect(file.name(), beginning, options, spellings(options, clock));
+            if (encoder.isPresent()
+                    && format != InputFormat.JSON
+                    && format != InputFormat.JSONL
+                    && !beginning.isBlank()) {
+                throw new InputException("--subject needs JSON objects, but the format is " + format + ".");
+            }
+            return new Source(file, options, clock, above, format, beginning, encoder, progress);
+        }
+    }
 
     /** The state of one reading of the file, from its start. */
     private record Pass(TimeParser times, BadRows badRows, RecordParser parser) {
@@ -89,18 +108,49 @@ public final class InputFile {
             Optional<Instant> above,
             Optional<ValueEncoder> encoder,
             Consumer<InputRecord> progress) {
-        String beginning = beginning(file, options);
-        TimeSpellings spellings = new TimeParser(options, clock, Reading.DAY_FIRST).spellings();
-        InputFormat format = FormatDetector.detect(file.name(), beginning, options, spellings);
-        if (encoder.isPresent() && format != InputFormat.JSON && format != InputFormat.JSONL && !beginning.isBlank()) {
-            throw new InputException("--subject needs JSON objects, but the format is " + format + ".");
+        Source source = Source.of(file, options, clock, above, encoder, progress);
+        InputFile checked;
+        try {
+            checked = checkInEitherOrder(source);
+        } catch (InputException e) {
+            e.example().ifPresent(example -> e.advise(advice(source, example)));
+            throw e;
         }
-        Source source = new Source(file, options, clock, above, format, beginning, encoder, progress);
-        InputFile checked = checkInEitherOrder(source);
         // The first pass has only found out what the times in a repeated hour mean.
         return checked.reading.repeatedHours().orders().isEmpty()
                 ? checked
                 : run(source, Pass.of(source, checked.reading, false));
+    }
+
+    private static String advice(Source source, String example) {
+        TimeSpellings spellings = spellings(source.options(), source.clock());
+        List<String> lines = source.format() == InputFormat.LOG
+                ? new LogLayout(source.beginning(), source.options(), spellings).lines()
+                : List.of();
+        return TimeAdvice.find(example, lines, spellings, advice -> passesTrial(source, advice));
+    }
+
+    /** Reads the whole file with the advice. In a log, {@link TrialOfLog} watches the lines. */
+    private static boolean passesTrial(Source source, TimeAdvice.Options advice) {
+        try {
+            InputFile tried = checkInEitherOrder(Source.of(
+                    source.file(),
+                    source.options().trying(advice),
+                    source.clock(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    source.progress()));
+            // The zone may still be wrong.
+            return tried.badRows == 0
+                    && tried.summary.maxTimestampMs()
+                            <= source.clock().millis() + Duration.ofDays(1).toMillis();
+        } catch (InputException e) {
+            return false;
+        }
+    }
+
+    private static TimeSpellings spellings(InputOptions options, Clock clock) {
+        return new TimeParser(options, clock, Reading.DAY_FIRST).spellings();
     }
 
     public InputSummary summary() {
@@ -155,10 +205,12 @@ public final class InputFile {
             }
         }
         Optional<String> unclear = pass.times().orderMatters();
-        if (unclear.isPresent() && !pass.times().isOrderProven()) {
+        if (unclear.isPresent()
+                && !pass.times().isOrderProven()
+                && source.options().trial.isEmpty()) {
             throw new InputException("in " + InputException.quote(unclear.get())
-                    + " and all other times, either number can be the month. Give "
-                    + TimeAdvice.format(unclear.get()).orElse("--time-format, such as 'H:mm:ss d/M/yyyy'") + ".");
+                            + " and all other times, either number can be the month.")
+                    .withExample(unclear.get());
         }
         return checked;
     }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /** The options that say how to read a file. A command includes them as a mixin. */
-public final class InputOptions {
+public final class InputOptions implements Cloneable {
     /** Which moment a local time means, if the clocks were changed at that time. */
     enum Dst {
         EARLIER,
@@ -106,6 +106,26 @@ public final class InputOptions {
 
     @Option(names = "--skip-bad", description = "leave out rows that cannot be read, and name them")
     boolean skipsBad;
+
+    /** The advice that these options try out. A trial passes over the doubts that further options will settle. */
+    Optional<TimeAdvice.Options> trial = Optional.empty();
+
+    InputOptions trying(TimeAdvice.Options advice) {
+        InputOptions copy;
+        try {
+            copy = (InputOptions) super.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("the class is Cloneable", e);
+        }
+        copy.trial = Optional.of(advice);
+        copy.timeRegex = advice.regex().map(Pattern::compile).or(() -> timeRegex);
+        copy.timeFormat = advice.format().or(() -> timeFormat);
+        // A leap year in the past has every day.
+        copy.year = year.or(() -> Optional.of(2020));
+        copy.date = date.or(() -> Optional.of(LocalDate.of(2020, 1, 1)).filter(any -> advice.needsDate()));
+        copy.dst = dst.or(() -> Optional.of(Dst.EARLIER));
+        return copy;
+    }
 
     /** Returns the date or year that the user gives the first line. A later one is the larger text. */
     public Optional<String> start() {

@@ -14,15 +14,16 @@ final class LinePlaces {
             "(?i:trace|debug|dbg|info|inf|information|notice|note|warn|warning|wrn|error|err|fatal|ftl"
                     + "|crit|critical|alert|emerg|panic|severe|config|fine|finer|finest|verbose|vrb|log)\\b";
 
-    private static final String COLOUR = "\\e\\[[\\d;]*m";
+    /** The escape sequences of terminals, and the zeros that a crash leaves before a line. */
+    private static final Pattern INVISIBLE =
+            Pattern.compile("^\\x00+|\\e(?:\\[[0-?]*+[ -/]*+[@-~]|][^\\a\\e]*+(?:\\a|\\e\\\\)|[ -/]*+[0-~])");
 
-    /** What programs write before the time: a level, a thread in brackets, the priority of syslog, a colour. */
-    private static final Pattern TAG = Pattern.compile("(?:" + COLOUR + "|<\\d{1,3}>(?:1 )?|\\[[^\\[\\]]{0,80}]|"
-            + LEVEL + "|[A-Z]{1,8}(?=,?\\h|\\[)|# Time:)[\\h:,|-]*+");
+    /** What programs write before the time: a level, a thread in brackets, the priority of syslog. */
+    private static final Pattern TAG = Pattern.compile(
+            "(?:<\\d{1,3}>(?:1 )?|\\[[^\\[\\]]{0,80}]|" + LEVEL + "|[A-Z]{1,8}(?=,?\\h|\\[)|# Time:)[\\h:,|-]*+");
 
     /** The name of the service, as docker compose writes it before each line. */
-    private static final Pattern SERVICE =
-            Pattern.compile("(?:" + COLOUR + ")?\\w[\\w.-]*+ ++\\| ?(?:" + COLOUR + ")? ?");
+    private static final Pattern SERVICE = Pattern.compile("\\w[\\w.-]*+ ++\\| {0,2}");
 
     /** A word after which a time is a part of the message, as in "Expires: …" and "since …". */
     private static final Pattern LABEL =
@@ -59,11 +60,7 @@ final class LinePlaces {
     }
 
     /** The time of a line, and where it begins and ends. */
-    record Found(Place place, int start, int end, WrittenTime time) {
-        Found shifted(int chars) {
-            return new Found(place, start + chars, end + chars, time);
-        }
-    }
+    record Found(Place place, int start, int end, WrittenTime time) {}
 
     private final InputOptions options;
     private final TimeSpellings spellings;
@@ -86,14 +83,20 @@ final class LinePlaces {
                 .isPresent();
     }
 
+    /** Returns the line as a terminal shows it, unless an expression of the user finds a clean time in the raw line. */
+    static String visible(String line, InputOptions options) {
+        boolean staysRaw = (line.indexOf('\033') < 0 && !line.startsWith("\0"))
+                || options.timeRegex
+                        .map(regex -> regex.matcher(line))
+                        .filter(Matcher::find)
+                        .map(match -> match.group(Math.min(1, match.groupCount())))
+                        .filter(time -> time.indexOf('\033') < 0)
+                        .isPresent();
+        return staysRaw ? line : INVISIBLE.matcher(line).replaceAll("");
+    }
+
+    /** The line is {@link #visible}, and not blank. */
     Optional<Found> find(String line) {
-        if (line.charAt(0) == 0) {
-            // A crash leaves zeros before the next line.
-            String rest = line.replaceFirst("\0+", "");
-            return rest.isBlank()
-                    ? Optional.empty()
-                    : find(rest).map(found -> found.shifted(line.length() - rest.length()));
-        }
         if (options.timeRegex.isPresent()) {
             return byRegex(options.timeRegex.get().matcher(line), line);
         }

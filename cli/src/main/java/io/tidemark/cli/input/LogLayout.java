@@ -61,6 +61,7 @@ final class LogLayout {
     LogLayout(String beginning, InputOptions options, TimeSpellings spellings) {
         this.lines = beginning
                 .lines()
+                .map(line -> LinePlaces.visible(line, options))
                 .filter(line -> !line.isBlank())
                 .limit(SAMPLE_LINES)
                 .toList();

@@ -18,7 +18,6 @@ import java.util.function.Consumer;
  */
 final class LogParser implements RecordParser {
     private static final int MAX_JOINED_LINES = 1_000;
-    private static final int LINES_FOR_ADVICE = 50;
 
     private final InputOptions options;
     private final TimeParser times;
@@ -26,6 +25,7 @@ final class LogParser implements RecordParser {
     private final LogLayout layout;
     private final RecordStarts starts;
     private final TextBesideTime beside;
+    private final Optional<TrialOfLog> trial;
     private final StringBuilder value = new StringBuilder();
     private Optional<Bytes> key = Optional.empty();
 
@@ -57,6 +57,7 @@ final class LogParser implements RecordParser {
         }
         this.starts = new RecordStarts(options, times, layout);
         this.beside = new TextBesideTime(options, times);
+        this.trial = options.trial.map(TrialOfLog::new);
     }
 
     @Override
@@ -65,11 +66,11 @@ final class LogParser implements RecordParser {
         TextLines lines = new TextLines(text);
         long number = 0;
         for (Optional<String> next = lines.next(); next.isPresent(); next = lines.next()) {
-            String line = next.get();
+            String line = LinePlaces.visible(next.get(), options);
             number++;
             endsInsideTime = starts.endsInsideTime(line);
-            if (!line.isBlank()) {
-                take(number, line, records);
+            if (!next.get().isBlank()) {
+                take(number, next.get(), line, records);
             }
             if (number == timeLine || value.isEmpty()) {
                 text.beginRecord(number);
@@ -105,35 +106,46 @@ final class LogParser implements RecordParser {
         }
     }
 
-    private void take(long number, String line, Consumer<InputRecord> records) {
+    /** The record gets the raw line, and all decisions look at the visible one. */
+    private void take(long number, String raw, String line, Consumer<InputRecord> records) {
         if (timeLine == 0) {
             beside.noteLineAbove(line);
         }
         if (!options.asksForNow() && layout.isHeader(line, timeLine == 0)) {
+            trial.ifPresent(watch -> watch.skipped(line));
             headerLines++;
             return;
         }
         try {
-            badRows.requireText(number, line);
-            if (options.asksForNow()) {
-                begin(number, line, times.nowMs(), records);
-                return;
-            }
-            Optional<Found> found = layout.places().find(line);
-            if (found.isEmpty()) {
-                starts.requireNoTime(number, line);
-                join(number, line);
-            } else if (starts.beginsRecord(number, line, found.get())) {
-                long timeMs = times.parse(number, beside.check(number, line, found.get()));
-                starts.begin(number, line, found.get(), timeMs);
-                begin(number, line, timeMs, records);
+            badRows.requireText(number, raw);
+            Optional<Long> timeMs = options.asksForNow() ? Optional.of(times.nowMs()) : timeOfNewRecord(number, line);
+            if (timeMs.isPresent()) {
+                begin(number, raw, timeMs.get(), records);
             } else {
-                join(number, line);
+                trial.ifPresent(watch -> watch.joined(line));
+                join(number, raw);
             }
         } catch (BadRow e) {
             badRows.add(e);
             isInBadRow = true;
         }
+    }
+
+    /** Returns empty if the line is a part of a record. */
+    private Optional<Long> timeOfNewRecord(long number, String line) {
+        if (line.isBlank()) {
+            return Optional.empty();
+        }
+        Optional<Found> found = layout.places().find(line);
+        if (found.isEmpty()) {
+            starts.requireNoTime(number, line);
+        }
+        return found.filter(time -> starts.beginsRecord(number, line, time)).map(time -> {
+            long timeMs = times.parse(number, beside.check(number, line, time));
+            starts.begin(number, line, time, timeMs);
+            trial.ifPresent(watch -> watch.begun(line, time));
+            return timeMs;
+        });
     }
 
     private void begin(long number, String line, long timeMs, Consumer<InputRecord> records) {
@@ -156,7 +168,7 @@ final class LogParser implements RecordParser {
         }
         if (timeLine == 0 && bannerLines == 0) {
             bannerStart = number;
-            firstOfBanner = InputException.quote(line);
+            firstOfBanner = LinePlaces.visible(line, options);
         }
         if (number - (timeLine == 0 ? bannerStart : timeLine) > MAX_JOINED_LINES && options.otherTimes.isEmpty()) {
             throw timeLine == 0
@@ -183,18 +195,11 @@ final class LogParser implements RecordParser {
     }
 
     private InputException noTime() {
-        List<String> lines = layout.lines().stream()
-                .filter(line -> !layout.isHeader(line, true))
-                .limit(LINES_FOR_ADVICE)
-                .toList();
         String cause = options.timeRegex.isPresent()
                 ? " does not fit --time-regex, nor do the next lines."
                 : " does not begin with a time, nor do the next lines.";
-        String advice = TimeAdvice.forLines(lines, times.spellings())
-                .map(option -> " Give " + option + ".")
-                .orElse(" Say where it is with --time-regex, and how it is written with --time-format. If the lines"
-                        + " have no time, give --time now.");
-        return new InputException.NoTime(bannerStart, firstOfBanner + cause + advice);
+        String problem = InputException.quote(firstOfBanner) + cause + " If the lines have no time, give --time now.";
+        return new InputException.NoTime(bannerStart, problem).withExample(firstOfBanner);
     }
 
     private void finishRecord(Consumer<InputRecord> records) {

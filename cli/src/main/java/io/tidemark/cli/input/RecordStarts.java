@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
  * or if it continues the times around it. What is in between is a doubt.
  */
 final class RecordStarts {
+    private static final String JOIN = " If such a line is a part of a record, give --other-times join.";
     private static final long DISORDER_MS = Duration.ofMinutes(5).toMillis();
     private static final long UNRELATED_MS = Duration.ofDays(30).toMillis();
     private static final int MIN_SUSPECT_LINES = 5;
@@ -262,19 +263,13 @@ final class RecordStarts {
             return;
         }
         if (style.filter(file -> file.place() == Place.LOGFMT).isPresent() && Logfmt.isEntry(line)) {
-            throw new BadRow(number, InputException.quote(line) + " has no time in a clear spelling." + remedy(line));
+            throw unread(number, line, " has no time in a clear spelling.");
         }
         if (TimeAdvice.resemblesDate(line, LinePlaces.afterBracket(line, 0))) {
-            throw new BadRow(
-                    number,
-                    InputException.quote(line) + " seems to begin with a date, but not in " + expected()
-                            + remedy(line));
+            throw unread(number, line, " seems to begin with a date, but not in " + expected());
         }
         if (hasClockLikeRecords(line)) {
-            throw new BadRow(
-                    number,
-                    InputException.quote(line) + " seems to have a time, but not with a date in " + expected()
-                            + remedy(line));
+            throw unread(number, line, " seems to have a time, but not with a date in " + expected());
         }
         noteSuspect(number, line);
     }
@@ -286,11 +281,9 @@ final class RecordStarts {
         return options.timeFormat.isPresent() ? "the spelling of --time-format." : "a clear spelling.";
     }
 
-    private String remedy(String line) {
-        String advice = TimeAdvice.forLines(List.of(line), times.spellings())
-                .or(() -> TimeAdvice.format(line.substring(LinePlaces.afterBracket(line, 0))))
-                .orElse("--time-format, such as 'yy/MM/dd HH:mm:ss'");
-        return " Give " + advice + ". If such a line is a part of a record, give --other-times join.";
+    private static InputException unread(long number, String line, String problem) {
+        return new BadRow(number, InputException.quote(line) + problem + JOIN)
+                .withExample(line.substring(LinePlaces.afterBracket(line, 0)));
     }
 
     /** Returns whether a time of day begins the line, or follows the same kind of text as in the last record. */
@@ -342,13 +335,10 @@ final class RecordStarts {
 
     private InputException timesElsewhere() {
         Line first = suspects.get(0);
-        String advice = TimeAdvice.forLines(suspects.stream().map(Line::text).toList(), times.spellings())
-                .orElse("--time-regex");
         return new InputException(
-                first.number(),
-                InputException.quote(first.text()) + " seems to have a time that would not be read. To read"
-                        + " such times, give " + advice
-                        + ". If such a line is a part of a record, give --other-times join.");
+                        first.number(),
+                        InputException.quote(first.text()) + " seems to have a time that would not be read." + JOIN)
+                .withExample(first.text());
     }
 
     private InputException doubt(Line line) {
@@ -356,8 +346,8 @@ final class RecordStarts {
                 line.number(),
                 InputException.quote(line.text()) + " has its time in another place or spelling than "
                         + InputException.quote(typical.orElseThrow().time().text())
-                        + ", and it does not fit the times around it. If such a line is a part of a record, give"
-                        + " --other-times join. If it begins one, give --other-times split."
+                        + ", and it does not fit the times around it." + JOIN
+                        + " If it begins one, give --other-times split."
                         + (line.hasZone() && !style.orElseThrow().hasZone()
                                 ? " If its zone is a word of its message, give --ignore-beside-time."
                                 : ""));

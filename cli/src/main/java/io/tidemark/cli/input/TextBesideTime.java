@@ -68,7 +68,7 @@ final class TextBesideTime {
     private final IntSummaryStatistics signedNumbers = new IntSummaryStatistics();
     private String lastDate = "";
     private long datesWithClockElsewhere;
-    private Optional<TimeDoubt> clockElsewhere = Optional.empty();
+    private Optional<InputException> clockElsewhere = Optional.empty();
     private boolean hasNumberAfterComma;
     private Optional<TimeDoubt> fractionBeforeComma = Optional.empty();
 
@@ -82,7 +82,7 @@ final class TextBesideTime {
     /** Notes a line of the header or banner, which can name the zone of the file. */
     void noteLineAbove(String line) {
         Matcher stated = STATED_ZONE.matcher(line);
-        if (options.zone.isEmpty() && zoneAbove.isEmpty() && stated.find()) {
+        if (options.zone.isEmpty() && options.trial.isEmpty() && zoneAbove.isEmpty() && stated.find()) {
             zoneAbove = zones.whole(stated.group(1));
         }
     }
@@ -157,14 +157,11 @@ final class TextBesideTime {
         boolean endsWithHalf = time.endsWith("M") || time.endsWith("m");
         if (hasHalf.computeIfAbsent(found.time().form(), any -> endsWithHalf) != endsWithHalf
                 && options.otherTimes.isEmpty()) {
-            String withoutHalf =
-                    endsWithHalf ? time.substring(0, time.length() - 2).strip() : time;
             throw new TimeDoubt(
                     number,
                     time,
-                    "differs from the times above it: only some have AM or PM. If that is a word of the message, give "
-                            + TimeAdvice.format(withoutHalf).orElse("--time-format")
-                            + " and --ignore-beside-time. Otherwise give --other-times split.");
+                    "differs from the times above it: only some have AM or PM. If that is a word of the message, give a"
+                            + " --time-format without it, and --ignore-beside-time. Otherwise give --other-times split.");
         }
     }
 
@@ -199,14 +196,12 @@ final class TextBesideTime {
             if (clock.group("count") != null && !before.equals(lastDate)) {
                 return;
             }
-            String advice = clock.group().contains(":")
-                    ? TimeAdvice.regexForParts(found.time().text())
-                    : TimeAdvice.format(line.substring(found.start())).orElse("--time-format");
             clockElsewhere = clockElsewhere.or(() -> Optional.of(new TimeDoubt(
-                    number,
-                    found.time().text(),
-                    "is only a date, and " + InputException.quote(clock.group().strip())
-                            + " may be its time of day. To read both, give " + advice + "." + IGNORE)));
+                            number,
+                            found.time().text(),
+                            "is only a date, and "
+                                    + InputException.quote(clock.group().strip()) + " may be its time of day." + IGNORE)
+                    .withExample(line.substring(found.start()))));
         }
     }
 
@@ -277,7 +272,7 @@ final class TextBesideTime {
             throw clockElsewhere.get();
         }
         boolean isSteady = (long) signedNumbers.getMax() - signedNumbers.getMin() <= 1;
-        if (zoneNearby.isPresent() && isSteady && isNearlyAll(recordsWithZone, records)) {
+        if (zoneNearby.isPresent() && options.trial.isEmpty() && isSteady && isNearlyAll(recordsWithZone, records)) {
             throw zoneNearby.get();
         }
     }
@@ -286,15 +281,9 @@ final class TextBesideTime {
         return zoneNearby.map(doubt -> "text like a zone is a part of the message, first in line " + doubt.line());
     }
 
-    private TimeDoubt readInPart(long number, String line, Found found, String rest) {
-        String advice = options.timeRegex.isPresent()
-                ? "a --time-regex whose group has it"
-                : TimeAdvice.format(line.substring(found.start())).orElse("a --time-format that has it");
-        return new TimeDoubt(
-                number,
-                found.time().text(),
-                "is followed by " + InputException.quote(rest) + ", which would change it. To read all of it, give "
-                        + advice + "." + IGNORE);
+    private static InputException readInPart(long number, String line, Found found, String rest) {
+        String problem = "is followed by " + InputException.quote(rest) + ", which would change it." + IGNORE;
+        return new TimeDoubt(number, found.time().text(), problem).withExample(line.substring(found.start()));
     }
 
     private static boolean isAt(Matcher matcher, String text, int position) {

@@ -1,20 +1,21 @@
 package io.tidemark.cli.input;
 
 import io.tidemark.cli.input.WrittenTime.Calendar;
+import java.time.LocalDate;
 import java.time.MonthDay;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the options that would read a time which was not understood. They go into messages; nothing applies them. */
+/** Finds the options that would read a time which was not understood. It suggests only those that pass a trial. */
 final class TimeAdvice {
     /** A time is looked for only in the beginning of a line. */
     private static final int MAX_SEARCHED_CHARS = 1_000;
@@ -44,7 +45,56 @@ final class TimeAdvice {
             Pattern.compile("(?<![:.])(?:\\d:\\d\\d?:\\d\\d?|\\d\\d\\.[0-5]\\d\\.[0-5]\\d)(?!\\d|[:.]\\w\\w?\\b)");
     private static final Pattern LABEL_AT_END = Pattern.compile("(?: at |\\b\\w+=\"?|\"[\\w@]+\": ?\"?)$");
 
+    /** Each trial can read the whole file. */
+    private static final int MAX_TRIALS = 12;
+
+    private static final int SEARCHED_LINES = 50;
+
+    /** @param needsDate whether the times have no date, so that the user must give it */
+    record Options(Optional<String> regex, Optional<String> format, boolean needsDate) {
+        static Options ofRegex(String regex) {
+            return new Options(Optional.of(regex), Optional.empty(), false);
+        }
+    }
+
     private TimeAdvice() {}
+
+    /**
+     * Returns the sentences that say how to read the times.
+     *
+     * @param example a time, or a line with one, that was not understood
+     * @param lines the first lines of a log; none for other formats
+     */
+    static String find(String example, List<String> lines, TimeSpellings spellings, Predicate<Options> passesTrial) {
+        Stream<List<Options>> places = lines.isEmpty()
+                ? Stream.empty()
+                : Stream.concat(Stream.of(example), lines.stream().limit(SEARCHED_LINES))
+                        .flatMap(line -> forLine(line, spellings));
+        return Stream.concat(Stream.of(formats(Optional.empty(), example)), places)
+                .distinct()
+                .limit(MAX_TRIALS)
+                .map(orders -> orders.stream().filter(passesTrial).toList())
+                .filter(orders -> !orders.isEmpty())
+                .findFirst()
+                .map(orders -> "To read the times, give " + describe(orders) + ".")
+                .orElse("The format of the times is unknown. "
+                        + (lines.isEmpty()
+                                ? ""
+                                : "Write a --time-regex whose first group is the time: for example, ^\\S+ (\\S+ \\S+) takes the second and third word. ")
+                        + "In a --time-format, dd/MM/yyyy HH:mm:ss stands for 31/12/2024 23:59:00.");
+    }
+
+    /** The options differ only in the order of day, month and year. */
+    private static String describe(List<Options> orders) {
+        StringJoiner all = new StringJoiner(" and ");
+        Options first = orders.get(0);
+        first.regex().ifPresent(regex -> all.add("--time-regex " + forShell(regex)));
+        first.format()
+                .ifPresent(any -> all.add(orders.stream()
+                        .map(order -> forShell(order.format().orElseThrow()))
+                        .collect(Collectors.joining(" or ", "--time-format ", ""))));
+        return (first.needsDate() ? all.add("the --date of the first line") : all).toString();
+    }
 
     /** Returns whether the text may have a date at this position. */
     static boolean resemblesDate(String text, int position) {
@@ -70,22 +120,13 @@ final class TimeAdvice {
                 : Optional.empty();
     }
 
-    /** Returns the option for the time at the start of the text, such as {@code --time-format 'd/M/yy' or 'M/d/yy'}. */
-    static Optional<String> format(String text) {
-        return format(text, "");
+    private static List<Options> formats(Optional<String> regex, String time) {
+        return patterns(time).stream()
+                .map(pattern -> new Options(regex, Optional.of(pattern), false))
+                .toList();
     }
 
-    /** Works like {@link #format(String)}, for times that all end with the same other text. */
-    static Optional<String> format(String text, String ending) {
-        List<String> patterns = patterns(text);
-        return patterns.isEmpty()
-                ? Optional.empty()
-                : Optional.of(patterns.stream()
-                        .map(pattern -> forShell(pattern + literal(ending)))
-                        .collect(Collectors.joining(" or ", "--time-format ", "")));
-    }
-
-    private static List<String> patterns(String text) {
+    static List<String> patterns(String text) {
         Matcher time = LOOSE_TIME.matcher(text);
         if (!time.lookingAt()) {
             return List.of();
@@ -158,58 +199,55 @@ final class TimeAdvice {
     }
 
     private static boolean fits(String pattern, String text) {
-        if (!(new TimePattern(pattern).at(text, 0).orElse(null) instanceof Calendar time)
-                || !time.text().equals(text)) {
-            return false;
-        }
-        return time.year() == Calendar.NO_YEAR
-                ? time.month() <= 12
-                        && time.day() <= MonthDay.of(time.month(), 1).getMonth().maxLength()
-                : time.year() >= 1970 && time.year() < 2100;
+        // The trial decides about the century.
+        return new TimePattern(pattern, LocalDate.of(2068, 12, 31)).at(text, 0).orElse(null) instanceof Calendar time
+                && time.text().equals(text)
+                && (time.year() == Calendar.NO_YEAR
+                        ? time.month() <= 12
+                                && time.day()
+                                        <= MonthDay.of(time.month(), 1)
+                                                .getMonth()
+                                                .maxLength()
+                        : time.year() >= 1970 && time.year() < 2100);
     }
 
-    /** Returns the options that would read most of these lines of a log. */
-    static Optional<String> forLines(List<String> lines, TimeSpellings spellings) {
-        Map<String, Integer> counts = new LinkedHashMap<>();
-        lines.forEach(line -> forLine(line, spellings).ifPresent(advice -> counts.merge(advice, 1, Integer::sum)));
-        return counts.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
-    }
-
-    private static Optional<String> forLine(String whole, TimeSpellings spellings) {
+    /** Returns the ways to read the first time in the line, the simplest first. */
+    private static Stream<List<Options>> forLine(String whole, TimeSpellings spellings) {
         String line = whole.substring(0, Math.min(whole.length(), MAX_SEARCHED_CHARS));
         Optional<String> date = Optional.empty();
         for (int start : wordStarts(line)) {
             Optional<WrittenTime> known = spellings.at(line, start);
             if (known.filter(WrittenTime::hasTimeOfDay).isPresent()) {
-                return Optional.of(regex(line, start, shapeOf(known.get())));
+                return only(Options.ofRegex(regex(line, start, shapeOf(known.get()))));
             }
             Optional<String> loose = looseTimeAt(line, start);
             if (loose.isPresent()) {
-                String place = start <= 1 && line.matches("(?s)[\\[\\w].*")
-                        ? ""
-                        : regex(line, start, shape(loose.get())) + " and ";
-                return format(loose.get()).map(format -> place + format);
+                return Stream.of(
+                        formats(Optional.empty(), loose.get()),
+                        formats(Optional.of(regex(line, start, shape(loose.get()))), loose.get()));
             }
             date = date.or(() -> known.map(WrittenTime::text));
         }
         Matcher epoch = EPOCH.matcher(line);
         if (epoch.find()) {
-            return Optional.of(regex(
-                    line,
-                    epoch.start(),
-                    "\\b1\\d{" + (epoch.group().split("\\.", -1)[0].length() - 1) + "}(?:\\.\\d+)?\\b"));
+            int digits = epoch.group().split("\\.", -1)[0].length();
+            return only(Options.ofRegex(regex(line, epoch.start(), "\\b1\\d{" + (digits - 1) + "}(?:\\.\\d+)?\\b")));
         }
         Matcher clock = CLOCK.matcher(line);
         if (!clock.find()) {
-            return date.map(found -> regex(line, line.indexOf(found), shape(found)));
+            return date.stream()
+                    .flatMap(found -> only(Options.ofRegex(regex(line, line.indexOf(found), shape(found)))));
         }
-        String place = clock.start() <= 1 ? "" : regex(line, clock.start(), CLOCK_REGEX) + " and ";
-        return date.map(TimeAdvice::regexForParts).or(() -> Optional.of(place + "the --date of the first line"));
+        if (date.isPresent()) {
+            return only(Options.ofRegex("^(?=.*?(?<date>" + shape(date.get()) + ")).*?(?<time>" + CLOCK_REGEX + ")"));
+        }
+        Optional<String> place =
+                Optional.of(regex(line, clock.start(), CLOCK_REGEX)).filter(any -> clock.start() > 1);
+        return only(new Options(place, Optional.empty(), true));
     }
 
-    /** Returns the option for lines in which the time of day stands apart from this date. */
-    static String regexForParts(String date) {
-        return "--time-regex " + forShell("^(?=.*?(?<date>" + shape(date) + ")).*?(?<time>" + CLOCK_REGEX + ")");
+    private static Stream<List<Options>> only(Options options) {
+        return Stream.of(List.of(options));
     }
 
     /** Returns whether the line has a date with a time of day, wherever it is. */
@@ -241,7 +279,7 @@ final class TimeAdvice {
 
     private static String regex(String line, int start, String shape) {
         Matcher label = LABEL_AT_END.matcher(line.substring(0, start));
-        return "--time-regex " + forShell((label.find() ? label.group() : "") + "(" + shape + ")");
+        return (label.find() ? label.group() : "") + "(" + shape + ")";
     }
 
     /** A zone at the end needs no place in the expression: the zone after a time is always read. */

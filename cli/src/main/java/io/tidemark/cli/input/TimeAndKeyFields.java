@@ -45,7 +45,7 @@ final class TimeAndKeyFields {
         this.options = options;
         this.times = times;
         this.spellings = times.spellings();
-        this.checksOtherFields = isFirstPass && options.time.isEmpty();
+        this.checksOtherFields = isFirstPass && options.time.isEmpty() && options.trial.isEmpty();
     }
 
     InputRecord record(long line, String value, Map<String, String> fields) {
@@ -114,7 +114,7 @@ final class TimeAndKeyFields {
         } else {
             timeFields = List.of(firstField(fields, this::isPlainTime)
                     .or(() -> firstField(fields, spellings::looksLikeTime))
-                    .orElseThrow(() -> missingField(line, whyNoTime(fields), fields)));
+                    .orElseThrow(() -> noTime(line, fields)));
         }
         timeFields.forEach(this::readZoneInName);
     }
@@ -140,19 +140,19 @@ final class TimeAndKeyFields {
         }
     }
 
-    private String whyNoTime(Map<String, String> fields) {
-        Optional<String> advice = fields.entrySet().stream()
-                .filter(field -> TimeAdvice.resemblesDate(field.getValue().strip(), 0)
-                        || field.getKey().matches("(?i).*(date|time|day).*"))
-                .flatMap(field -> TimeAdvice.format(field.getValue().strip()).stream()
-                        .map(format -> " For " + InputException.quote(field.getKey()) + ", give " + format + "."))
-                .findFirst();
-        return options.timeFormat
-                        .map(pattern -> "no field fits --time-format " + InputException.quote(pattern)
-                                + ". In a pattern, dd, MM and HH need two digits; d, M and H also take one.")
-                        .orElse("no field has a time in a clear spelling. Name it with --time, and give --time-format"
-                                + " if necessary. If there is none, give --time now. For a log, give --format log.")
-                + advice.orElse("");
+    private InputException noTime(long line, Map<String, String> fields) {
+        String reason = options.timeFormat
+                .map(pattern -> "no field fits --time-format " + InputException.quote(pattern)
+                        + ". In a pattern, dd, MM and HH need two digits; d, M and H also take one.")
+                .orElse("no field has a time in a clear spelling. Name it with --time, and give --time-format"
+                        + " if necessary. If there is none, give --time now. For a log, give --format log.");
+        Optional<String> likely = firstField(
+                fields,
+                (name, value) -> TimeAdvice.resemblesDate(value, 0)
+                        || (name.matches("(?i).*(date|time|day).*")
+                                && !TimeAdvice.patterns(value).isEmpty()));
+        return missingField(line, reason, fields)
+                .withExample(likely.map(fields::get).map(String::strip).orElse(null));
     }
 
     private static BadRow missingField(long line, String reason, Map<String, String> fields) {
@@ -166,7 +166,7 @@ final class TimeAndKeyFields {
         if (checksOtherFields) {
             fields.forEach((name, value) -> requireNoPartOfTime(line, time, name, value.strip()));
         }
-        if (zoneInName.isPresent() && isChangedBy(time, zoneInName.get())) {
+        if (options.trial.isEmpty() && zoneInName.isPresent() && isChangedBy(time, zoneInName.get())) {
             throw new TimeDoubt(
                     line,
                     time.text(),
@@ -211,15 +211,11 @@ final class TimeAndKeyFields {
                     "has no zone, but " + InputException.quote(name) + " may be its offset. Give the --zone.");
         }
         partOfTime(calendar, name, value).ifPresent(part -> {
-            String joined = time.text() + " " + value;
-            String format = spellings.read(joined) instanceof Calendar
-                    ? ""
-                    : " and " + TimeAdvice.format(joined).orElse("--time-format");
             throw new InputException(
                     line,
                     InputException.quote(chosen) + " has a " + (time.hasTimeOfDay() ? "time" : "date") + ", and "
                             + InputException.quote(name) + " may be its " + part + ". Join them with --time "
-                            + InputException.quote(chosen + "," + name) + format + ", or give --time "
+                            + InputException.quote(chosen + "," + name) + ", or give --time "
                             + InputException.quote(chosen) + " for it alone.");
         });
     }

@@ -75,7 +75,7 @@ final class TimeParser {
         this.clock = clock;
         this.reading = reading;
         this.zone = options.zone.orElse(clock.getZone());
-        this.spellings = new TimeSpellings(options, new ZoneSpellings(zone));
+        this.spellings = new TimeSpellings(options, new ZoneSpellings(zone), LocalDate.now(clock));
         this.repeatedHours = new RepeatedHours(options.dst, reading.repeatedHours());
     }
 
@@ -134,7 +134,7 @@ final class TimeParser {
             throw new BadRow(line, "the record has no time. Give it one, or remove it.");
         }
         if (time instanceof Invalid invalid) {
-            throw bad(line, time, invalid.reason());
+            throw bad(line, time, invalid.reason()).withExample(invalid.needsFormat() ? time.text() : null);
         }
         long timeMs;
         try {
@@ -192,12 +192,8 @@ final class TimeParser {
     private long fromNumber(long line, WrittenTime time) {
         BigDecimal number = new BigDecimal(time.text());
         int index = unitOf(number)
-                .orElseThrow(() -> bad(
-                        line,
-                        time,
-                        "is not between 2001 and now, in seconds or a finer unit. If it is a date, give "
-                                + TimeAdvice.format(time.text()).orElse("--time-format, such as yyyyMMddHHmmss")
-                                + "."));
+                .orElseThrow(() -> bad(line, time, "is not between 2001 and now, in seconds or a finer unit.")
+                        .withExample(time.text()));
         String name = UNITS.get(index);
         if (!unit.orElse(name).equals(name)) {
             throw bad(line, time, "is in " + name + ", but earlier times are in " + unit.get() + ". Use one unit.");
@@ -262,7 +258,8 @@ final class TimeParser {
 
     private ZoneId zoneOf(long line, Calendar time, LocalDateTime local) {
         if (time.zone().isEmpty()
-                || (options.ignoresBesideTime && !time.zone().get().isCertain())) {
+                || ((options.ignoresBesideTime || options.trial.isPresent())
+                        && !time.zone().get().isCertain())) {
             usedZone = true;
             return zone;
         }

@@ -26,8 +26,9 @@ final class TimePattern {
     /** Patterns of strftime or JavaScript. In Java, Y is the year of a numbered week, and D the day of the year. */
     private static final Pattern FOREIGN = Pattern.compile("%[A-Za-z]|^(?!.*w).*Y|^(?=.*M).*D");
 
-    /** After a colon, milliseconds are a number like the seconds before them: 7 is 007, and not 700. */
-    private static final Pattern COUNTED_MILLIS = Pattern.compile("(.*s:)SSS(?!S)([^\\]]*)");
+    /** Quoted text, a year of two digits, and milliseconds after a colon. */
+    private static final Pattern OWN_FIELDS =
+            Pattern.compile("'[^']*'|(?<![yu])(?:yy|uu)(?![yu])|(?<=s:)SSS(?!S)(?!.*])");
 
     /** A pattern that takes these letters for ordinary text would lose the zone. */
     private static final Pattern QUOTED_UTC = Pattern.compile(".*' ?(?:Z|UTC|GMT)'[^HhKkms]*");
@@ -37,31 +38,37 @@ final class TimePattern {
     private final DateTimeFormatter formatter;
     private final Optional<Zone> quotedZone;
     private final boolean hasZoneName;
+    private final LocalDate latestDate;
     private Optional<WrittenTime> last = Optional.empty();
 
-    TimePattern(String pattern) {
+    /** A year of two digits is at most a year after {@code today}. */
+    TimePattern(String pattern, LocalDate today) {
         String letters = pattern.replaceAll("'[^']*'", "");
         if (FOREIGN.matcher(letters).find()) {
             throw new InputException("--time-format takes a pattern of Java, such as 'dd/MM/yyyy HH:mm:ss'. The year is"
                     + " yyyy, not YYYY or %Y, and the day is dd, not DD or %d.");
         }
-        this.formatter = formatter(pattern);
+        this.latestDate = letters.matches(".*(?<![yu])(?:yy|uu)(?![yu]).*") ? today.plusYears(1) : LocalDate.MAX;
+        this.formatter = formatter(pattern, today.getYear() + 1);
         this.quotedZone =
                 QUOTED_UTC.matcher(pattern).matches() ? Optional.of(new Zone("Z", 0, false)) : Optional.empty();
         this.hasZoneName = letters.contains("z");
     }
 
-    private static DateTimeFormatter formatter(String pattern) {
+    private static DateTimeFormatter formatter(String pattern, int latestYear) {
         DateTimeFormatterBuilder builder = new DateTimeFormatterBuilder().parseCaseInsensitive();
-        Matcher millis = COUNTED_MILLIS.matcher(pattern);
+        int end = 0;
         try {
-            if (millis.matches()) {
-                builder.appendPattern(millis.group(1))
-                        .appendValue(ChronoField.MILLI_OF_SECOND, 1, 3, SignStyle.NOT_NEGATIVE)
-                        .appendPattern(millis.group(2));
-            } else {
-                builder.appendPattern(pattern);
+            for (Matcher field = OWN_FIELDS.matcher(pattern); field.find(); end = field.end()) {
+                builder.appendPattern(pattern.substring(end, field.start()));
+                switch (field.group()) {
+                    case "yy", "uu" -> builder.appendValueReduced(ChronoField.YEAR, 2, 2, latestYear - 99);
+                    // They are a number like the seconds before them: 7 is 007, and not 700.
+                    case "SSS" -> builder.appendValue(ChronoField.MILLI_OF_SECOND, 1, 3, SignStyle.NOT_NEGATIVE);
+                    default -> builder.appendPattern(field.group());
+                }
             }
+            builder.appendPattern(pattern.substring(end));
         } catch (IllegalArgumentException e) {
             throw new InputException(
                     "--time-format is not a pattern (" + e.getMessage() + "). An example is 'dd/MM/yyyy HH:mm:ss'.");
@@ -110,8 +117,8 @@ final class TimePattern {
         }
         Optional<Zone> zone = zone(text, parsed);
         if (date != null) {
-            return new Calendar(
-                    text, Form.PATTERN, date.getYear(), date.getMonthValue(), date.getDayOfMonth(), time, zone);
+            int year = date.getYear() - (date.isAfter(latestDate) ? 100 : 0);
+            return new Calendar(text, Form.PATTERN, year, date.getMonthValue(), date.getDayOfMonth(), time, zone);
         }
         if (parsed.isSupported(ChronoField.DAY_OF_MONTH)) {
             int month = parsed.get(ChronoField.MONTH_OF_YEAR);

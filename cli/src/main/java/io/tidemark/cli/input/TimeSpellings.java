@@ -7,6 +7,7 @@ import io.tidemark.cli.input.WrittenTime.Invalid;
 import io.tidemark.cli.input.WrittenTime.Zone;
 import io.tidemark.topic.IsoTime;
 import java.time.DateTimeException;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.temporal.ChronoField;
@@ -115,10 +116,10 @@ final class TimeSpellings {
     private final Matcher number = NUMBER.matcher("");
     private @Nullable WrittenTime lastRead;
 
-    TimeSpellings(InputOptions options, ZoneSpellings zones) {
+    TimeSpellings(InputOptions options, ZoneSpellings zones, LocalDate today) {
         this.options = options;
         this.zones = zones;
-        this.pattern = options.timeFormat.map(TimePattern::new);
+        this.pattern = options.timeFormat.map(format -> new TimePattern(format, today));
     }
 
     ZoneSpellings zones() {
@@ -201,32 +202,33 @@ final class TimeSpellings {
         }
         return whole(text).orElseGet(() -> {
             Matcher dotNet = DOT_NET_DATE.matcher(text);
-            return dotNet.matches() ? new Count(dotNet.group(1)) : new Invalid(text, Form.PATTERN, whyUnclear(text));
+            return dotNet.matches() ? new Count(dotNet.group(1)) : unclear(text);
         });
     }
 
-    private String whyUnclear(String text) {
-        if (options.timeFormat.isPresent()) {
-            return "does not fit --time-format " + InputException.quote(options.timeFormat.get()) + "."
-                    + TimeAdvice.format(text)
-                            .map(format -> " Give " + format + ".")
-                            .orElse("");
-        }
+    private Invalid unclear(String text) {
+        Optional<String> reason = options.timeFormat.isPresent() ? Optional.empty() : otherRemedy(text);
+        String spelling = options.timeFormat
+                .map(format -> "does not fit --time-format " + InputException.quote(format) + ".")
+                .orElse("is not in a clear spelling.");
+        return new Invalid(text, Form.PATTERN, reason.orElse(spelling), reason.isEmpty());
+    }
+
+    private Optional<String> otherRemedy(String text) {
         if (SPREADSHEET_DAYS.matcher(text).matches()) {
-            return "looks like a spreadsheet's count of days. Format the column as a date, and save the file again.";
+            return Optional.of(
+                    "looks like a spreadsheet's count of days. Format the column as a date, and save the file again.");
         }
         if (isTimeOfDay(text)) {
-            return "has no date. If another field has it, name both, as in --time date,time. Otherwise give --date.";
+            return Optional.of(
+                    "has no date. If another field has it, name both, as in --time date,time. Otherwise give --date.");
         }
-        Optional<WrittenTime> beginning = at(text, 0).filter(WrittenTime::hasTimeOfDay);
-        if (beginning.isPresent()) {
-            String rest = text.substring(beginning.get().text().length());
-            return "ends with " + InputException.quote(rest.strip()) + ", which is no known zone. Give the --zone, and "
-                    + TimeAdvice.format(text, rest).orElse("a --time-format with this text in quotes") + ".";
-        }
-        return "is not in a clear spelling. Give "
-                + TimeAdvice.format(text).orElse("--time-format, such as 'yy/MM/dd HH:mm:ss'")
-                + ", or name another field with --time.";
+        return at(text, 0)
+                .filter(WrittenTime::hasTimeOfDay)
+                .map(time -> "ends with "
+                        + InputException.quote(
+                                text.substring(time.text().length()).strip())
+                        + ", which is no known zone. Give the --zone, and a --time-format with this text in quotes.");
     }
 
     private Optional<WrittenTime> whole(String text) {

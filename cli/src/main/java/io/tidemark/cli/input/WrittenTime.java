@@ -61,8 +61,17 @@ sealed interface WrittenTime {
         }
     }
 
-    /** Text in the place of a time that is none. The reason continues the sentence "The time … ". */
-    record Invalid(String text, Form form, String reason) implements WrittenTime {}
+    /**
+     * Text in the place of a time that is none.
+     *
+     * @param reason continues the sentence "The time … "
+     * @param needsFormat whether a --time-format is the remedy
+     */
+    record Invalid(String text, Form form, String reason, boolean needsFormat) implements WrittenTime {
+        Invalid(String text, Form form, String reason) {
+            this(text, form, reason, false);
+        }
+    }
 
     /**
      * An offset, a region or an abbreviation.

@@ -5,7 +5,8 @@
  * <p>{@code InputFile} runs the passes. In each, {@code FileText} gives the text to a {@code RecordParser}. A time takes
  * three steps: {@code TimeAndKeyFields} or {@code LinePlaces} finds it, {@code TimeSpellings} reads it as a
  * {@code WrittenTime}, and {@code TimeParser} makes it a moment. In a log, {@code RecordStarts} and
- * {@code TextBesideTime} raise the doubts. {@code TimeAdvice} finds the options for the messages.
+ * {@code TextBesideTime} raise the doubts. {@code TimeAdvice} finds the options for the messages, and
+ * {@code InputFile} tries them.
  */
 @NullMarked
 package io.tidemark.cli.input;

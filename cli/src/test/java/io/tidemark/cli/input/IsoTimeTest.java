@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.topic.IsoTime;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Random;
@@ -18,7 +19,8 @@ class IsoTimeTest {
     /** With slashes in the date, the patterns read the time. */
     @Test
     void timeEqualsThatOfThePatternsWhateverFollowsIt() {
-        TimeSpellings spellings = new TimeSpellings(new InputOptions(), new ZoneSpellings(ZoneId.of("Europe/Berlin")));
+        TimeSpellings spellings =
+                new TimeSpellings(new InputOptions(), new ZoneSpellings(ZoneId.of("Europe/Berlin")), LocalDate.EPOCH);
         Random random = new Random(SeededTestRunner.firstSeed(1));
         int quick = 0;
         for (int i = 0; i < 50_000; i++) {

@@ -111,7 +111,7 @@ class TimesInContextTest {
             a.log ^ level=info ts=2024-03-09T08:15:02Z~level=info ts=soon ^                       ^ line 2
             a.csv ^ t,tz~2024-03-09 11:15:02,+03:00                  ^                            ^ --time "t,tz"
             a.csv ^ t,half~2024-03-09 11:15:02,PM                    ^                            ^ --time "t,half"
-            a.csv ^ day,hour~2024-03-09,8                            ^                            ^ --time "day,hour" and --time-format 'yyyy-M-d H'
+            a.csv ^ day,hour~2024-03-09,8                            ^                            ^ --time "day,hour"
             a.csv ^ Time (PST),v~2024-03-09 11:15:02,1               ^                            ^ has PST. Give the --zone
             a.csv ^ t,v~2024-03-09 08:15:02,1~2024-03-09 08:15:02 XYZ,2 ^                         ^ "XYZ", which is no known zone
             a.csv ^ t,v~3/19/2024,1~19/3/2024,2                      ^ --skip-bad                 ^ line 3

@@ -1,0 +1,96 @@
+package io.tidemark.cli.input;
+
+import io.tidemark.cli.input.LinePlaces.Found;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Watches a pass that tries advice on a log, and throws if a line is dropped, torn from its entry, or may have a time
+ * of its own. It is suspicious on purpose: a wrong alarm costs only the advice.
+ */
+final class TrialOfLog {
+    /** A time in any spelling has a clock, or five digits close together, or a number and a year around a word. */
+    private static final Pattern ANY_TIME = Pattern.compile(
+            "\\d[:h]\\d\\d|\\d(?:\\D{0,2}+\\d){4}|\\d\\W{0,2}\\p{L}{1,9}\\W{0,2}\\d\\d|\\b\\p{L}{3}\\W{1,2}\\d\\d?\\W+\\d\\d");
+
+    private static final Pattern ADDRESS = Pattern.compile("(?<![\\d.])\\d{1,3}(?:\\.\\d{1,3}){3}(?::\\d+)?(?![\\d.])");
+    private static final Pattern FIRST_WORD = Pattern.compile("[^\\p{L}\\d]*+[\\p{L}\\d]{0,40}");
+
+    /** A time begins so near to the start of its line, or to its time of day. */
+    private static final int NEAR_CHARS = 16;
+
+    private static final int MAX_WORDS = 10_000;
+
+    private final TimeAdvice.Options advice;
+    private final Set<String> wordsAbove = new HashSet<>();
+    private final Set<String> wordsOfRecords = new HashSet<>();
+    private final Set<String> wordsOfJoined = new HashSet<>();
+
+    TrialOfLog(TimeAdvice.Options advice) {
+        this.advice = advice;
+    }
+
+    void skipped(String line) {
+        require(wordsOfRecords.isEmpty() || !choosesPlace());
+        joined(line);
+    }
+
+    void joined(String line) {
+        if (line.isBlank() || Character.isWhitespace(line.charAt(0))) {
+            return;
+        }
+        String word = firstWord(line);
+        if (wordsOfRecords.isEmpty()) {
+            require(!choosesPlace() || !mayHaveTime(line));
+            add(wordsAbove, word);
+        } else {
+            // If the lines above the first time come again, each entry begins above its time.
+            require(!choosesPlace() || !wordsAbove.contains(word));
+            require(line.startsWith("#") || !mayHaveTime(near(line, 0)));
+        }
+        require(!wordsOfRecords.contains(word));
+        add(wordsOfJoined, word);
+    }
+
+    void begun(String line, Found time) {
+        String word = firstWord(line);
+        require(!wordsOfJoined.contains(word));
+        add(wordsOfRecords, word);
+        require(!choosesPlace() || !mayHaveTime(line.substring(0, Math.min(time.start(), time.end()))));
+        require(!advice.needsDate() || !mayHaveTime(near(line, time.end())));
+    }
+
+    /** With a --time-format alone, the times are in a usual place, and a banner or header is what it always is. */
+    private boolean choosesPlace() {
+        return advice.regex().isPresent() || advice.needsDate();
+    }
+
+    private static boolean mayHaveTime(String text) {
+        return ANY_TIME.matcher(ADDRESS.matcher(text).replaceAll("")).find();
+    }
+
+    private static String near(String line, int start) {
+        String rest = ADDRESS.matcher(line.substring(start)).replaceAll("");
+        return rest.substring(0, Math.min(rest.length(), NEAR_CHARS));
+    }
+
+    /** Lines that begin alike are of one kind, so either all begin a record or none. */
+    private static String firstWord(String line) {
+        Matcher word = FIRST_WORD.matcher(near(line, 0));
+        return word.lookingAt() ? word.group().replaceAll("\\d", "9") : "";
+    }
+
+    private static void add(Set<String> words, String word) {
+        if (words.size() < MAX_WORDS) {
+            words.add(word);
+        }
+    }
+
+    private static void require(boolean isSafe) {
+        if (!isSafe) {
+            throw new InputException("the advice would misread the log");
+        }
+    }
+}
