@@ -24,6 +24,9 @@ final class TableParser implements RecordParser {
     private static final String WRONG_QUOTE = "a quote is not closed, or text follows it. Inside quotes, write a quote"
             + " twice. If quotes are ordinary text between tabs, give --format tsv.";
 
+    private static final String NO_HEADER = "the first row has a time, so it is not a header. Name the columns with"
+            + " --columns, or give --format log to keep each line as it is.";
+
     private final TableShape shape;
     private final TimeSpellings spellings;
     private final TimeAndKeyFields fields;
@@ -31,6 +34,7 @@ final class TableParser implements RecordParser {
     private List<String> names;
     private boolean hasRecords;
     private int titleRows;
+    private long headerLine;
     private long emptyRows;
 
     TableParser(
@@ -61,6 +65,10 @@ final class TableParser implements RecordParser {
                 throw new BadRow(line, WRONG_QUOTE).refusal();
             }
             throw Objects.requireNonNull(e.getCause());
+        }
+        // An empty table is no error among other files, so it must not hide a line with an unknown kind of time.
+        if (!hasRecords && headerLine > 0 && names.stream().anyMatch(RecordStarts.MANY_DIGITS.asPredicate())) {
+            throw new InputException(headerLine, NO_HEADER);
         }
         fields.finish();
     }
@@ -93,14 +101,12 @@ final class TableParser implements RecordParser {
         if (titleRows < shape.titleRows()) {
             titleRows++;
         } else if (row.stream().anyMatch(field -> spellings.looksLikeTime("time", field.strip()))) {
-            throw new InputException(
-                    line,
-                    "the first row has a time, so it is not a header. Name the columns with --columns, or give --format"
-                            + " log to keep each line as it is.");
+            throw new InputException(line, NO_HEADER);
         } else if (row.stream().anyMatch(name -> name.indexOf(FileText.UNDECODABLE) >= 0)) {
             throw new InputException(line, "the header is not in the encoding of the file. Name that with --encoding.");
         } else {
             names = checkedNames(row.toList(), "line " + line + ": the header has");
+            headerLine = line;
         }
     }
 

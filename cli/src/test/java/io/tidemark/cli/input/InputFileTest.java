@@ -139,6 +139,9 @@ class InputFileTest {
             a.csv   | t,v~2024-03-09,1~2024-03-09,"1~           | line 3: a quote is not closed
             a.csv   | 2024-03-09,1~2024-03-10,2                 | --columns
             a.csv   | t,v                                       | no records
+            a.csv   | Orders of 2024-03-09~t,v                  | no records
+            a.csv   | (2024年3月9日T081502),1                     | line 1: the first row has a time
+            a       | (2024年3月9日T081502) a~(2024年3月9日T081503) b, c | --format log
             a.jsonl | {"t":"2024-03-09"}~{"t":                  | line 2: this is not valid JSON
             a.jsonl | {"t":"2024-03-09"}~7                      | line 2: "7" is not a JSON object
             a.json  | [{"t":"2024-03-09"},~{"t":"2024-03-09"}   | line 2: this is not valid JSON
