@@ -64,7 +64,10 @@ final class FormatDetector {
             return !shape.isRegular() && log.lines().stream().anyMatch(FormatDetector::isJsonLine);
         }
         return !shape.isRegular()
-                || log.lines().stream().skip(shape.titleRows()).limit(1).anyMatch(log.timedLines()::contains)
+                || log.lines().stream()
+                        .skip(shape.titleRows())
+                        .limit(1)
+                        .anyMatch(header -> log.places().find(header).isPresent())
                 || log.timedLines().stream().allMatch(MILLIS_AFTER_COMMA.asPredicate());
     }
 

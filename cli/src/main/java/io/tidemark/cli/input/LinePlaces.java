@@ -31,7 +31,7 @@ final class LinePlaces {
                     + "|after|before|between|expires|due|next|last|[a-z]{2,}ed)");
 
     private static final Pattern LABELLED = Pattern.compile("(?!" + LEVEL + ")[A-Za-z][\\w.$-]*+(?: \\w++){0,3}: ");
-    private static final Pattern DAY = Pattern.compile("(?:.*[\"'\\[(<>,])?\\d{1,2}");
+    private static final Pattern DAY = Pattern.compile("(?:.*[\"'\\[(<>,;|])?\\d{1,2}");
     private static final Pattern OPENING = Pattern.compile("#*[\"'(<{|*]");
     private static final Pattern ACCESS_LOG_TIME = Pattern.compile(" \\[(?=\\d\\d/[A-Za-z]{3}/\\d{4}[: ])");
     private static final Pattern PADDED_LEVEL = Pattern.compile(" {1,4}" + LEVEL + "[\\h:,|-]*+");

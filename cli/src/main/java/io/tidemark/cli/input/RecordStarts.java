@@ -31,7 +31,7 @@ final class RecordStarts {
     /** A zone or AM can follow without a space. More digits show a network address. */
     private static final Pattern CLOCK = Pattern.compile("\\d{1,2}:\\d{1,2}:\\d{1,2}(?!\\d|\\p{XDigit}+\\b|:\\w\\w:)");
 
-    static final Pattern MANY_DIGITS = Pattern.compile("\\d(?:\\D{0,5}+\\d){7}");
+    static final Pattern MANY_DIGITS = Pattern.compile("\\d(?:\\D{0,5}+\\d){6}");
     private static final Pattern HEX_ID = Pattern.compile("\\b(?=[\\d-]{0,40}[a-f])[\\da-f-]{16,}+\\b");
     private static final Pattern PROGRAM = Pattern.compile("\\p{L}*+[\\d._:/-]\\S");
     private static final Pattern MESSAGE =

@@ -68,6 +68,7 @@ final class TextBesideTime {
     private final IntSummaryStatistics signedNumbers = new IntSummaryStatistics();
     private String lastDate = "";
     private long datesWithClockElsewhere;
+    private long datesWithoutText;
     private Optional<InputException> clockElsewhere = Optional.empty();
     private boolean hasNumberAfterComma;
     private Optional<TimeDoubt> fractionBeforeComma = Optional.empty();
@@ -186,6 +187,8 @@ final class TextBesideTime {
         if (isAt(next, line, found.end()) || (isChosenByUser && TimeSpellings.isDigit(line, found.end()))) {
             throw readInPart(number, line, found, line.substring(found.end()).strip());
         }
+        // A line that ends with its date is rather a part of a message. It does not count against the other lines.
+        datesWithoutText += line.substring(found.end()).isBlank() ? 1 : 0;
         Matcher clock = CLOCK_ANYWHERE.matcher(line);
         if (clock.region(found.end(), line.length()).find()
                 || clock.region(0, Math.min(found.start(), found.end())).find()) {
@@ -268,7 +271,7 @@ final class TextBesideTime {
 
     /** Call this after the last line. */
     void finish() {
-        if (clockElsewhere.isPresent() && isNearlyAll(datesWithClockElsewhere, records)) {
+        if (clockElsewhere.isPresent() && isNearlyAll(datesWithClockElsewhere, records - datesWithoutText)) {
             throw clockElsewhere.get();
         }
         boolean isSteady = (long) signedNumbers.getMax() - signedNumbers.getMin() <= 1;

@@ -33,12 +33,15 @@ final class TimeSpellings {
     private static final String MONTH = "(" + MONTH_NAME + ")\\.?";
     private static final String DAY = "(\\d{1,2})(?:st|nd|rd|th)?";
 
+    /** In 14-Nov-2205:22, a year of two digits runs into the hour. */
+    private static final String YEAR = "(?!2[1-9]\\d\\d[:h.-]\\d)(\\d{4})";
+
     private static final List<DateSpelling> DATES = List.of(
             new DateSpelling(Form.YEAR_FIRST, "(\\d{4})[-/.](\\d{1,2})[-/.](\\d{1,2})", 1, 2, 3),
-            new DateSpelling(Form.UNKNOWN_ORDER, "(\\d{1,2})[-/.](\\d{1,2})[-/.](\\d{4})", 3, 2, 1),
+            new DateSpelling(Form.UNKNOWN_ORDER, "(\\d{1,2})[-/.](\\d{1,2})[-/.]" + YEAR, 3, 2, 1),
             new DateSpelling(
                     Form.DAY_AND_MONTH_NAME,
-                    "(?:" + WEEKDAY + ")?" + DAY + "[-/ .]+" + MONTH + "[-/ ,]+(\\d{4})",
+                    "(?:" + WEEKDAY + ")?" + DAY + "[-/ .]+" + MONTH + "[-/ ,]+" + YEAR,
                     3,
                     2,
                     1),

@@ -140,6 +140,10 @@ class InputFileTest {
             a.csv   | 2024-03-09,1~2024-03-10,2                 | --columns
             a.csv   | t,v                                       | no records
             a.csv   | Orders of 2024-03-09~t,v                  | no records
+            a.csv   | t,v~14-Nov-2205:22:10,1                   | clear spelling
+            a       | Orders~id;t~1;06 May 24 17:49:32,120      | clear spelling
+            a.log   | a=Feb 3 - 03-27-38 b~since 2015-10-21     | would not be read
+            a.log   | 2024-03-09 - 18h34m41 a~2015-10-21        | may be its time of day
             a.csv   | (2024年3月9日T081502),1                     | line 1: the first row has a time
             a       | (2024年3月9日T081502) a~(2024年3月9日T081503) b, c | --format log
             a.jsonl | {"t":"2024-03-09"}~{"t":                  | line 2: this is not valid JSON
