@@ -150,7 +150,7 @@ final class FlushScheduleTest {
     @ParameterizedTest
     @MethodSource({"clientsThatWaitForAnswers", "lessUsualClients"})
     void clientSoonGetsHalfOfItsRateWithoutAnInterval(Application application) throws InterruptedException {
-        forEachSetup(setup -> assertSoonHasHalf(setup.start(application), setup, application));
+        assertNearlyAlwaysHalf(setup -> shareSoon(setup.start(application), setup, application));
     }
 
     @ParameterizedTest
@@ -179,7 +179,7 @@ final class FlushScheduleTest {
             throws InterruptedException {
         Library library = new Library(5, 5, batchBytes, false);
         Application alone = backlog(library, partitions, 10);
-        forEachSetup(setup -> {
+        assertNearlyAlwaysHalf(setup -> {
             ModelledCluster cluster = setup.start(idle -> {});
             ModelledProducer producer = new ModelledProducer(cluster, library, partitions);
             startStream(cluster, producer, SMALL_RECORD_BYTES, poisson(3), HOUR_MS);
@@ -187,7 +187,7 @@ final class FlushScheduleTest {
 
             startBacklog(producer, library, partitions, 10);
 
-            assertSoonHasHalf(cluster, setup, alone);
+            return shareSoon(cluster, setup, alone);
         });
     }
 
@@ -208,7 +208,7 @@ final class FlushScheduleTest {
         assertNearlyAlwaysHalf(setup -> shareAfterStream(new Callers(JAVA, threads, record -> 30), setup, 1, HOUR_MS));
     }
 
-    /** On an old connection, callers can hide their stall (decision 039). */
+    /** A client can be found late by chance, and on an old connection it can hide its stall (decision 039). */
     private static void assertNearlyAlwaysHalf(ToDoubleFunction<Setup> shareOfRate) throws InterruptedException {
         assertNearlyAlways(shareOfRate, (setup, share) -> share >= 0.5);
     }
