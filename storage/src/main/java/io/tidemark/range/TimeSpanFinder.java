@@ -1,6 +1,7 @@
 package io.tidemark.range;
 
 import io.tidemark.partition.PartitionSnapshot;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -15,6 +16,9 @@ final class TimeSpanFinder {
      */
     private static final int MAX_READ_RANGES = 128;
 
+    /** So many of its first ranges are read as well. A transaction's marker or one wrong clock can make them look new. */
+    private static final int FIRST_RANGES = 8;
+
     /** The bytes that all partitions together may read, besides one range of each. */
     private static final long MAX_READ_BYTES = ReadBudget.BASE_BYTES / 4;
 
@@ -24,6 +28,7 @@ final class TimeSpanFinder {
     private final RangeSelection selection;
     private final ReadBudget budget;
     private final LongSummaryStatistics timestamps = new LongSummaryStatistics();
+    private final List<UnreadRange> firstWithoutMinimum = new ArrayList<>();
     private final Queue<UnreadRange> withoutMinimum = new PriorityQueue<>(OLDEST_FIRST.reversed());
 
     private TimeSpanFinder(RangeSelection selection, ReadBudget budget) {
@@ -46,7 +51,7 @@ final class TimeSpanFinder {
         accept(unread.range().minTimestampMs());
         accept(unread.range().maxRecordTimestampMs());
         if (unread.range().minTimestampMs() < 0 && selection.times().fromMs().isEmpty()) {
-            withoutMinimum.add(unread);
+            (firstWithoutMinimum.size() < FIRST_RANGES ? firstWithoutMinimum : withoutMinimum).add(unread);
         }
         if (withoutMinimum.size() > MAX_READ_RANGES) {
             withoutMinimum.remove();
@@ -55,7 +60,10 @@ final class TimeSpanFinder {
 
     private void readOldest(long maxBytes) {
         long readBytes = 0;
-        for (UnreadRange unread : withoutMinimum.stream().sorted(OLDEST_FIRST).toList()) {
+        List<UnreadRange> ranges = new ArrayList<>(withoutMinimum);
+        ranges.addAll(firstWithoutMinimum);
+        ranges.sort(OLDEST_FIRST);
+        for (UnreadRange unread : ranges) {
             UnreadRange.readTimestamps(unread.stretch(), List.of(unread.range()), selection.isolation(), this::accept);
             budget.spend(unread.range().sizeBytes());
             readBytes += unread.range().sizeBytes();

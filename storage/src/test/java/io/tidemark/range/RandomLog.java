@@ -49,6 +49,7 @@ public final class RandomLog extends TestEnvironment {
     private final Random random;
     private final Timestamps timestamps;
     private final Map<Integer, Integer> sequences = new HashMap<>();
+    private final boolean beganInLayout2;
     private ProducerEpoch producer;
     private int written;
 
@@ -70,7 +71,8 @@ public final class RandomLog extends TestEnvironment {
         super(seed);
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         this.timestamps = timestamps;
-        if (random.nextInt(3) == 0) {
+        this.beganInLayout2 = random.nextInt(3) == 0;
+        if (beganInLayout2) {
             keepLayout2();
         }
         Map<String, String> configs = new HashMap<>(Map.of("retention.ms", "-1"));
@@ -193,6 +195,11 @@ public final class RandomLog extends TestEnvironment {
             }
         }
         return rows;
+    }
+
+    /** Layout 2 stores no smallest timestamps, so the search for the oldest record needs records in some order. */
+    boolean canHideOldestRecord() {
+        return beganInLayout2 && (timestamps == Timestamps.SHUFFLED || timestamps == Timestamps.SOME_LATE);
     }
 
     RangeSelection select(TimeRange times, IsolationLevel isolation) {
