@@ -97,7 +97,7 @@ final class TopicDeleter {
     private void remove(Topic topic) {
         topics.forEachPartition(topic, partition -> items.delete(PartitionHead.key(partition), List.of()));
         removeHeadsOfInterruptedGrowth(topic);
-        subscriptions.deleteAll(topic.id(), topic.name());
+        subscriptions.deleteAll(topic.id(), topic.name(), topic.partitionCount());
         items.delete(TopicItem.key(topic.name()), TopicItem.sameTopicConditions(topic.id()));
     }
 

@@ -4,6 +4,7 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Reads and writes subscriptions and their cursors. A cursor stores how far delivery has come in one partition.
@@ -40,6 +42,7 @@ public final class SubscriptionStore {
     private static final int MAX_TRIES = 50;
 
     private static final int MAX_SENDS = 3;
+    private static final int DELETES_AT_ONCE = 32;
     private static final int ITEMS_PER_QUERY = 100;
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
@@ -92,12 +95,19 @@ public final class SubscriptionStore {
     }
 
     /**
-     * Deletes all subscriptions of a deleted topic, with their redrives. Does not delete their delivery positions
-     * (cursors): those are deleted together with the partitions.
+     * Deletes all subscriptions of a deleted topic, with their redrives and cursors. The cursors go first, because a
+     * running delivery goes on with the records that it has fetched until it misses its cursor.
      */
-    public void deleteAll(TopicId topic, TopicName name) {
+    public void deleteAll(TopicId topic, TopicName name, int partitionCount) {
         new ItemIterator(items, Subscription.range(Optional.of(topic), ITEMS_PER_QUERY)).forEachRemaining(entry -> {
-            redrives.deleteOf(name, Subscription.nameOf(entry.key()));
+            SubscriptionName subscription = Subscription.nameOf(entry.key());
+            List<ItemKey> cursors = IntStream.range(0, partitionCount)
+                    .mapToObj(number -> SubscriptionCursor.key(
+                            new SubscriptionAndPartition(new PartitionId(topic, number), subscription)))
+                    .toList();
+            ParallelTaskRunner.map(
+                    environment.executor(), DELETES_AT_ONCE, cursors, key -> items.delete(key, List.of()));
+            redrives.deleteOf(name, subscription);
             items.delete(entry.key(), List.of());
         });
     }

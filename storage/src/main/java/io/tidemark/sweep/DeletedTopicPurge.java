@@ -114,7 +114,7 @@ public final class DeletedTopicPurge {
          * <p>Deletes the heads first, so that no process can read or write the partitions any more.
          */
         private boolean deleteItems(PendingTopicPurge entry) {
-            subscriptions.deleteAll(entry.topic(), entry.name());
+            subscriptions.deleteAll(entry.topic(), entry.name(), entry.partitionCount());
             for (int i = 0; i < entry.partitionCount(); i++) {
                 items.delete(PartitionHead.key(new PartitionId(entry.topic(), i)), List.of());
             }

@@ -104,6 +104,34 @@ final class SubscriptionDeletionTest {
     }
 
     @Test
+    void deletionOfTheTopicStopsARunningDelivery() {
+        env.deliver();
+        env.calls.clear();
+        env.append(1, "c", "d", "e");
+        env.answer(values -> {
+            env.process.topics().delete(TOPIC);
+            return new Answer.Handled();
+        });
+
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("c"));
+        state.assertOnlyDeadLettersStay();
+    }
+
+    @Test
+    void deletionOfTheDeadLettersStopsARunningRedrive() {
+        env.answer(values -> {
+            env.process.topics().delete(DEAD);
+            return new Answer.Handled();
+        });
+
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("a"));
+    }
+
+    @Test
     void redriveWithoutOwnerCallsNothing() {
         state.orphan();
 
