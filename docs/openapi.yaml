@@ -1028,7 +1028,8 @@ paths:
       tags: [admin]
       summary: Stop delivery
       description: |
-        A call of the function that has already begun is not interrupted.
+        A call of the function that has already begun is not interrupted. A redrive stops too, until the next `:resume`
+        or `:redrive`.
       responses:
         "200":
           description: the subscription

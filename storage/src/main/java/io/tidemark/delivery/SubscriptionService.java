@@ -249,7 +249,7 @@ public final class SubscriptionService {
                 }));
     }
 
-    /** Pauses a subscription. Does not interrupt a running invocation of its function. */
+    /** Pauses a subscription and its redrive. Does not interrupt a running invocation of its function. */
     public ResultOrError<Subscription> pause(TopicName topic, String name) {
         return change(
                 topic,
@@ -258,7 +258,7 @@ public final class SubscriptionService {
                 cursor -> cursor.with(State.PAUSED, cleared(cursor).attempts()));
     }
 
-    /** Resumes a subscription that is paused, or is backing off after a failed invocation. */
+    /** Resumes a subscription and its redrive, if they are paused, or back off after a failed invocation. */
     public ResultOrError<Subscription> resume(TopicName topic, String name) {
         return change(
                 topic,
@@ -281,6 +281,9 @@ public final class SubscriptionService {
                             if (!paused) {
                                 creation.wakeAll(current);
                             }
+                            store.redriveOf(changed)
+                                    .ifPresent(redrive -> change(
+                                            redrive.topic(), redrive.name().value(), paused, change));
                             return changed;
                         })));
     }
@@ -311,7 +314,7 @@ public final class SubscriptionService {
 
     /**
      * Delivers a subscription's dead letters again, like an SQS redrive. Skips dead letters that were already
-     * redelivered. A record that fails again becomes a new dead letter.
+     * redelivered. A record that fails again becomes a new dead letter. Also works while the subscription is paused.
      *
      * <p>The delivery uses a second subscription, named {@code redrive}, on the dead-letter topic.
      */
@@ -333,11 +336,10 @@ public final class SubscriptionService {
                 existing.map(Subscription::incarnationId)
                         .orElseGet(() -> environment.random().nextLong()));
         long end = startFinder.find(letters, 0, Settings.LATEST);
-        return creation.complete(existing, wanted, letters).map(redrive -> {
+        return creation.complete(existing, wanted, letters).then(redrive -> {
             store.changeCursor(
                     redrive, letters.partition(0), cursor -> cleared(cursor).endingAt(end));
-            creation.wakeAll(letters);
-            return redrive;
+            return resume(letters.name(), redrive.name().value());
         });
     }
 

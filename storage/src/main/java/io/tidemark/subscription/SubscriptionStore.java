@@ -125,9 +125,13 @@ public final class SubscriptionStore {
         return isOrphan;
     }
 
+    public Optional<Subscription> redriveOf(Subscription owner) {
+        return redrives.of(owner.topic(), owner.name());
+    }
+
     /** Gives the redrive of a subscription, if there is one, the function and the settings that it has now. */
     public void updateRedriveOf(Subscription owner) {
-        redrives.of(owner.topic(), owner.name()).ifPresent(redrive -> {
+        redriveOf(owner).ifPresent(redrive -> {
             Subscription wanted =
                     RedriveStore.redrive(owner, redrive.topic(), redrive.topicId(), redrive.incarnationId());
             update(wanted, wanted.settingsUpdate());

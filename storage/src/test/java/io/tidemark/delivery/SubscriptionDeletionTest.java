@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that nothing of a deleted subscription stays, except its dead letters. */
+/** Tests that a deletion or a pause reaches all that belongs to a subscription. Only its dead letters stay. */
 final class SubscriptionDeletionTest {
     private static final TopicName DEAD = new TopicName("orders.billing.dead");
 
@@ -129,6 +129,34 @@ final class SubscriptionDeletionTest {
         env.deliver();
 
         assertThat(env.calls).containsExactly(List.of("a"));
+    }
+
+    @Test
+    void pauseHoldsARunningRedriveUntilTheResume() {
+        env.answer(values -> {
+            value(env.process.subscriptions().pause(TOPIC, NAME));
+            return new Answer.Handled();
+        });
+        env.deliver();
+        env.passes(Duration.ofMinutes(10));
+        assertThat(env.calls).containsExactly(List.of("a"));
+        env.answer(values -> new Answer.Handled());
+
+        value(env.process.subscriptions().resume(TOPIC, NAME));
+        env.deliver();
+
+        assertThat(env.calls).endsWith(List.of("b"));
+    }
+
+    @Test
+    void redriveAfterAPauseSendsOnlyTheDeadLetters() {
+        value(env.process.subscriptions().pause(TOPIC, NAME));
+        env.append(1, "c");
+
+        value(env.process.subscriptions().redrive(TOPIC, NAME));
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("a"), List.of("b"));
     }
 
     @Test
