@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.ErrorTextShortener;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,16 +55,44 @@ sealed interface FilterCondition {
      * A field with a list of allowed values and operators.
      *
      * @param allowed the list, as the pattern has it
+     * @param ranges the arguments of its operators {@code numeric}
      * @param operators how many entries of the list are operators. They slow each comparison.
      * @param wildcardStates these slow the comparison of each character
      */
-    record Leaf(String name, JsonNode allowed, Machine machine, int operators, int wildcardStates) implements Field {
+    record Leaf(
+            String name, JsonNode allowed, List<JsonNode> ranges, Machine machine, int operators, int wildcardStates)
+            implements Field {
         private static final int MAX_WILDCARD_STATES = 20;
         private static final String FIELD = "v";
 
         /** @param value a JSON literal, or a string in quotes but without escapes */
         boolean matches(String value) {
-            return !machine.rulesForEvent(new String[] {FIELD, value}).isEmpty();
+            return !machine.rulesForEvent(new String[] {FIELD, value}).isEmpty() || isInARange(value);
+        }
+
+        /** Event Ruler finds a number in no range unless a double holds it exactly, which is rare for 19 digits. */
+        private boolean isInARange(String value) {
+            boolean isNumber = value.startsWith("-") || Character.isDigit(value.charAt(0));
+            if (!isNumber || ranges.isEmpty()) {
+                return false;
+            }
+            try {
+                BigDecimal number = new BigDecimal(value);
+                return ranges.stream().anyMatch(range -> contains(range, number));
+            } catch (NumberFormatException exponentBeyondAnInt) {
+                return false;
+            }
+        }
+
+        /** @param range pairs of a comparison and a bound, such as {@code [">", 0, "<=", 5]} */
+        private static boolean contains(JsonNode range, BigDecimal number) {
+            for (int i = 0; i < range.size(); i += 2) {
+                int order = number.compareTo(range.path(i + 1).decimalValue());
+                if (!range.path(i).asText().contains(order < 0 ? "<" : order > 0 ? ">" : "=")) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         boolean allowsAbsence() {
@@ -122,7 +151,8 @@ sealed interface FilterCondition {
             throw new IllegalArgumentException("it must be an object, or a list of values such as [\"paid\"]");
         }
         Machine machine = machine(value);
-        return new Leaf(name, value, machine, operators(value), wildcardStates(value, machine));
+        return new Leaf(
+                name, value, value.findValues("numeric"), machine, operators(value), wildcardStates(value, machine));
     }
 
     private static Machine machine(JsonNode allowed) {

@@ -60,6 +60,17 @@ final class EventFilterTest {
         {'value':{'a.b':[1]}}                        | {'a.b':1}                    | true
         {'value':{'a.b':[{'exists':false}]}}         | {'a':{'b':1}}                | false
         {'value':{'n':[{'numeric':['>',0,'<=',5]}]}} | {'n':5.0}                    | true
+        {'value':{'n':[{'numeric':['>',1e18]}]}}     | {'n':1766000000123456789}    | true
+        {'value':{'n':[{'numeric':['>',2e18]}]}}     | {'n':1766000000123456789}    | false
+        {'value':{'n':[{'numeric':['<',0]}]}}        | {'n':-0.10000000000000001}   | true
+        {'value':{'n':[{'numeric':['>',0]}]}}        | {'n':'1766000000123456789'}  | false
+        {'value':{'n':[9007199254740992]}}           | {'n':9007199254740993}       | false
+        {'value':{'n':[{'numeric':['>',1,'<',2]}]}}  | {'n':1.99999999999999999999} | true
+        {'value':{'n':[{'numeric':['>',1,'<=',2]}]}} | {'n':2.00000000000000000001} | false
+        {'value':{'n':[{'numeric':['=',2]}]}}        | {'n':2.00000000000000000001} | false
+        {'value':{'n':[{'numeric':['>=',2]}]}}       | {'n':1e400}                  | true
+        {'value':{'n':[{'numeric':['<',2]}]}}        | {'n':1e99999999999}          | false
+        {'value':[{'numeric':['>',40]}]}             | 42.123456789012345678        | true
         {'value':{'ip':[{'cidr':'10.0.0.0/24'}]}}    | {'ip':'10.0.1.1'}            | false
         {'value':{'i':{'a':[1],'b':[2]}}}            | {'i':[{'a':1},{'b':2}]}      | false
         {'value':[{'prefix':'ERROR'}]}               | ERROR: disk                  | true
