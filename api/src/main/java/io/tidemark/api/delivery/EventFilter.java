@@ -132,6 +132,7 @@ public final class EventFilter implements RecordFilter {
         for (String text : patterns) {
             try {
                 JsonNode pattern = StrictJsonMapper.read(text);
+                refuseWrapper(pattern);
                 stars += FilterCondition.stars(pattern);
                 if (stars > MAX_STARS) {
                     return refused("The wildcards of the filters have more than " + MAX_STARS + " stars together.");
@@ -150,6 +151,16 @@ public final class EventFilter implements RecordFilter {
                 new Compiled(new AnyOf(conditions), BYTES_PER_CHAR * (int) chars + BYTES_PER_OPERATOR * operators);
         COMPILED.put(List.copyOf(patterns), compiled);
         return ResultOrError.of(compiled);
+    }
+
+    /** Lambda's API and Terraform have each pattern in a field, and users copy their filters from there. */
+    private static void refuseWrapper(JsonNode pattern) {
+        pattern.fieldNames().forEachRemaining(name -> {
+            if (name.equalsIgnoreCase("Pattern")) {
+                throw new IllegalArgumentException(
+                        "write the pattern itself, as an object, without \"" + name + "\" around it");
+            }
+        });
     }
 
     private static FilterCondition onRecord(FilterCondition pattern) {

@@ -126,6 +126,8 @@ final class EventFilterTest {
         {'value':{'n':[{'numeric':['>','a']}]}} | value: n: Value of > must be numeric
         {'key':[{'cidr':'10.0.0.0/99'}]}        | key:
         {'value':{'$or':[{'a':[1]}]}}           | value: $or: it must be a list of at least two objects
+        {'Pattern':'{}'}                        | write the pattern itself, as an object, without "Pattern" around it
+        {'pattern':{'key':['a']}}               | write the pattern itself, as an object, without "pattern" around it
         {'headers':['shop']}                    | headers must be an object
         """)
     void wrongPatternIsRefusedWithItsPlace(String pattern, String reason) {
