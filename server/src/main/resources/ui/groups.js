@@ -99,7 +99,7 @@ async function positions(id, topic) {
 function askToDelete(id) {
   ask({
     title: `Delete the group ${id}?`,
-    content: h('p', {}, 'It loses its offsets in all topics. A consumer that comes back begins where its auto.offset.reset says. Its ACLs stay.'),
+    content: h('p', {}, 'It loses its offsets in all topics. A consumer that comes back begins where its auto.offset.reset says. Its configs and ACLs stay.'),
     verb: 'Delete',
     isDangerous: true,
     change: () => remove(groupPath(id)).then(() => `Deleted the group ${id}.`),

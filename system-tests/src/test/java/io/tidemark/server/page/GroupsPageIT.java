@@ -133,6 +133,7 @@ class GroupsPageIT extends PageWithLogins {
             browser.press(key);
         }
         user.click("Delete group");
+        user.sees("dialog", "Its configs and ACLs stay.");
         assertThat(offsets()).isEqualTo("43 250");
 
         user.confirm("Delete");
