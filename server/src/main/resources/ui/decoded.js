@@ -1,9 +1,9 @@
-/** Reads answers with decoded records. Their numbers can have more digits than a number of JavaScript. */
+/** Reads answers with decoded records or filters. Their numbers can have more digits than a number of JavaScript. */
 
-/** Works like JSON.parse. In an answer with decoded records, a number that would change keeps its text. */
+/** Works like JSON.parse. In an answer with decoded records or filters, a number that would change keeps its text. */
 export function parseAnswer(text) {
-  const hasDecoded = text.includes('"decoded_value":') || text.includes('"decoded_key":');
-  return JSON.parse(text, hasDecoded && JSON.rawJSON ? keepDigits : undefined);
+  const hasUserNumbers = ['"decoded_value":', '"decoded_key":', '"filters":[{'].some((field) => text.includes(field));
+  return JSON.parse(text, hasUserNumbers && JSON.rawJSON ? keepDigits : undefined);
 }
 
 /** The page computes with the offset and the timestamp of a record, so those stay numbers. */

@@ -157,7 +157,8 @@ class SubscriptionsPageIT extends PageWithLogins {
 
     @Test
     void filtersAreShownAsTextWithTheBatchWindow() throws IOException {
-        String filters = "[{'value':{'type':['<b>paid</b>']}},{'headers':{'source':[{'prefix':'shop'}]}}]";
+        String filters = "[{'value':{'type':['<b>paid</b>']}},{'headers':{'source':[{'prefix':'shop'}]}},"
+                + "{'value':{'id':[1766000000123456789]}}]";
         admin.json(
                 "PUT",
                 path,
@@ -166,7 +167,8 @@ class SubscriptionsPageIT extends PageWithLogins {
 
         open(operator(), view);
 
-        assertThat(user.sees("main", "Filters")).contains("{\"value\":{\"type\":[\"<b>paid</b>\"]}}", "500 ms");
+        assertThat(user.sees("main", "Filters"))
+                .contains("{\"value\":{\"type\":[\"<b>paid</b>\"]}}", "500 ms", "[1766000000123456789]");
         user.looksAt("subscription-filters");
     }
 
