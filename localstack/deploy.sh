@@ -47,7 +47,8 @@ terraform -chdir=stack "${init[@]}" >/dev/null
 
 case $command in
     apply)
-        [ -f ../functions/target/function.zip ] || fail "there is no package: build it with ./mvnw -B package -DskipTests"
+        [ -f ../functions/target/function.zip ] ||
+            fail "there is no functions/target/function.zip: copy tidemark-functions-*.zip of the release there, or in a clone run ./mvnw -B package -DskipTests"
         targets=()
         while read -r target; do targets+=("$target"); done < <(without_api)
         terraform -chdir=stack apply -auto-approve -input=false -no-color -compact-warnings "${targets[@]}" | tail -n 12
