@@ -1,7 +1,9 @@
 package io.tidemark.cli.client;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -31,7 +33,11 @@ public final class ApiClient {
 
     private static final Set<Integer> OUTCOME_UNKNOWN = Set.of(502, 504);
 
-    private final ObjectMapper mapper = new ObjectMapper();
+    /** Keeps all digits of a number, because a command can send a part of an answer back, such as a filter. */
+    private final ObjectMapper mapper = new ObjectMapper()
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+
     private final HttpTransport http;
     private final ServerTrust trust;
     private final URI base;

@@ -179,12 +179,12 @@ class ManageCommandsIT {
     void subscriptionKeepsItsFiltersUntilTheyAreReplaced() {
         run("topics create mixed");
         run("subscriptions create mixed mail --function " + SERVER.url()
-                + "/nothing --filters [{\"key\":[\"k\"]}] --batch-window-ms 250");
+                + "/nothing --filters [{\"key\":[0.10000000000000001]}] --batch-window-ms 250");
 
         run("subscriptions configure mixed mail --tries 2");
 
         assertThat(run("subscriptions describe mixed mail --format table"))
-                .contains("Filter: {\"key\":[\"k\"]}", " 250 ");
+                .contains("Filter: {\"key\":[0.10000000000000001]}", " 250 ");
         assertThat(result("subscriptions configure mixed mail --filters paid").err())
                 .contains("must be a JSON list");
         assertThat(result("subscriptions configure mixed mail --filters [{\"type\":[1]}]")
