@@ -161,7 +161,9 @@ sealed interface FilterCondition {
             machine.addRule(Leaf.FIELD, "{\"" + Leaf.FIELD + "\":" + allowed + "}");
             return machine;
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(e.getOriginalMessage(), e);
+            String reason = e.getOriginalMessage();
+            throw new IllegalArgumentException(
+                    reason.startsWith("Cannot compare number") ? reason + ". Round it to 15 digits" : reason, e);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException(String.valueOf(e.getMessage()), e);
         }

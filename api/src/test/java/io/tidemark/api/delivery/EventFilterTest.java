@@ -128,6 +128,7 @@ final class EventFilterTest {
         {'value':{'$or':[{'a':[1]}]}}           | value: $or: it must be a list of at least two objects
         {'Pattern':'{}'}                        | write the pattern itself, as an object, without "Pattern" around it
         {'pattern':{'key':['a']}}               | write the pattern itself, as an object, without "pattern" around it
+        {'key':[{'numeric':['>',9007199254740993]}]} | key: Cannot compare number : 9007199254740993. Round it to 15 digits
         {'headers':['shop']}                    | headers must be an object
         """)
     void wrongPatternIsRefusedWithItsPlace(String pattern, String reason) {
