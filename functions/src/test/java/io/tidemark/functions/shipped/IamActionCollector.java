@@ -28,6 +28,8 @@ import io.tidemark.functions.TransactionsHandler;
 import io.tidemark.functions.background.DeliveryTriggerHandler;
 import io.tidemark.functions.background.SubscriptionDeliveryHandler;
 import io.tidemark.functions.shipped.IamActionInterceptor.IamAction;
+import io.tidemark.layout.PlacesCursor;
+import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -37,8 +39,10 @@ import io.tidemark.store.ForwardingItemStore;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsStores;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.TopicId;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -95,6 +99,7 @@ final class IamActionCollector {
         tables();
         schemas();
         records();
+        create("earlier", "retention.ms", "-1");
         call("PUT", SUBSCRIPTION, "{\"function\":\"function\",\"start\":\"earliest\",\"tries\":1}");
         call("GET", TOPICS + "/kept/subscriptions", "");
         call("GET", SUBSCRIPTION, "");
@@ -104,6 +109,7 @@ final class IamActionCollector {
         for (int round = 1; round <= 3; round++) {
             age = age.plusDays(2);
             service = service();
+            writeAsAnEarlierRelease();
             maintain();
             reads();
             deliver();
@@ -203,6 +209,26 @@ final class IamActionCollector {
         call(repeatable);
         String earlier = "{\"partition_id\":0,\"before_offset\":" + start + "}";
         call("POST", TOPICS + "/kept/records:delete", "{\"partitions\":[" + earlier + "]}");
+    }
+
+    /** Earlier releases wrote index entries without places. Maintenance adds them. */
+    private void writeAsAnEarlierRelease() {
+        for (int i = 0; i < APPENDS; i++) {
+            append("earlier", age.toMillis() + i);
+        }
+        String topicId = call("GET", TOPICS + "/earlier", "").path("topic_id").asText();
+        PartitionId partition = new PartitionId(TopicId.parse(topicId), 0);
+        ItemStore items = stores.items();
+        items.query(TimeIndexEntry.all(partition, 1, ItemStore.MAX_KEYS))
+                .entries()
+                .forEach(found -> items.put(
+                        found.key(),
+                        TimeIndexEntry.decode(found.key(), found.item())
+                                .withoutPlaces()
+                                .encode(),
+                        List.of()));
+        items.delete(PlacesCursor.key(partition), List.of());
+        IamActionInterceptor.take();
     }
 
     private JsonNode append(String topic, long timestamp) {
