@@ -54,6 +54,8 @@ tags:
     description: |
       The schema registry, with Confluent's API; see `schemas.md`. These routes ignore unknown parameters, unknown fields
       and nulls. A body may have any content type, such as `application/vnd.schemaregistry.v1+json`.
+  - name: queues
+    description: the workers of a queue; see `queues.md`
   - name: server
     description: only on a server such as `./tidemark local`, not on AWS Lambda
   - name: consumer groups
@@ -1086,6 +1088,197 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/queues:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+    get:
+      operationId: listQueues
+      tags: [admin]
+      summary: List the queues of all topics
+      description: If the list is long, `metadata.next` is the URL of the next page.
+      parameters:
+        - name: page_token
+          in: query
+          description: token of the next page, from `metadata.next`
+          schema: {type: string}
+      responses:
+        "200":
+          description: the queues, sorted by group and topic
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/QueueList"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/queues/{group_id}:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+      - $ref: "#/components/parameters/group_id"
+    get:
+      operationId: getQueue
+      tags: [admin]
+      summary: Describe a queue with its lag
+      parameters:
+        - name: metric
+          in: query
+          description: true to also send the lag to CloudWatch, as the metric `QueueLag`. A server ignores it.
+          schema: {type: boolean, default: false}
+      responses:
+        "200":
+          description: the queue
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Queue"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      operationId: putQueue
+      tags: [admin]
+      summary: Create a queue
+      description: If the queue exists, nothing changes. So each worker may send this when it starts.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewQueue"
+      responses:
+        "200":
+          description: the queue that existed before
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Queue"
+        "201":
+          description: the new queue
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Queue"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: deleteQueue
+      tags: [admin]
+      summary: Delete a queue
+      responses:
+        "204":
+          description: the queue is deleted; the records, the dead letters and the configs of the group stay
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/queues/{group_id}:seek:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+      - $ref: "#/components/parameters/group_id"
+    post:
+      operationId: seekQueue
+      tags: [admin]
+      summary: Continue at a time, or at an offset of one partition
+      description: Ends all locks of the partitions that it moves. Workers may keep running. After an error, repeat it.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SubscriptionSeek"
+      responses:
+        "200":
+          description: the queue
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Queue"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        "416":
+          description: the partition does not have this offset
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/queues/{group_id}/deliveries:receive:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+      - $ref: "#/components/parameters/group_id"
+    post:
+      operationId: receiveDeliveries
+      tags: [queues]
+      summary: Acknowledge records, and get the next ones
+      description: |
+        The acknowledgements apply before any wait. After status 500 or above, some of them may have applied. It is safe
+        to send all of them again.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DeliveryQuery"
+      responses:
+        "200":
+          description: records of one partition, which this worker now holds
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DeliveryList"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/queues/{group_id}/deliveries:acknowledge:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+      - $ref: "#/components/parameters/group_id"
+    post:
+      operationId: acknowledgeDeliveries
+      tags: [queues]
+      summary: Accept, release or reject records, or renew their lock
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AcknowledgementBatch"
+      responses:
+        "200":
+          description: the results
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AcknowledgementResults"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
         default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/tables:
     parameters:
@@ -2486,7 +2679,7 @@ components:
     NotFound:
       description: |
         the cluster (40401), partition (40402), topic (40403, also for its partitions), config (40400), transactional id
-        (40405), subscription (40406) or table (40407) does not exist
+        (40405), subscription or queue (40406) or table (40407) does not exist
       content:
         application/json:
           schema:
@@ -3344,6 +3537,224 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Subscription"
+      additionalProperties: false
+    NewQueue:
+      type: object
+      properties:
+        start:
+          description: |
+            `earliest`, `latest`, or a time as RFC 3339 or in epoch milliseconds. The default is the group's
+            `share.auto.offset.reset`, and that is `latest` by default.
+          type: [string, "null"]
+        dead_letters:
+          description: whether a group that has no dead-letter topic gets `dlq.<group id>`; true by default
+          type: [boolean, "null"]
+      additionalProperties: false
+    Queue:
+      type: object
+      required: [kind, metadata, cluster_id, topic_name, group_id, lag, held, dead_letter_topic, dead_letters, partitions]
+      properties:
+        warning:
+          $ref: "#/components/schemas/Warning"
+        kind: {const: KafkaQueue}
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id: {type: string}
+        topic_name: {type: string}
+        group_id: {type: string}
+        lag: {type: integer, format: int64, minimum: 0}
+        held: {type: integer, format: int64, minimum: 0}
+        dead_letter_topic: {type: [string, "null"]}
+        dead_letters:
+          description: |
+            the records in the dead-letter topic, from all queues that use it; null without such a topic, or if the
+            caller may not describe it
+          type: [integer, "null"]
+          format: int64
+        partitions:
+          type: array
+          items:
+            $ref: "#/components/schemas/QueuePartition"
+      additionalProperties: false
+    QueuePartition:
+      type: object
+      required: [partition_id, start_offset, lag, held, dead, skipped]
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        start_offset:
+          description: all offsets below this one are finished
+          type: integer
+          format: int64
+        lag:
+          description: the offsets that are not finished, including `held` and `dead`
+          type: integer
+          format: int64
+        held:
+          description: the offsets that were handed out and not acknowledged, even if their lock has expired
+          type: integer
+          format: int64
+        dead:
+          description: the offsets whose dead letter is not written yet
+          type: integer
+          format: int64
+        skipped:
+          description: the offsets that were deleted before the queue reached them, since the last seek
+          type: integer
+          format: int64
+      additionalProperties: false
+    QueueName:
+      type: object
+      required: [kind, metadata, cluster_id, topic_name, group_id]
+      properties:
+        kind: {const: KafkaQueueName}
+        metadata:
+          $ref: "#/components/schemas/Metadata"
+        cluster_id: {type: string}
+        topic_name: {type: string}
+        group_id: {type: string}
+      additionalProperties: false
+    QueueList:
+      type: object
+      required: [kind, metadata, data]
+      properties:
+        kind: {const: KafkaQueueList}
+        metadata:
+          $ref: "#/components/schemas/ListMetadata"
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/QueueName"
+      additionalProperties: false
+    Acknowledgement:
+      type: object
+      required: [lock, type]
+      properties:
+        lock: {type: string}
+        type:
+          description: RELEASE delivers a record again, and REJECT never does. RENEW extends the whole lock.
+          enum: [ACCEPT, RELEASE, REJECT, RENEW]
+        offsets:
+          description: without them, all records that the lock still holds
+          type: [array, "null"]
+          minItems: 1
+          maxItems: 500
+          items:
+            $ref: "#/components/schemas/Offset"
+      additionalProperties: false
+    AcknowledgementResult:
+      description: |
+        FINISHED means that the records were finished before, by any worker. LOCK_LOST means that nothing has changed:
+        a record was released or given to another worker, or the queue was moved.
+      enum: [APPLIED, FINISHED, LOCK_LOST]
+    AcknowledgementBatch:
+      type: object
+      required: [acknowledgements]
+      properties:
+        acknowledgements:
+          description: They can name 20 different locks.
+          type: [array, "null"]
+          maxItems: 500
+          items:
+            $ref: "#/components/schemas/Acknowledgement"
+        lock_ms:
+          description: how long new and renewed locks last; by default the group's `share.record.lock.duration.ms`
+          type: [integer, "null"]
+          minimum: 1000
+          maximum: 3600000
+      additionalProperties: false
+    AcknowledgementResults:
+      type: object
+      required: [kind, results]
+      properties:
+        kind: {const: KafkaAcknowledgementResults}
+        results:
+          description: one for each acknowledgement, in their order
+          type: array
+          items:
+            $ref: "#/components/schemas/AcknowledgementResult"
+      additionalProperties: false
+    DeliveryQuery:
+      type: object
+      properties:
+        acknowledgements:
+          description: They can name 20 different locks.
+          type: [array, "null"]
+          maxItems: 500
+          items:
+            $ref: "#/components/schemas/Acknowledgement"
+        lock_ms:
+          description: how long new and renewed locks last; by default the group's `share.record.lock.duration.ms`
+          type: [integer, "null"]
+          minimum: 1000
+          maximum: 3600000
+        limit:
+          description: the most records to get; 10 by default
+          type: [integer, "null"]
+          minimum: 1
+          maximum: 500
+        max_wait_ms:
+          description: how long to wait if there are no records; 0 by default
+          type: [integer, "null"]
+          minimum: 0
+          maximum: 20000
+        key_format:
+          $ref: "#/components/schemas/Format"
+        value_format:
+          $ref: "#/components/schemas/Format"
+      additionalProperties: false
+    DeliveryList:
+      type: object
+      required: [kind, results, retry_after_ms, data]
+      properties:
+        kind: {const: KafkaDeliveryList}
+        results:
+          description: one for each acknowledgement, in their order
+          type: array
+          items:
+            $ref: "#/components/schemas/AcknowledgementResult"
+        retry_after_ms:
+          description: how long the worker should wait before it asks again
+          type: integer
+          minimum: 0
+        data:
+          type: array
+          items:
+            $ref: "#/components/schemas/Delivery"
+      additionalProperties: false
+    Delivery:
+      description: A record whose text is too large for an answer has its key and value as BINARY.
+      type: object
+      required: [partition_id, offset, timestamp, timestamp_type, headers, key, value, delivery_count, lock]
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        offset:
+          $ref: "#/components/schemas/Offset"
+        timestamp: {type: integer, format: int64}
+        timestamp_type:
+          enum: [CreateTime, LogAppendTime]
+        headers:
+          type: array
+          items:
+            $ref: "#/components/schemas/Header"
+        key:
+          $ref: "#/components/schemas/Payload"
+        value:
+          $ref: "#/components/schemas/Payload"
+        decoded_key:
+          $ref: "#/components/schemas/Decoded"
+        decoded_value:
+          $ref: "#/components/schemas/Decoded"
+        too_large:
+          description: |
+            True if the record is too large for an answer; otherwise absent. It then comes without key, value and
+            headers. A Kafka client can read it.
+          type: boolean
+        delivery_count: {type: integer, minimum: 1}
+        lock:
+          description: acknowledges this record. The records of one answer can have different locks.
+          type: string
       additionalProperties: false
     Table:
       type: object

@@ -5,11 +5,11 @@ locals {
   api_functions = toset([for route in local.routes : route.function])
   stage         = "$default"
 
-  # The registry always requires a scope, because its routes can delete subjects.
-  given_scopes   = var.jwt == null ? {} : var.jwt.scopes
-  schemas_scopes = compact(lookup(local.given_scopes, "schemas", []))
+  # These always require a scope: the registry's routes can delete subjects, and a worker can finish records for good.
+  given_scopes = var.jwt == null ? {} : var.jwt.scopes
+  own_scopes   = { for key in ["schemas", "queues"] : key => compact(lookup(local.given_scopes, key, [])) }
   scopes = merge(local.given_scopes, {
-    schemas = length(local.schemas_scopes) > 0 ? local.schemas_scopes : lookup(local.given_scopes, "admin", null)
+    for key, own in local.own_scopes : key => length(own) > 0 ? own : lookup(local.given_scopes, "admin", null)
   })
 }
 

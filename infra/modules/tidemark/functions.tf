@@ -74,6 +74,19 @@ locals {
         Condition = { "ForAllValues:StringEquals" = { "dynamodb:LeadingKeys" = ["R", "RS", "RG"] } }
       }]
     }
+    queues = {
+      description = "Hands out the records of queues to workers"
+      timeout_s   = 25
+      concurrency = -1
+      items = [
+        "dynamodb:GetItem", "dynamodb:BatchGetItem", "dynamodb:Query",
+        "dynamodb:PutItem", "dynamodb:UpdateItem", "dynamodb:DeleteItem",
+      ]
+      # It writes dead letters.
+      objects = { data = ["s3:GetObject", "s3:PutObject"], segments = ["s3:GetObject"] }
+      lists   = true
+      extra   = []
+    }
     maintenance = {
       description = "Merges batches, and deletes old and unused data"
       timeout_s   = 900

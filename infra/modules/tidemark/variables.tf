@@ -160,6 +160,7 @@ variable "memory_mb" {
     admin        = optional(number, 1024)
     transactions = optional(number, 1024)
     schemas      = optional(number, 1024)
+    queues       = optional(number, 1024)
     maintenance  = optional(number, 1769)
     wake         = optional(number, 512)
     deliver      = optional(number, 1024)
@@ -363,7 +364,7 @@ variable "authorization" {
 }
 
 variable "jwt" {
-  description = "For authorization JWT: the issuer, the audiences, and the scopes that each function requires. admin and transactions must require a scope. Without scopes of its own, schemas requires those of admin."
+  description = "For authorization JWT: the issuer, the audiences, and the scopes that each function requires. admin and transactions must require a scope. Without scopes of their own, schemas and queues require those of admin."
   type = object({
     issuer   = string
     audience = list(string)
@@ -385,9 +386,9 @@ variable "jwt" {
 
   validation {
     condition = var.jwt == null ? true : alltrue([
-      for key, _ in var.jwt.scopes : contains(["produce", "lookup", "fetch", "admin", "transactions", "schemas"], key)
+      for key, _ in var.jwt.scopes : contains(["produce", "lookup", "fetch", "admin", "transactions", "schemas", "queues"], key)
     ])
-    error_message = "jwt.scopes can only have the keys produce, lookup, fetch, admin, transactions and schemas."
+    error_message = "jwt.scopes can only have the keys produce, lookup, fetch, admin, transactions, schemas and queues."
   }
 
   # API Gateway accepts a token if it has one of the scopes.
@@ -658,6 +659,25 @@ variable "alarm_topic_arns" {
   validation {
     condition     = length(var.alarm_topic_arns) <= 5
     error_message = "alarm_topic_arns must have at most 5 topics: this is CloudWatch's limit for an alarm."
+  }
+}
+
+variable "queue_lag_alarms" {
+  description = "Alarms on queues, by a name of your choice. One fires if its queue has this lag in offsets for 15 minutes. Each costs about $0.40 a month."
+  type        = map(object({ topic = string, group = string, lag = number }))
+  default     = {}
+
+  validation {
+    condition = alltrue([
+      for key, queue in var.queue_lag_alarms :
+      can(regex("^[A-Za-z0-9._-]{1,29}$", key)) && can(regex("^[A-Za-z0-9._-]+/[A-Za-z0-9._-]+$", "${queue.topic}/${queue.group}")) && queue.lag >= 1
+    ])
+    error_message = "queue_lag_alarms: keys, topics and groups must have only letters, digits, '.', '_' and '-'. A key can have 29 characters, and lag must be at least 1."
+  }
+
+  validation {
+    condition     = length(var.queue_lag_alarms) == 0 || (length(var.alarm_topic_arns) > 0 && var.metrics_namespace != "")
+    error_message = "queue_lag_alarms needs alarm_topic_arns and a metrics_namespace."
   }
 }
 

@@ -161,3 +161,42 @@ run "thresholds_without_an_alarm_give_a_warning" {
     error_message = "The warning must name all seven keys, and must not stop the plan."
   }
 }
+
+run "queue_has_an_alarm_on_its_lag" {
+  command = plan
+
+  variables {
+    alarm_topic_arns = ["arn:aws:sns:eu-central-1:111122223333:alarms"]
+    queue_lag_alarms = { billing = { topic = "orders", group = "billing", lag = 1000 } }
+  }
+
+  assert {
+    condition = jsondecode(aws_scheduler_schedule.queue_lag["billing"].target[0].input) == {
+      rawPath        = "/v3/clusters/${var.cluster_id}/topics/orders/queues/billing"
+      rawQueryString = "metric=true"
+      requestContext = { http = { method = "GET" } }
+    }
+    error_message = "The schedule must send the event that QueueLagMetricTest sends."
+  }
+
+  assert {
+    condition = alltrue([
+      for alarm in [aws_cloudwatch_metric_alarm.queue_lag["billing"]] :
+      alarm.metric_name == "QueueLag" && alarm.threshold == 1000 && alarm.treat_missing_data == "breaching"
+      && alarm.dimensions == tomap({ FunctionName = "tidemark-admin", Queue = "orders/billing" })
+    ])
+    error_message = "The alarm must read the metric that admin sends for this queue."
+  }
+}
+
+run "refuses_a_queue_alarm_without_metrics" {
+  command = plan
+
+  variables {
+    alarm_topic_arns  = ["arn:aws:sns:eu-central-1:111122223333:alarms"]
+    metrics_namespace = ""
+    queue_lag_alarms  = { billing = { topic = "orders", group = "billing", lag = 1000 } }
+  }
+
+  expect_failures = [var.queue_lag_alarms]
+}

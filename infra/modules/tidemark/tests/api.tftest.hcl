@@ -100,9 +100,14 @@ run "jwt_routes_require_tokens" {
     condition     = aws_apigatewayv2_route.this["registerSchema"].authorization_scopes == toset(["log/admin"])
     error_message = "Without a scope of its own, the registry must require that of admin."
   }
+
+  assert {
+    condition     = aws_apigatewayv2_route.this["receiveDeliveries"].authorization_scopes == toset(["log/admin"])
+    error_message = "Without a scope of their own, workers must need that of admin."
+  }
 }
 
-run "registry_can_have_its_own_scope" {
+run "registry_and_queues_can_have_their_own_scopes" {
   command = plan
 
   variables {
@@ -110,7 +115,7 @@ run "registry_can_have_its_own_scope" {
     jwt = {
       issuer   = "https://login.example.org"
       audience = ["tidemark"]
-      scopes   = { schemas = ["log/schemas"], transactions = ["log/write"], admin = ["log/admin"] }
+      scopes   = { schemas = ["log/schemas"], queues = ["log/work"], transactions = ["log/write"], admin = ["log/admin"] }
     }
   }
 
@@ -120,6 +125,14 @@ run "registry_can_have_its_own_scope" {
       && aws_apigatewayv2_route.this["registerSchema"].route_key == "POST /subjects/{proxy+}"
     )
     error_message = "The routes of the registry must be greedy, and require its scope."
+  }
+
+  assert {
+    condition = (
+      aws_apigatewayv2_route.this["acknowledgeDeliveries"].authorization_scopes == toset(["log/work"])
+      && aws_apigatewayv2_route.this["seekQueue"].authorization_scopes == toset(["log/admin"])
+    )
+    error_message = "The scope of queues must open only the routes of workers."
   }
 }
 

@@ -21,7 +21,7 @@ run "one_function_per_handler" {
   assert {
     condition = (
       toset(keys(aws_lambda_function.this))
-      == toset(["produce", "lookup", "fetch", "admin", "transactions", "schemas", "maintenance"])
+      == toset(["produce", "lookup", "fetch", "admin", "transactions", "schemas", "queues", "maintenance"])
     )
     error_message = "There must be a function for every handler of the package."
   }
@@ -224,7 +224,7 @@ run "roles_have_only_necessary_permissions" {
 
   assert {
     condition = alltrue(flatten([
-      for key in ["produce", "lookup", "fetch", "admin", "transactions", "schemas"] : [
+      for key in ["produce", "lookup", "fetch", "admin", "transactions", "schemas", "queues"] : [
         for s in jsondecode(aws_iam_role_policy.function[key].policy).Statement : [
           for action in s.Action : action != "s3:DeleteObject"
         ]
@@ -257,7 +257,7 @@ run "roles_have_only_necessary_permissions" {
   }
 
   assert {
-    condition     = length(toset([for p in aws_iam_role_policy.function : p.policy])) == 7
+    condition     = length(toset([for p in aws_iam_role_policy.function : p.policy])) == 8
     error_message = "Each function must have its own permissions."
   }
 }

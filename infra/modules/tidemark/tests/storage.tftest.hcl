@@ -223,6 +223,7 @@ run "own_keys_encrypt_everything" {
       lookup       = "a:Decrypt b:Decrypt"
       fetch        = "a:Decrypt b:Decrypt"
       produce      = "a:Decrypt b:Decrypt+GenerateDataKey"
+      queues       = "a:Decrypt b:Decrypt+GenerateDataKey"
       maintenance  = "a:Decrypt b:Decrypt+GenerateDataKey d:Decrypt+GenerateDataKey"
       schedule     = "d:Decrypt+GenerateDataKey"
     }

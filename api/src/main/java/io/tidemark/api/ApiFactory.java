@@ -35,10 +35,12 @@ public final class ApiFactory {
             case LOOKUP -> api.add(new OffsetLookupRoutes(service).byId());
             case TRANSACTIONS -> api.add(new TransactionRoutes(service).byId());
             case SCHEMAS -> api.add(RegistryRoutes.byId(service.schemas()));
+            case QUEUES -> api.add(new DeliveryRoutes(service, isServer).byId());
             case ADMIN ->
                 api.add(new TopicRoutes(service).byId())
                         .add(new TopicConfigRoutes(service).byId())
                         .add(new GroupConfigRoutes(service).byId())
+                        .add(new QueueRoutes(service).byId())
                         .add(new TableRoutes(service).byId())
                         .add(new SubscriptionRoutes(
                                         service.tidemark().subscriptions(), service.delivery(), service.clusterId())

@@ -50,7 +50,7 @@ final class GroupConfigRoutes {
         return ApiReply.noContent();
     }
 
-    private static GroupId group(ApiRequest request) {
+    static GroupId group(ApiRequest request) {
         return HttpErrorConverter.valueOf(GroupId.parse(request.variable("group_id")));
     }
 }

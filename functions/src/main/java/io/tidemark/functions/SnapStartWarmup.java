@@ -2,6 +2,7 @@ package io.tidemark.functions;
 
 import static io.tidemark.functions.WarmupRequests.get;
 import static io.tidemark.functions.WarmupRequests.post;
+import static io.tidemark.functions.WarmupRequests.put;
 import static io.tidemark.functions.WarmupRequests.send;
 import static io.tidemark.functions.WarmupRequests.withHeader;
 
@@ -109,6 +110,7 @@ public final class SnapStartWarmup {
         read(fresh, startMs + APPENDS / 2);
         appendInOtherWays(fresh);
         read(fresh, startMs);
+        useQueue(fresh);
         fresh.get().tidemark().maintain(MaintenanceRequest.due(Duration.ofSeconds(1)));
     }
 
@@ -148,6 +150,16 @@ public final class SnapStartWarmup {
         send(
                 new FetchHandler(fresh.get()),
                 withHeader(post(TOPICS + "/t/records:read", "{}"), "accept", "application/octet-stream"));
+    }
+
+    private static void useQueue(Supplier<HandlerDependencies> fresh) {
+        String queue = TOPICS + "/t/queues/q";
+        send(new AdminHandler(fresh.get()), put(queue, "{\"start\":\"earliest\"}"));
+        String received = send(new QueuesHandler(fresh.get()), post(queue + "/deliveries:receive", "{}"));
+        String accepted = "{\"acknowledgements\":[{\"type\":\"ACCEPT\",\"lock\":"
+                + StrictJsonMapper.read(received).at("/data/0/lock") + "}]}";
+        send(new QueuesHandler(fresh.get()), post(queue + "/deliveries:receive", accepted));
+        send(new QueuesHandler(fresh.get()), post(queue + "/deliveries:acknowledge", accepted));
     }
 
     /** Sends the event that only keeps a function active, on the way of a real event: through Quarkus. */

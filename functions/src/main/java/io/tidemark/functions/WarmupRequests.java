@@ -27,8 +27,15 @@ final class WarmupRequests {
     }
 
     static ObjectNode post(String target, String json) {
-        return withHeader(event("POST", target), "content-type", "application/json")
-                .put("body", json);
+        return withJson(event("POST", target), json);
+    }
+
+    static ObjectNode put(String target, String json) {
+        return withJson(event("PUT", target), json);
+    }
+
+    private static ObjectNode withJson(ObjectNode event, String json) {
+        return withHeader(event, "content-type", "application/json").put("body", json);
     }
 
     static ObjectNode post(String target, Bytes batch) {

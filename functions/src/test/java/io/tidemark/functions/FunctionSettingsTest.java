@@ -118,8 +118,8 @@ class FunctionSettingsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "QUARKUS_LAMBDA_HANDLER | prodce | one of produce, fetch, lookup, admin, transactions, schemas, maintenance",
-                "QUARKUS_LAMBDA_HANDLER | Produce | one of produce, fetch, lookup, admin, transactions, schemas, maintenance",
+                "QUARKUS_LAMBDA_HANDLER | prodce | one of produce, fetch, lookup, admin, transactions, schemas, queues, maintenance",
+                "QUARKUS_LAMBDA_HANDLER | Produce | one of produce, fetch, lookup, admin, transactions, schemas, queues, maintenance",
                 "AWS_REGION | EU-Central-1 | the region of the table and the bucket, such as eu-central-1",
                 "AWS_REGION | eu central 1 | the region of the table and the bucket, such as eu-central-1",
                 "TIDEMARK_STORE | s3:bucket | aws for DynamoDB and S3, or embedded:DIRECTORY",

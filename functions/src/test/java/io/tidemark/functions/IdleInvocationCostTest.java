@@ -45,7 +45,8 @@ class IdleInvocationCostTest {
             new FetchHandler(service),
             new OffsetLookupHandler(service),
             new AdminHandler(service),
-            new TransactionsHandler(service));
+            new TransactionsHandler(service),
+            new QueuesHandler(service));
 
     @Test
     void emptyLambdaEventReturns204WithoutLogsMetricsOrStoreCalls() {

@@ -35,12 +35,20 @@ public final class LambdaApiHost implements ApiHost {
     @Override
     public void start(HandlerDependencies service) {
         handlers = Map.of(
-                HttpLambdaFunction.PRODUCE, new ProduceHandler(service),
-                HttpLambdaFunction.FETCH, new FetchHandler(service),
-                HttpLambdaFunction.LOOKUP, new OffsetLookupHandler(service),
-                HttpLambdaFunction.ADMIN, new AdminHandler(service),
-                HttpLambdaFunction.TRANSACTIONS, new TransactionsHandler(service),
-                HttpLambdaFunction.SCHEMAS, new SchemasHandler(service));
+                HttpLambdaFunction.PRODUCE,
+                new ProduceHandler(service),
+                HttpLambdaFunction.FETCH,
+                new FetchHandler(service),
+                HttpLambdaFunction.LOOKUP,
+                new OffsetLookupHandler(service),
+                HttpLambdaFunction.ADMIN,
+                new AdminHandler(service),
+                HttpLambdaFunction.TRANSACTIONS,
+                new TransactionsHandler(service),
+                HttpLambdaFunction.SCHEMAS,
+                new SchemasHandler(service),
+                HttpLambdaFunction.QUEUES,
+                new QueuesHandler(service));
     }
 
     @Override

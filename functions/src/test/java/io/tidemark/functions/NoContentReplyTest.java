@@ -42,6 +42,8 @@ class NoContentReplyTest {
         String subscription = TOPIC + "/subscriptions/billing";
         send("PUT", subscription, "{\"function\":\"arn:aws:lambda:eu-central-1:1:function:bill\"}");
         responses.put("deleteSubscription", send("DELETE", subscription, ""));
+        send("PUT", TOPIC + "/queues/billing", "{}");
+        responses.put("deleteQueue", send("DELETE", TOPIC + "/queues/billing", ""));
         send("PUT", TOPIC + "/configs/tidemark.table.enable", "{\"value\":\"true\"}");
         responses.put("dropTable", send("DELETE", TOPIC + "/table", ""));
         responses.put("deleteTopic", send("DELETE", TOPIC, ""));

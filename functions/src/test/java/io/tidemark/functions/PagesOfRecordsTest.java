@@ -40,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +66,7 @@ class PagesOfRecordsTest {
 
             log.requireAll(log.fetchAsJson(format));
             log.requireAll(log.rangeAsJson(format));
+            log.requireAll(log.receivedFromQueue(format));
             log.requireAll(log.fetchAsBatches());
             log.requireAll(log.rangeAsBinary());
             assertThat(log.streamedOffsets(TOPIC + "/records", "follow=false")).isEqualTo(log.offsets());
@@ -80,6 +82,14 @@ class PagesOfRecordsTest {
         Log log = new Log(Collections.nCopies(1_000, new NewRecord(1_000, Optional.empty(), value, List.of())));
 
         assertThat(json(log.get(TOPIC + "/records", JSON)).path("data")).hasSize(1_000);
+    }
+
+    @Test
+    void recordsThatDoNotFitIntoAnAnswerGoBackToTheirQueue() {
+        Optional<Bytes> quotes = Optional.of(Bytes.utf8("\"".repeat(3_000)));
+        Log log = new Log(Collections.nCopies(520, new NewRecord(1_000, Optional.empty(), quotes, List.of())));
+
+        log.requireAll(log.receivedFromQueue("string"));
     }
 
     private static JsonNode json(HttpAnswer answer) {
@@ -125,6 +135,28 @@ class PagesOfRecordsTest {
                 add(read, page.path("data").valueStream().map(this::record).toList());
                 next = page.path("next_offset").longValue();
             }
+            return read;
+        }
+
+        /** Records that do not fit into an answer must come later, and still as their first delivery. */
+        List<StoredRecord> receivedFromQueue(String format) {
+            Map<String, String> headers = Map.of("content-type", JSON);
+            host.send("PUT", TOPIC + "/queues/g", headers, "{\"start\":\"earliest\"}");
+            List<StoredRecord> read = new ArrayList<>();
+            List<String> accepted = List.of();
+            while (read.size() < written.size()) {
+                String body = "{\"limit\":500,\"key_format\":\"%s\",\"value_format\":\"%s\",\"acknowledgements\":%s}"
+                        .formatted(format, format, accepted);
+                JsonNode data = json(ok(host.send("POST", TOPIC + "/queues/g/deliveries:receive", headers, body)))
+                        .path("data");
+                assertThat(data).allMatch(each -> each.path("delivery_count").asInt() == 1);
+                add(read, data.valueStream().map(this::record).toList());
+                accepted = data.valueStream()
+                        .map(each -> "{\"type\":\"ACCEPT\",\"lock\":" + each.path("lock") + "}")
+                        .distinct()
+                        .toList();
+            }
+            read.sort(Comparator.comparingLong(StoredRecord::offset));
             return read;
         }
 

@@ -184,6 +184,13 @@ final class RandomHttpRequests {
                 "{\"data\":[" + (chance(2) ? config() : "{\"name\":\"retention.ms\",\"operation\":\"DELETE\"}") + "]}";
             case "alterGroupConfigs" ->
                 "{\"data\":[{\"name\":\"share.delivery.count.limit\",\"value\":\"%d\"}]}".formatted(random.nextInt(12));
+            case "putQueue" ->
+                "{\"start\":\"%s\",\"dead_letters\":%b}".formatted(pick(List.of("earliest", "latest", "5")), chance(2));
+            case "seekQueue" -> "{\"partition_id\":%d,\"offset\":%d}".formatted(random.nextInt(3), random.nextInt(5));
+            case "receiveDeliveries" -> "{\"limit\":%d,\"lock_ms\":1000}".formatted(random.nextInt(5));
+            case "acknowledgeDeliveries" ->
+                "{\"acknowledgements\":[{\"lock\":\"%s\",\"type\":\"ACCEPT\"}]}"
+                        .formatted("A".repeat(random.nextInt(50)));
             case "initProducer" ->
                 "{\"transactional_id\":%s,\"transaction_timeout_ms\":%d}"
                         .formatted(pick(List.of("null", "\"pay\"", "\"a/b\"")), random.nextInt(70_000) - 100);

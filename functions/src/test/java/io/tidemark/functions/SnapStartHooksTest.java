@@ -100,6 +100,7 @@ class SnapStartHooksTest {
         "admin, GET GET_OBJECT UPDATE",
         "transactions, GET UPDATE",
         "schemas, GET",
+        "queues, GET GET_OBJECT UPDATE",
         "maintenance, GET GET_OBJECT UPDATE",
         "wake, GET",
         "deliver, GET GET_OBJECT UPDATE",

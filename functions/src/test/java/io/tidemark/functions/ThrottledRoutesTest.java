@@ -78,6 +78,18 @@ final class ThrottledRoutesTest {
             GET topics/t/subscriptions/s
             GET topics/t/subscriptions
             DELETE topics/t/subscriptions/s
+            POST topics {'topic_name':'jobs','partitions_count':5}
+            PUT topics/jobs/queues/g {'start':'earliest'}
+            POST topics/jobs/records {'partition_id':3,'value':{'type':'STRING','data':'$large'}} {'partition_id':3}
+            POST topics/jobs/queues/g:seek {'timestamp':'0'}
+            POST topics/jobs/queues/g/deliveries:receive {'limit':1,'lock_ms':3600000}
+            POST topics/jobs/queues/g/deliveries:acknowledge {'acknowledgements':[{'lock':$lock,'type':'REJECT'}]}
+            PUT topics/dlq.g/queues/g {'start':'earliest'}
+            POST topics/dlq.g/queues/g/deliveries:receive {}
+            POST topics/dlq.g/queues/g/deliveries:receive {'acknowledgements':[{'lock':$lock,'type':'ACCEPT'}]}
+            GET topics/jobs/queues/g
+            GET queues
+            DELETE topics/jobs/queues/g
             GET tables
             GET topics/t/table
             DELETE topics/t/table
@@ -119,7 +131,8 @@ final class ThrottledRoutesTest {
             """.lines().toList();
 
     /** The pauses use random numbers, so later ids differ. */
-    private static final Pattern RANDOM = Pattern.compile("\"(topic_id|next_page_token)\":\"[^\"]*\"");
+    private static final Pattern RANDOM =
+            Pattern.compile("\"(topic_id|next_page_token|lock)\":\"[^\"]*\"|\"retry_after_ms\":\\d+");
 
     private static final Bytes BATCH = BatchWriter.write(
             List.of(new NewRecord(1, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of())),
@@ -205,6 +218,9 @@ final class ThrottledRoutesTest {
                                 .formatted(
                                         answer.json().get("producer_id"),
                                         answer.json().get("producer_epoch")));
+            }
+            if (text.contains("\"lock\"")) {
+                words.put("$lock", answer.json().at("/data/0/lock").toString());
             }
             if (text.contains("\"guid\"") && answer.json().has("guid")) {
                 words.put("$guid", answer.json().get("guid").asText());

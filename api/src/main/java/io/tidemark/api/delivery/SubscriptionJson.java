@@ -16,8 +16,6 @@ import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Reads and writes the JSON of subscriptions. */
@@ -31,13 +29,6 @@ final class SubscriptionJson {
         this.clusterId = clusterId;
         this.shown = showsSecrets ? UnaryOperator.identity() : UrlSecrets::hide;
     }
-
-    /**
-     * A request to change where a subscription continues reading: at a timestamp, or at an offset of one partition.
-     *
-     * @param timestampMs if present, {@code partition} and {@code offset} are ignored
-     */
-    record Seek(Optional<Long> timestampMs, int partition, long offset) {}
 
     static SubscriptionRequest readPut(TopicName topic, String name, String text) {
         JsonFieldReader body = JsonFieldReader.of(
@@ -60,7 +51,7 @@ final class SubscriptionJson {
                 topic,
                 name,
                 function,
-                body.text("start").map(start -> start(body, start)),
+                TimestampParser.start(body),
                 body.number("batch_size", Integer.MIN_VALUE, Integer.MAX_VALUE).map(Long::intValue),
                 body.number("tries", Integer.MIN_VALUE, Integer.MAX_VALUE).map(Long::intValue),
                 body.flag("dead_letters"),
@@ -78,37 +69,6 @@ final class SubscriptionJson {
             throw body.invalid("filters", "has an unpaired surrogate");
         }
         return text;
-    }
-
-    private static long start(JsonFieldReader body, String text) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "earliest" -> Settings.EARLIEST;
-            case "latest" -> Settings.LATEST;
-            default ->
-                TimestampParser.parse(text)
-                        .orElseThrow(() -> body.invalid(
-                                "start", "is neither earliest, latest nor a time: " + TimestampParser.EXPECTED));
-        };
-    }
-
-    static Seek readSeek(String text) {
-        JsonFieldReader body = JsonFieldReader.of(
-                "The body", StrictJsonMapper.read(text), List.of("timestamp", "partition_id", "offset"));
-        Optional<Long> timestampMs = body.text("timestamp")
-                .map(time -> TimestampParser.parse(time)
-                        .orElseThrow(() -> body.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
-        Optional<Long> partition = body.number("partition_id", 0, Integer.MAX_VALUE);
-        Optional<Long> offset = body.number("offset", 0, Long.MAX_VALUE);
-        boolean hasPosition = partition.isPresent() || offset.isPresent();
-        if (timestampMs.isPresent() == hasPosition) {
-            String problem = hasPosition ? "cannot be combined with partition_id or offset" : "is missing";
-            throw body.invalid("timestamp", problem + ": give either a time, or partition_id and offset");
-        }
-        if (timestampMs.isPresent()) {
-            return new Seek(timestampMs, 0, 0);
-        }
-        return new Seek(
-                timestampMs, body.required("partition_id", partition).intValue(), body.required("offset", offset));
     }
 
     ObjectNode list(TopicName topic, List<SubscriptionStatus> subscriptions) {

@@ -6,12 +6,12 @@ import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.Change;
+import io.tidemark.api.json.SeekRequest;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
 import io.tidemark.record.ResultOrError;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,10 +88,8 @@ public final class SubscriptionRoutes {
     }
 
     private ApiReply seek(ApiRequest request) {
-        SubscriptionJson.Seek seek = SubscriptionJson.readSeek(request.text());
-        request.describeChange(seek.timestampMs()
-                .map(time -> Change.of("time", Instant.ofEpochMilli(time)))
-                .orElseGet(() -> Change.of("partition", seek.partition()).with("offset", seek.offset())));
+        SeekRequest seek = SeekRequest.read(request.text());
+        request.describeChange(seek.logged());
         ResultOrError<Subscription> moved = seek.timestampMs().isPresent()
                 ? subscriptions.seekToTime(
                         request.topic(),

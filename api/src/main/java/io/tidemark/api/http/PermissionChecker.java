@@ -1,6 +1,7 @@
 package io.tidemark.api.http;
 
 import io.tidemark.api.invocation.Caller;
+import io.tidemark.api.route.RequiredPermission;
 import io.tidemark.api.route.RequiredPermission.Right;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
@@ -19,7 +20,12 @@ import org.apache.kafka.common.resource.ResourceType;
 public record PermissionChecker(Caller caller) {
     /** Requires what the route declares, for the decoded names in its path. */
     void requireFor(RouteMatch.Found found) {
-        List<Right> rights = found.route().permission().anyOf();
+        RequiredPermission permission = found.route().permission();
+        requireOneOf(permission.anyOf(), found);
+        permission.also().ifPresent(also -> requireOneOf(also.anyOf(), found));
+    }
+
+    private void requireOneOf(List<Right> rights, RouteMatch.Found found) {
         if (rights.isEmpty()
                 || rights.stream()
                         .skip(1)

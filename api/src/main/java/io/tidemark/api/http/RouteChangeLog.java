@@ -28,6 +28,9 @@ final class RouteChangeLog {
             "produceBatch",
             "initProducer",
             "endTransaction",
+            // And these of the workers of queues.
+            "receiveDeliveries",
+            "acknowledgeDeliveries",
             // The request in the event gets its own line.
             "invokeFunction",
             // LoggedRegistration writes the line, because produce requests also add versions.

@@ -26,6 +26,7 @@ public final class FunctionInvocation {
     private final Map<String, Long> errors = new TreeMap<>();
     private boolean isIdle;
     private List<Change> changes = List.of();
+    private Optional<QueueLag> queueLag = Optional.empty();
     private volatile Subject subject = new Subject("", Optional.empty(), Optional.empty());
 
     public FunctionInvocation(
@@ -46,6 +47,9 @@ public final class FunctionInvocation {
      * @param topic the name as the client wrote it, which may be invalid
      */
     public record Subject(String operation, Optional<String> topic, Optional<String> partition) {}
+
+    /** The lag of one queue, which becomes a metric of its own. */
+    public record QueueLag(String queue, long offsets) {}
 
     /** Returns the name of the handler, such as {@code fetch}. */
     public String function() {
@@ -91,6 +95,14 @@ public final class FunctionInvocation {
 
     public List<Change> changes() {
         return changes;
+    }
+
+    public void setQueueLag(QueueLag lag) {
+        queueLag = Optional.of(lag);
+    }
+
+    public Optional<QueueLag> queueLag() {
+        return queueLag;
     }
 
     /** Marks this invocation as idle, which means that it had nothing to do. No metrics are sent for it. */

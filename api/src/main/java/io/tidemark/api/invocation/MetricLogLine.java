@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * Formats the metrics of one invocation as a log line in CloudWatch's embedded metric format.
  *
  * <p>Metrics cost money. So a value becomes a metric only if it is not zero and its {@link InvocationMetric} has a
- * unit. The exception is {@link InvocationMetric#SUBSCRIPTION_LAG}.
+ * unit. The exceptions are the lags of subscriptions and queues.
  *
  * @param functionName the value of the dimension {@code FunctionName}, which every metric has; dashboards and alarms
  *     use it
@@ -45,7 +45,8 @@ public record MetricLogLine(String namespace, String functionName, Map<String, S
     public String of(FunctionInvocation invocation, Duration elapsed, Instant now) {
         ObjectNode line = JsonNodeFactory.instance.objectNode();
         ObjectNode aws = line.putObject("_aws").put("Timestamp", now.toEpochMilli());
-        ObjectNode directive = aws.putArray("CloudWatchMetrics").addObject().put("Namespace", namespace);
+        ArrayNode directives = aws.putArray("CloudWatchMetrics");
+        ObjectNode directive = directives.addObject().put("Namespace", namespace);
         ArrayNode sets = directive.putArray("Dimensions");
         sets.addArray().add(FUNCTION_NAME);
         line.put(FUNCTION_NAME, functionName);
@@ -68,8 +69,20 @@ public record MetricLogLine(String namespace, String functionName, Map<String, S
                                 .put("Unit", unit.text()));
             }
         }
+        invocation.queueLag().ifPresent(lag -> putQueueLag(line, directives.addObject(), lag));
         new TreeMap<>(invocation.errors()).forEach((error, count) -> line.put(ERRORS_OF + error, count));
         JsonLogLine.putSubject(line, invocation);
         return line.toString();
+    }
+
+    private void putQueueLag(ObjectNode line, ObjectNode directive, FunctionInvocation.QueueLag lag) {
+        directive.put("Namespace", namespace);
+        directive.putArray("Dimensions").addArray().add(FUNCTION_NAME).add("Queue");
+        directive
+                .putArray("Metrics")
+                .addObject()
+                .put("Name", "QueueLag")
+                .put("Unit", InvocationMetric.Unit.COUNT.text());
+        line.put("Queue", lag.queue()).put("QueueLag", lag.offsets());
     }
 }

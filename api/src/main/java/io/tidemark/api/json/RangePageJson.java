@@ -67,9 +67,15 @@ public final class RangePageJson {
     }
 
     private void write(JsonGenerator json, RangeRecord found) throws IOException {
+        json.writeStartObject();
+        writeFields(json, found);
+        json.writeEndObject();
+    }
+
+    void writeFields(JsonGenerator json, RangeRecord found) throws IOException {
         StoredRecord record = found.record();
         RecordJson form = formOf(record);
-        form.write(json, found, form.fitting(record, wanted.decode(record, decoder), MAX_RECORDS_BYTES));
+        form.writeFields(json, found, form.fitting(record, wanted.decode(record, decoder), MAX_RECORDS_BYTES));
     }
 
     public PageLimits limits(int maxRecords, RequestDeadline deadline) {

@@ -48,6 +48,14 @@ public record RecordJson(
                 true);
     }
 
+    /** Reads the fields {@code key_format} and {@code value_format}. */
+    static RecordJson of(JsonFieldReader body) {
+        return new RecordJson(
+                body.choice("key_format", FORMATS).orElse(Optional.empty()),
+                body.choice("value_format", FORMATS).orElse(Optional.empty()),
+                true);
+    }
+
     RecordJson withoutHeaderText() {
         return new RecordJson(keyFormat, valueFormat, false);
     }
@@ -74,9 +82,14 @@ public record RecordJson(
         return Bytes.wrap(StrictJsonMapper.write(json -> write(json, found, decoded)));
     }
 
-    void write(JsonGenerator json, RangeRecord found, DecodedParts decoded) throws IOException {
-        StoredRecord record = found.record();
+    private void write(JsonGenerator json, RangeRecord found, DecodedParts decoded) throws IOException {
         json.writeStartObject();
+        writeFields(json, found, decoded);
+        json.writeEndObject();
+    }
+
+    void writeFields(JsonGenerator json, RangeRecord found, DecodedParts decoded) throws IOException {
+        StoredRecord record = found.record();
         json.writeNumberField("partition_id", found.partition());
         json.writeNumberField("offset", record.offset());
         json.writeNumberField("timestamp", record.timestampMs());
@@ -97,7 +110,6 @@ public record RecordJson(
         if (found.isTooLarge()) {
             json.writeBooleanField("too_large", true);
         }
-        json.writeEndObject();
     }
 
     private void write(JsonGenerator json, RecordHeader header) throws IOException {

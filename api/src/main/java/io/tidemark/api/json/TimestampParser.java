@@ -4,6 +4,7 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.NumberParser;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.layout.Subscription.Settings;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -78,6 +79,18 @@ public final class TimestampParser {
             throw HttpErrorException.badRequest(doubt);
         });
         return query.text(name).map(text -> required(query, name));
+    }
+
+    /** Reads the field {@code start} of a subscription or a queue. Returns a timestamp as in ListOffsets. */
+    public static Optional<Long> start(JsonFieldReader body) {
+        return body.text("start").map(text -> switch (text.toLowerCase(Locale.ROOT)) {
+            case "earliest" -> Settings.EARLIEST;
+            case "latest" -> Settings.LATEST;
+            default ->
+                parse(text)
+                        .orElseThrow(
+                                () -> body.invalid("start", "is neither earliest, latest nor a time: " + EXPECTED));
+        });
     }
 
     /** Returns the {@link #doubt} about a time in a field of a JSON body. */

@@ -9,7 +9,8 @@ public enum HttpLambdaFunction {
     LOOKUP,
     ADMIN,
     TRANSACTIONS,
-    SCHEMAS;
+    SCHEMAS,
+    QUEUES;
 
     /**
      * Returns the name of the function's handler. The environment variable QUARKUS_LAMBDA_HANDLER contains this name.

@@ -1,6 +1,7 @@
 package io.tidemark.api.route;
 
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -34,6 +35,9 @@ public enum RequiredPermission {
     DELETE_GROUP(AclOperation.DELETE, ResourceType.GROUP),
     DESCRIBE_GROUP_CONFIGS(AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP),
     ALTER_GROUP_CONFIGS(AclOperation.ALTER_CONFIGS, ResourceType.GROUP),
+    DESCRIBE_QUEUE(DESCRIBE_GROUP, DESCRIBE_TOPIC),
+    READ_QUEUE(READ_GROUP, READ_TOPIC),
+    DELETE_QUEUE(DELETE_GROUP, READ_TOPIC),
     DESCRIBE_CLUSTER(AclOperation.DESCRIBE, ResourceType.CLUSTER),
     ALTER_CLUSTER(AclOperation.ALTER, ResourceType.CLUSTER);
 
@@ -42,6 +46,9 @@ public enum RequiredPermission {
 
     @SuppressWarnings("ImmutableEnumChecker") // the list comes from List.of
     private final List<Right> anyOf;
+
+    @SuppressWarnings("ImmutableEnumChecker") // an enum in an Optional
+    private final Optional<RequiredPermission> also;
 
     RequiredPermission() {
         this(List.of());
@@ -53,10 +60,21 @@ public enum RequiredPermission {
 
     RequiredPermission(List<Right> anyOf) {
         this.anyOf = anyOf;
+        this.also = Optional.empty();
+    }
+
+    RequiredPermission(RequiredPermission first, RequiredPermission also) {
+        this.anyOf = first.anyOf;
+        this.also = Optional.of(also);
     }
 
     /** Returns the rights of which the caller needs one before the handler runs; empty if it needs none. */
     public List<Right> anyOf() {
         return anyOf;
+    }
+
+    /** Returns what the caller needs in addition. */
+    public Optional<RequiredPermission> also() {
+        return also;
     }
 }

@@ -4,6 +4,7 @@ import static io.tidemark.api.route.HttpLambdaFunction.ADMIN;
 import static io.tidemark.api.route.HttpLambdaFunction.FETCH;
 import static io.tidemark.api.route.HttpLambdaFunction.LOOKUP;
 import static io.tidemark.api.route.HttpLambdaFunction.PRODUCE;
+import static io.tidemark.api.route.HttpLambdaFunction.QUEUES;
 import static io.tidemark.api.route.HttpLambdaFunction.TRANSACTIONS;
 import static io.tidemark.api.route.MediaType.EVENTS;
 import static io.tidemark.api.route.MediaType.JSON;
@@ -16,16 +17,19 @@ import static io.tidemark.api.route.RequiredPermission.ALTER_TOPIC_OR_CLUSTER;
 import static io.tidemark.api.route.RequiredPermission.ANY_USER;
 import static io.tidemark.api.route.RequiredPermission.CHECKED_BY_HANDLER;
 import static io.tidemark.api.route.RequiredPermission.DELETE_GROUP;
+import static io.tidemark.api.route.RequiredPermission.DELETE_QUEUE;
 import static io.tidemark.api.route.RequiredPermission.DELETE_TOPIC;
 import static io.tidemark.api.route.RequiredPermission.DELETE_TOPIC_OR_CLUSTER;
 import static io.tidemark.api.route.RequiredPermission.DESCRIBE_CLUSTER;
 import static io.tidemark.api.route.RequiredPermission.DESCRIBE_GROUP;
 import static io.tidemark.api.route.RequiredPermission.DESCRIBE_GROUP_CONFIGS;
+import static io.tidemark.api.route.RequiredPermission.DESCRIBE_QUEUE;
 import static io.tidemark.api.route.RequiredPermission.DESCRIBE_TOPIC;
 import static io.tidemark.api.route.RequiredPermission.DESCRIBE_TOPIC_CONFIGS;
 import static io.tidemark.api.route.RequiredPermission.FILTERED_BY_HANDLER;
 import static io.tidemark.api.route.RequiredPermission.NO_LOGIN;
 import static io.tidemark.api.route.RequiredPermission.READ_GROUP;
+import static io.tidemark.api.route.RequiredPermission.READ_QUEUE;
 import static io.tidemark.api.route.RequiredPermission.READ_TOPIC;
 import static io.tidemark.api.route.RequiredPermission.WRITE_TOPIC;
 import static io.tidemark.api.route.Route.Trait.INSTANT;
@@ -47,6 +51,7 @@ public final class RouteTable {
     private static final String GROUP_CONFIGS = CLUSTER + "/groups/{group_id}/configs";
     private static final String PARTITION = TOPIC + "/partitions/{partition_id}";
     private static final String SUBSCRIPTION = TOPIC + "/subscriptions/{subscription_name}";
+    private static final String QUEUE = TOPIC + "/queues/{group_id}";
     private static final String TRANSACTION = CLUSTER + "/transactions/{transactional_id}";
     private static final String GROUPS = CLUSTER + "/consumer-groups";
     private static final String GROUP = GROUPS + "/{consumer_group_id}";
@@ -151,6 +156,14 @@ public final class RouteTable {
             onBothHosts("POST", SUBSCRIPTION + ":pause", ADMIN, "pauseSubscription", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("POST", SUBSCRIPTION + ":resume", ADMIN, "resumeSubscription", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("POST", SUBSCRIPTION + ":redrive", ADMIN, "redriveSubscription", ALTER_TOPIC_OR_CLUSTER),
+            onBothHosts("GET", CLUSTER + "/queues", ADMIN, "listQueues", FILTERED_BY_HANDLER).query("page_token"),
+            onBothHosts("GET", QUEUE, ADMIN, "getQueue", DESCRIBE_QUEUE).query("metric"),
+            onBothHosts("PUT", QUEUE, ADMIN, "putQueue", READ_QUEUE).body(JSON),
+            onBothHosts("DELETE", QUEUE, ADMIN, "deleteQueue", DELETE_QUEUE),
+            onBothHosts("POST", QUEUE + ":seek", ADMIN, "seekQueue", READ_QUEUE).body(JSON),
+            onBothHosts("POST", QUEUE + "/deliveries:receive", QUEUES, "receiveDeliveries", READ_QUEUE).body(JSON).with(LARGE),
+            // The reply is small, but the request may copy some megabytes of dead letters.
+            onBothHosts("POST", QUEUE + "/deliveries:acknowledge", QUEUES, "acknowledgeDeliveries", READ_QUEUE).body(JSON).with(LARGE),
             onBothHosts("GET", CLUSTER + "/tables", ADMIN, "listTables", FILTERED_BY_HANDLER)
                     .query("page_token"),
             onBothHosts("GET", TOPIC + "/table", ADMIN, "getTable", DESCRIBE_TOPIC_CONFIGS),

@@ -20,6 +20,12 @@ public abstract class ApiSuite {
     class HttpApi extends HttpApiTest {}
 
     @Nested
+    class Queues extends QueueRoutesTest {}
+
+    @Nested
+    class Deliveries extends DeliveryRoutesTest {}
+
+    @Nested
     class IdempotencyKeyHeader extends IdempotencyKeyHeaderTest {}
 
     @Nested

@@ -50,7 +50,7 @@ class DeploymentPackageIT {
     private static final String JSON = "application/json";
     private static final String OCTETS = "application/octet-stream";
     private static final List<String> HANDLERS =
-            List.of("admin", "produce", "lookup", "fetch", "transactions", "schemas", "maintenance");
+            List.of("admin", "produce", "lookup", "fetch", "transactions", "schemas", "queues", "maintenance");
     private static final String FROM_SNAPSHOT = "produce";
 
     private static final Map<String, PackagedFunction> FUNCTIONS = new TreeMap<>();
@@ -97,6 +97,27 @@ class DeploymentPackageIT {
         JsonNode fetched = body(call("fetch", from, 200));
         assertThat(fetched.path("next_offset").longValue()).isEqualTo(2);
         assertThat(fetched.at("/data/0/value/data").textValue()).isEqualTo("second");
+    }
+
+    @Test
+    void workerRejectsARecordOfAQueue() {
+        create("jobs", "{}");
+        String queue = TOPICS + "/jobs/queues/workers";
+        call(
+                "admin",
+                TestGatewayEvent.event("PUT", queue, Map.of("content-type", JSON))
+                        .put("body", "{}"),
+                201);
+        call("produce", post(TOPICS + "/jobs/records", "{\"value\":{\"type\":\"STRING\",\"data\":\"job\"}}"), 200);
+
+        JsonNode record = body(call("queues", post(queue + "/deliveries:receive", "{}"), 200))
+                .at("/data/0");
+        String rejected = "{\"acknowledgements\":[{\"type\":\"REJECT\",\"lock\":" + record.path("lock") + "}]}";
+        call("queues", post(queue + "/deliveries:acknowledge", rejected), 200);
+
+        assertThat(record.at("/value/data").textValue()).isEqualTo("job");
+        assertThat(call("admin", get(queue, JSON), 200).path("body").asText())
+                .contains("\"lag\":0", "\"dead_letters\":1");
     }
 
     @Test

@@ -23,6 +23,7 @@ import io.tidemark.functions.LambdaApiHost;
 import io.tidemark.functions.MaintenanceHandler;
 import io.tidemark.functions.OffsetLookupHandler;
 import io.tidemark.functions.ProduceHandler;
+import io.tidemark.functions.QueuesHandler;
 import io.tidemark.functions.SchemasHandler;
 import io.tidemark.functions.TransactionsHandler;
 import io.tidemark.functions.background.DeliveryTriggerHandler;
@@ -113,7 +114,9 @@ final class IamActionCollector {
             maintain();
             reads();
             deliver();
+            queue();
             records();
+            queue();
         }
         call("DELETE", SUBSCRIPTION, "");
         call("DELETE", TOPICS + "/kept", "");
@@ -301,6 +304,23 @@ final class IamActionCollector {
         call("POST", SUBSCRIPTION + ":redrive", "");
     }
 
+    /** Rejects all records of a topic. The dead letter of the large one becomes an object. */
+    private void queue() {
+        String queue = TOPICS + "/kept/queues/workers";
+        call("PUT", queue, "{\"start\":\"1\"}");
+        call("POST", queue + ":seek", "{\"timestamp\":\"1\"}");
+        JsonNode lock =
+                call("POST", queue + "/deliveries:receive", "{\"limit\":500}").at("/data/0/lock");
+        call(
+                "POST",
+                queue + "/deliveries:acknowledge",
+                "{\"acknowledgements\":[{\"type\":\"REJECT\",\"lock\":" + lock + "}]}");
+        call("GET", queue, "");
+        call("GET", "/v3/clusters/roles/queues", "");
+        call("DELETE", queue, "");
+        call("DELETE", TOPICS + "/dlq.workers", "");
+    }
+
     /** Returns an entry of a DynamoDB Streams event. It says that partition 0 of the topic "kept" has changed. */
     private Map<String, Object> streamRecord() {
         String topicId = call("GET", TOPICS + "/kept", "").path("topic_id").asText();
@@ -379,6 +399,7 @@ final class IamActionCollector {
             case ADMIN -> new AdminHandler(service);
             case TRANSACTIONS -> new TransactionsHandler(service);
             case SCHEMAS -> new SchemasHandler(service);
+            case QUEUES -> new QueuesHandler(service);
         };
     }
 

@@ -61,6 +61,7 @@ public final class ChangedHttpRequests implements AutoCloseable {
                     "POST producers {'transactional_id':'$id','transaction_timeout_ms':60000,'producer_id':$producer,'producer_epoch':0}",
                     "PUT topics/$topic/subscriptions/more {'function':'$function','start':0,'batch_size':2,'tries':2,'dead_letters':true,'decode':true}",
                     "POST topics/$topic/subscriptions/mailer:seek {'timestamp':0}",
+                    "POST topics/$topic/queues/$group:seek {'timestamp':'0'}",
                     "POST consumer-groups/$group/offsets:reset {'topic_name':'$topic','timestamp':0}")
             .map(line -> line.split(" ", 3))
             .map(words -> new RouteCase(words[0] + " " + words[1], words[2], Map.of(), List.of()))
@@ -73,6 +74,7 @@ public final class ChangedHttpRequests implements AutoCloseable {
     private int round;
     private long producer;
     private String guid = "";
+    private String lock = "";
 
     public ChangedHttpRequests(SecureServer server, Mutator mutator, Findings findings) throws IOException {
         this.admin = SecureHttpClient.of(server).as(SecureServer.ADMIN);
@@ -138,7 +140,7 @@ public final class ChangedHttpRequests implements AutoCloseable {
         }
     }
 
-    /** Creates a new topic with a record, a subscription, a group and an open transaction. */
+    /** Creates a new topic with a record, a subscription, a queue, a group and an open transaction. */
     private void prepare() {
         round++;
         producer = asAdmin("POST", "producers", "{'transactional_id':'$id','transaction_timeout_ms':900000}")
@@ -157,6 +159,7 @@ public final class ChangedHttpRequests implements AutoCloseable {
         asAdmin("POST", "consumer-groups/$group/offsets:reset", "{'topic_name':'$topic','partition_id':0,'offset':0}");
         asAdmin("DELETE", "/mode", "");
         guid = RouteCase.prepareSubjects(this::asAdmin);
+        lock = RouteCase.prepareQueue(this::asAdmin);
     }
 
     private JsonNode asAdmin(String method, String path, String body) {
@@ -167,6 +170,7 @@ public final class ChangedHttpRequests implements AutoCloseable {
     private String fill(String text) {
         return text.replaceAll("\\$(topic|user|group|id|other)", "$1-" + round)
                 .replace("$guid", guid)
+                .replace("$lock", lock)
                 .replace("$encoded", "%74opic-" + round)
                 .replace("$active", "secret-members")
                 .replace("$member", "m")

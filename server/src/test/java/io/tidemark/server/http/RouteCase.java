@@ -30,6 +30,7 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
     private static final String T = "topics/$topic";
     private static final String S = T + "/subscriptions/mailer";
     private static final String G = "consumer-groups/$group";
+    private static final String Q = T + "/queues/$group";
     private static final String VALUE = "'value':{'type':'STRING','data':'new'}";
     private static final String PRODUCER = "'producer_id':$producer,'producer_epoch':0";
     private static final String SEQUENCE = PRODUCER + ",'base_sequence':1";
@@ -138,6 +139,31 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             of("POST " + S + ":pause", "", topic(ALTER)),
             of("POST " + S + ":resume", "", topic(ALTER)),
             of("POST " + S + ":redrive", "", topic(ALTER)),
+            get("queues"),
+            get(Q, group(DESCRIBE), topic(DESCRIBE)),
+            of(
+                    "PUT " + Q + "-a",
+                    "{'start':'2026-01-31','dead_letters':false}",
+                    new Need(READ, ResourceType.GROUP, "$group-a"),
+                    topic(READ)),
+            of(
+                    "PUT " + Q + "-b",
+                    "{}",
+                    new Need(READ, ResourceType.GROUP, "$group-b"),
+                    topic(READ),
+                    new Need(WRITE, ResourceType.TOPIC, "dlq.$group-b")),
+            of(
+                    "POST " + Q + "/deliveries:receive",
+                    "{'limit':1,'lock_ms':1000,'value_format':'json','acknowledgements':[{'lock':'$lock','type':'RENEW'}]}",
+                    group(READ),
+                    topic(READ)),
+            of(
+                    "POST " + Q + "/deliveries:acknowledge",
+                    "{'acknowledgements':[{'lock':'$lock','type':'REJECT','offsets':[0]}]}",
+                    group(READ),
+                    topic(READ)),
+            of("POST " + Q + ":seek", "{'partition_id':0,'offset':0}", group(READ), topic(READ)),
+            of("DELETE " + Q, "", group(DELETE), topic(READ)),
             get("/subjects"),
             get("/schemas"),
             get("/schemas/types"),
@@ -237,6 +263,14 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
         admin.send("POST", "/subjects/shared%2Ftype/versions", SCHEMA);
         admin.send("POST", "/subjects/$other/versions", SCHEMA);
         return admin.send("POST", SUBJECT + "/versions", SCHEMA).path("guid").asText();
+    }
+
+    /** Gives the group a queue, whose first record a worker holds. Returns the lock. */
+    static String prepareQueue(Admin admin) {
+        admin.send("PUT", Q, "{'start':'earliest'}");
+        return admin.send("POST", Q + "/deliveries:receive", "{'limit':1,'lock_ms':3600000}")
+                .at("/data/0/lock")
+                .asText();
     }
 
     private static RouteCase get(String path, Need... needs) {

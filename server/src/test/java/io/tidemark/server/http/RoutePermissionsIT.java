@@ -24,6 +24,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +60,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class RoutePermissionsIT {
     /** The requests that neither are a GET nor belong in the change log. Each other one must write a line. */
     private static final Pattern NOT_LOGGED = Pattern.compile(
-            "(GET|HEAD) .*|POST (.*/records(:batch|:read|\\?.*)?|offsets:list|producers|transactions/.*|/compatibility/.*|/subjects/.topic-value(/versions)?|.*/wake/.*)");
+            "(GET|HEAD) .*|POST (.*/records(:batch|:read|\\?.*)?|offsets:list|.*/deliveries:.*|producers|transactions/.*|/compatibility/.*|/subjects/.topic-value(/versions)?|.*/wake/.*)");
 
     private static final String USER = "alice";
     private static final String ACTIVE_GROUP = "hidden-active";
@@ -73,8 +74,9 @@ class RoutePermissionsIT {
     private static Data shared;
     private static int prepared;
     private static String guid = "";
+    private static final Map<String, String> LOCKS = new HashMap<>();
 
-    /** A topic with records, a table, a subscription, a group, and an open transaction. Each name and value has "hidden". */
+    /** A topic with records, a table, a subscription, a queue, a group, and an open transaction. Each name and value has "hidden". */
     private record Data(String suffix, long producer) {
         static Data prepare() {
             String suffix = "-" + prepared++;
@@ -104,6 +106,7 @@ class RoutePermissionsIT {
                     "consumer-groups/$group/offsets:reset",
                     "{'topic_name':'$topic','partition_id':0,'offset':0}");
             guid = RouteCase.prepareSubjects(data::asAdmin);
+            LOCKS.put(suffix, RouteCase.prepareQueue(data::asAdmin));
             secure.addUser(data.fill("$user"));
             return data;
         }
@@ -120,6 +123,7 @@ class RoutePermissionsIT {
                     .replace("$id", "hidden-id" + suffix)
                     .replace("$other", "other" + suffix)
                     .replace("$guid", guid)
+                    .replace("$lock", LOCKS.getOrDefault(suffix, ""))
                     .replace("$active", ACTIVE_GROUP)
                     .replace("$member", consumer.groupMetadata().memberId())
                     .replace("$producer", Long.toString(producer))
@@ -162,6 +166,8 @@ class RoutePermissionsIT {
                             "topics/$topic/partitions",
                             "topics/$topic/configs",
                             "topics/$topic/subscriptions",
+                            "queues",
+                            "topics/$topic/queues/$group",
                             "consumer-groups/$group/lags")
                     .map(path -> asAdmin("GET", path, ""))
                     .toList();
@@ -392,6 +398,8 @@ class RoutePermissionsIT {
                 .containsExactly("DESCRIBE", "READ");
         assertThat(user.json("GET", "consumer-groups", "").findValuesAsText("consumer_group_id"))
                 .containsExactly(visible.fill("$group"));
+        assertThat(user.json("GET", "queues", "").findValuesAsText("group_id")).containsExactly(visible.fill("$group"));
+        assertThat(user.get(visible.fill("topics/$topic/queues/$group")).body()).contains("\"dead_letters\":null");
         JsonNode transactions = user.json("GET", "transactions", "");
         assertThat(transactions.findValuesAsText("transactional_id")).containsExactly(visible.fill("$id"));
         assertThat(transactions.findValuesAsText("topic_name")).containsExactly(topic);

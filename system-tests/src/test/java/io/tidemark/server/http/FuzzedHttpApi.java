@@ -9,6 +9,7 @@ import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.HttpApi;
 import io.tidemark.api.http.RequestHead;
 import io.tidemark.api.http.RouteMatch;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.route.RouteTable;
@@ -26,6 +27,7 @@ import java.util.Map;
  */
 public final class FuzzedHttpApi implements FuzzedParser {
     private static final String TOPIC = "topics/orders";
+    private static final String QUEUE = TOPIC + "/queues/g";
     private static final String VALUE = "'value':{'type':'JSON','data':{'a':[1.5,null]}}";
 
     @Override
@@ -50,6 +52,12 @@ public final class FuzzedHttpApi implements FuzzedParser {
                 "POST groups/g/configs:alter\n\n{'data':[{'name':'share.auto.offset.reset','value':'by_duration:P1DT1S'},"
                         + "{'name':'errors.deadletterqueue.topic.name','value':'dlq.g'}]}",
                 "PUT " + TOPIC + "/subscriptions/s\n\n{'function':'arn:f','start':'earliest','batch_size':2,'tries':2}",
+                "PUT " + TOPIC + "/queues/other\n\n{'start':'2026-03-01T00:00:00Z','dead_letters':true}",
+                "POST " + QUEUE + ":seek\n\n{'partition_id':0,'offset':1}",
+                "POST " + QUEUE + "/deliveries:receive\n\n{'limit':2,'lock_ms':1000,'key_format':'json',"
+                        + "'acknowledgements':[{'lock':$lock,'type':'RELEASE','offsets':[0]}]}",
+                "POST " + QUEUE + "/deliveries:acknowledge\n\n{'acknowledgements':[{'lock':$lock,'type':'REJECT'}]}",
+                "GET queues?page_token=orders%2Fg",
                 "POST producers\n\n{'transactional_id':'pay','transaction_timeout_ms':60000}",
                 "GET topics?page_token=a",
                 "GET transactions");
@@ -62,11 +70,21 @@ public final class FuzzedHttpApi implements FuzzedParser {
         HandlerDependencies service = new HandlerDependencies(world.process(), "local", world.clock());
         HttpApi api = ApiFactory.forServer(service);
         answer(service, api, "POST " + TOPIC + "/records\n\n{" + VALUE + "}{" + VALUE + "}");
+        String request = new String(input, UTF_8);
 
-        ApiReply reply = answer(service, api, new String(input, UTF_8));
+        ApiReply reply = answer(service, api, request.contains("queues") ? withQueue(service, api, request) : request);
 
         assertThat(reply.status()).as("%s", reply.body().utf8()).isLessThan(500);
         return reply.status() < 300;
+    }
+
+    /** Creates a queue whose first record a worker holds, and puts its lock into the request. */
+    private static String withQueue(HandlerDependencies service, HttpApi api, String request) {
+        answer(service, api, "PUT " + QUEUE + "\n\n{'start':'earliest'}");
+        ApiReply received = answer(service, api, "POST " + QUEUE + "/deliveries:receive\n\n{'limit':1}");
+        return request.replace(
+                "$lock",
+                StrictJsonMapper.read(received.body().utf8()).at("/data/0/lock").toString());
     }
 
     private static ApiReply answer(HandlerDependencies service, HttpApi api, String request) {

@@ -1,0 +1,111 @@
+package io.tidemark.api;
+
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.api.json.DeliveryJson;
+import io.tidemark.api.json.DeliveryRequest;
+import io.tidemark.api.json.RangePageJson;
+import io.tidemark.log.PartitionOffsets;
+import io.tidemark.queue.Acknowledgement;
+import io.tidemark.queue.QueueName;
+import io.tidemark.queue.Received;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One receive of a worker, which tries until it has records or its wait is over. Only one thread uses it at a time.
+ *
+ * <p>The first try applies the acknowledgements. So each reply is a complete answer, which a server that stops can send
+ * at once. A server may hold thousands of these, so a waiting one keeps nothing of the request's body.
+ */
+final class QueuePoll {
+    /** With more partitions, workers learn of records from the queue's board. It would not show a new one yet. */
+    private static final int MAX_WATCHED_PARTITIONS = 4;
+
+    private final HandlerDependencies service;
+    private final QueueName queue;
+    private final FunctionInvocation invocation;
+    private final boolean isServer;
+    private final Instant end;
+    private final List<Acknowledgement.Result> results = new ArrayList<>();
+    private DeliveryRequest request;
+
+    /** Counted beside the clock, so that the wait also ends if the clock is set back. */
+    private long leftMs;
+
+    /** The offsets beyond which a partition ends a pause. Absent if they must be read. */
+    private Optional<Map<TopicPartition, PartitionOffsets>> watched = Optional.empty();
+
+    private boolean wasWoken;
+
+    /** @param isServer whether new records can end a pause */
+    QueuePoll(
+            HandlerDependencies service,
+            QueueName queue,
+            DeliveryRequest request,
+            FunctionInvocation invocation,
+            boolean isServer) {
+        this.service = service;
+        this.queue = queue;
+        this.request = request;
+        this.invocation = invocation;
+        this.isServer = isServer;
+        this.leftMs = invocation.capToTimeLeft(request.maxWait()).toMillis();
+        this.end = service.clock().instant().plusMillis(leftMs);
+    }
+
+    /** Tries once. If that gives no records and time is left, the reply is followed by that of the next try. */
+    ApiReply next() {
+        RangePageJson json = new RangePageJson(request.form(), service.schemas().lookup());
+        Received received = HttpErrorConverter.valueOf(service.tidemark()
+                .queues()
+                .receive(queue, request.acknowledgements(), json.limits(request.limit(), invocation.deadline())));
+        request = request.withoutAcknowledgements();
+        results.addAll(received.results());
+        invocation.add(InvocationMetric.RECORDS, received.records().size());
+
+        long pauseMs = received.retryAfter().toMillis();
+        // The wait of a long poll counts as the worker's pause.
+        Duration retryAfter =
+                Duration.ofMillis(Math.max(0, pauseMs - request.maxWait().toMillis()));
+        ApiReply reply = ApiReply.json(
+                200, DeliveryJson.received(queue, new Received(received.records(), results, retryAfter), json));
+        leftMs = Math.min(
+                leftMs, Duration.between(service.clock().instant(), end).toMillis());
+        if (!received.records().isEmpty() || leftMs <= 0) {
+            return reply;
+        }
+        long waitMs = Math.min(pauseMs, leftMs);
+        CompletableFuture<Boolean> change = nextChange().completeOnTimeout(false, waitMs, TimeUnit.MILLISECONDS);
+        return reply.followedBy(change, () -> {
+            wasWoken = change.join();
+            leftMs -= wasWoken ? 0 : waitMs;
+            return invocation.isLate() ? reply : next();
+        });
+    }
+
+    /** A record wakes all workers, and one gets it. The others then keep their pause, which bounds their reads. */
+    private CompletableFuture<Boolean> nextChange() {
+        if (!isServer || wasWoken) {
+            watched = Optional.empty();
+            return new CompletableFuture<>();
+        }
+        watched = watched.or(() -> Optional.of(offsetsToWatch()));
+        return service.tidemark().newRecords().nextChange(watched.orElseThrow());
+    }
+
+    private Map<TopicPartition, PartitionOffsets> offsetsToWatch() {
+        Topic topic = HttpErrorConverter.valueOf(service.tidemark().topics().describe(queue.topic()));
+        return topic.partitionCount() <= MAX_WATCHED_PARTITIONS ? service.offsetsOf(topic) : Map.of();
+    }
+}

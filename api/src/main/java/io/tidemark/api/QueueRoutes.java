@@ -1,0 +1,145 @@
+package io.tidemark.api;
+
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.http.ApiRequest;
+import io.tidemark.api.http.HttpErrorConverter;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.PermissionChecker;
+import io.tidemark.api.http.RouteHandler;
+import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.json.QueueJson;
+import io.tidemark.api.json.SeekRequest;
+import io.tidemark.api.json.TimestampParser;
+import io.tidemark.group.GroupConfig;
+import io.tidemark.group.GroupConfigKey;
+import io.tidemark.group.GroupId;
+import io.tidemark.queue.QueueAdmin;
+import io.tidemark.queue.QueueName;
+import io.tidemark.queue.QueueStatus;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** HTTP operations that manage queues. {@link DeliveryRoutes} has those of their workers. */
+final class QueueRoutes {
+    /** Each queue of a list costs a read of its topic. */
+    private static final int PAGE_SIZE = 100;
+
+    private final HandlerDependencies service;
+    private final QueueAdmin queues;
+    private final QueueJson resources;
+
+    QueueRoutes(HandlerDependencies service) {
+        this.service = service;
+        this.queues = service.tidemark().queues().admin();
+        this.resources = new QueueJson(service.clusterId());
+    }
+
+    Map<String, RouteHandler> byId() {
+        return Map.of(
+                "listQueues", this::list,
+                "getQueue", this::get,
+                "putQueue", this::put,
+                "seekQueue", this::seek,
+                "deleteQueue", this::delete);
+    }
+
+    static QueueName name(ApiRequest request) {
+        return new QueueName(request.topic(), GroupConfigRoutes.group(request));
+    }
+
+    private ApiReply list(ApiRequest request) {
+        PermissionChecker rights = request.permissions();
+        List<QueueName> names = queues.list(request.query().text("page_token").map(QueueJson::readPageToken))
+                .filter(name -> rights.maySeeTopic(name.topic().value())
+                        && rights.allows(
+                                AclOperation.DESCRIBE,
+                                ResourceType.GROUP,
+                                name.group().value()))
+                .limit(PAGE_SIZE + 1)
+                .toList();
+        return ApiReply.json(
+                200, resources.list(names.subList(0, Math.min(names.size(), PAGE_SIZE)), names.size() > PAGE_SIZE));
+    }
+
+    private ApiReply get(ApiRequest request) {
+        boolean sendsMetric = request.query().flag("metric");
+        QueueStatus status = HttpErrorConverter.valueOf(queues.describe(name(request)));
+        if (sendsMetric) {
+            request.invocation()
+                    .setQueueLag(new FunctionInvocation.QueueLag(QueueJson.text(status.name()), status.lag()));
+        }
+        return reply(200, request, status);
+    }
+
+    private ApiReply put(ApiRequest request) {
+        QueueName name = name(request);
+        QueueJson.NewQueue wanted = QueueJson.readPut(request.text());
+        List<TopicConfigChange> defaults =
+                wanted.hasDeadLetters() ? deadLetterDefaults(name.group(), request.permissions()) : List.of();
+        request.describeChange(TopicConfigRoutes.logged(defaults));
+        QueueAdmin.Created created = HttpErrorConverter.valueOf(queues.create(name, wanted.start(), defaults));
+        if (!created.isNew()) {
+            request.changesNothing();
+        }
+        return reply(created.isNew() ? 201 : 200, request, created.status())
+                .withWarning(TimestampParser.doubtInField(request.text(), "start"));
+    }
+
+    /** Returns the configs of dead letters that the group lacks. Whoever names their topic must be able to write to it. */
+    private List<TopicConfigChange> deadLetterDefaults(GroupId group, PermissionChecker rights) {
+        GroupConfig config = service.tidemark().groups().fresh(group).config();
+        List<TopicConfigChange> missing = config.notSetAmong(QueueAdmin.deadLetterDefaults(group));
+        if (!config.isSet(GroupConfigKey.DEAD_LETTER_TOPIC)) {
+            TopicName topic = GroupConfig.deadLetterTopicIn(missing)
+                    .orElseThrow(() -> HttpErrorException.badRequest(
+                            "Dead letters go to the topic dlq.<group id>, but with this id that is no valid name. Set"
+                                    + " the group's " + GroupConfigKey.DEAD_LETTER_TOPIC.configName()
+                                    + " first, or send \"dead_letters\":false."));
+            rights.require(AclOperation.WRITE, ResourceType.TOPIC, topic.value());
+        }
+        return missing;
+    }
+
+    private ApiReply seek(ApiRequest request) {
+        QueueName name = name(request);
+        SeekRequest seek = SeekRequest.read(request.text());
+        request.describeChange(seek.logged());
+        ResultOrError<QueueStatus> moved = seek.timestampMs()
+                .map(time -> queues.seek(name, time))
+                .orElseGet(() -> queues.seek(name, seek.partition(), seek.offset()));
+        return reply(200, request, HttpErrorConverter.valueOf(moved))
+                .withWarning(TimestampParser.doubtInField(request.text(), "timestamp"));
+    }
+
+    private ApiReply delete(ApiRequest request) {
+        HttpErrorConverter.valueOf(queues.delete(name(request)));
+        return ApiReply.noContent();
+    }
+
+    private ApiReply reply(int status, ApiRequest request, QueueStatus queue) {
+        Optional<Long> deadLetters = queue.deadLetterTopic()
+                .filter(topic -> request.permissions().maySeeTopic(topic.value()))
+                .map(this::offsetsIn);
+        return ApiReply.json(status, resources.queue(queue, deadLetters));
+    }
+
+    /** The topic does not exist before its first dead letter. */
+    private long offsetsIn(TopicName name) {
+        ResultOrError<Topic> topic = service.tidemark().topics().describe(name);
+        if (topic instanceof ResultOrError.Failure<Topic> failure
+                && failure.details().error() == KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
+            return 0;
+        }
+        return service.offsetsOf(HttpErrorConverter.valueOf(topic)).values().stream()
+                .mapToLong(offsets -> offsets.highWatermark() - offsets.logStartOffset())
+                .sum();
+    }
+}

@@ -1,0 +1,41 @@
+package io.tidemark.api.json;
+
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.Change;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A request to change where a subscription or a queue continues: at a time, or at an offset of one partition.
+ *
+ * @param timestampMs if present, {@code partition} and {@code offset} are ignored
+ */
+public record SeekRequest(Optional<Long> timestampMs, int partition, long offset) {
+    public static SeekRequest read(String text) {
+        JsonFieldReader body = JsonFieldReader.of(
+                "The body", StrictJsonMapper.read(text), List.of("timestamp", "partition_id", "offset"));
+        Optional<Long> timestampMs = body.text("timestamp")
+                .map(time -> TimestampParser.parse(time)
+                        .orElseThrow(() -> body.invalid("timestamp", "is not a time: " + TimestampParser.EXPECTED)));
+        Optional<Long> partition = body.number("partition_id", 0, Integer.MAX_VALUE);
+        Optional<Long> offset = body.number("offset", 0, Long.MAX_VALUE);
+        boolean hasPosition = partition.isPresent() || offset.isPresent();
+        if (timestampMs.isPresent() == hasPosition) {
+            String problem = hasPosition ? "cannot be combined with partition_id or offset" : "is missing";
+            throw body.invalid("timestamp", problem + ": give either a time, or partition_id and offset");
+        }
+        if (timestampMs.isPresent()) {
+            return new SeekRequest(timestampMs, 0, 0);
+        }
+        return new SeekRequest(
+                timestampMs, body.required("partition_id", partition).intValue(), body.required("offset", offset));
+    }
+
+    /** Describes the seek for the change log. */
+    public Change logged() {
+        return timestampMs
+                .map(time -> Change.of("time", Instant.ofEpochMilli(time)))
+                .orElseGet(() -> Change.of("partition", partition).with("offset", offset));
+    }
+}

@@ -1,0 +1,73 @@
+package io.tidemark.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.api.http.ApiReply;
+import io.tidemark.api.invocation.CallContext;
+import io.tidemark.api.invocation.Caller;
+import io.tidemark.api.json.DeliveryRequest;
+import io.tidemark.api.suite.AwkwardRecords;
+import io.tidemark.group.GroupId;
+import io.tidemark.queue.QueueName;
+import io.tidemark.simulation.TestEnvironment;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Long polls on a server. The future of a pause gives true if a record has ended it, and false if its time has. */
+class QueuePollTest {
+    private final TestEnvironment env = new TestEnvironment(1);
+    private final HandlerDependencies service = new HandlerDependencies(env.process(), "test", env.clock());
+    private final QueueName queue =
+            new QueueName(env.create("orders", 1, Map.of()).name(), new GroupId("billing"));
+
+    /** An idle queue has the longest pause, and the first append has loaded the classes. */
+    @BeforeEach
+    void createIdleQueue() {
+        append("old");
+        TestEnvironment.value(service.tidemark().queues().admin().create(queue, Optional.empty(), List.of()));
+        env.passes(Duration.ofHours(1));
+    }
+
+    @Test
+    void newRecordEndsThePause() {
+        ApiReply.Next waiting = poll();
+
+        append("new");
+
+        assertThat(waiting.due().join()).isEqualTo(true);
+        assertThat(waiting.reply().get().body().utf8()).contains("\"data\":\"new\"");
+    }
+
+    @Test
+    void workerThatWasWokenInVainKeepsItsNextPause() {
+        ApiReply.Next winner = poll();
+        ApiReply.Next loser = poll();
+        append("first");
+        assertThat(winner.reply().get().next()).isEmpty();
+        ApiReply.Next paused = loser.reply().get().next().orElseThrow();
+
+        append("second");
+
+        assertThat(paused.due().join()).isEqualTo(false);
+        assertThat(paused.reply().get().body().utf8()).contains("\"data\":\"second\"");
+    }
+
+    private void append(String value) {
+        AwkwardRecords.append(service.tidemark(), "orders", value);
+    }
+
+    private ApiReply.Next poll() {
+        DeliveryRequest request = DeliveryRequest.readReceive(queue, "{\"max_wait_ms\":20000}");
+        return service.invocations()
+                .run(
+                        "http",
+                        new CallContext("id", Caller.ANONYMOUS, Duration.ofSeconds(30)),
+                        invocation -> new QueuePoll(service, queue, request, invocation, true).next())
+                .next()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,148 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static io.tidemark.api.suite.QueueClient.assertRefused;
+import static io.tidemark.api.suite.QueueClient.deliveries;
+import static io.tidemark.api.suite.QueueClient.entry;
+import static io.tidemark.api.suite.QueueClient.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+abstract class QueueRoutesTest {
+    private static final String QUEUES = "/v3/clusters/" + InMemoryApiClient.CLUSTER + "/queues";
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient();
+
+    private final QueueClient queue = new QueueClient(api, "orders", "billing");
+
+    @BeforeEach
+    void createTopic() {
+        ok(queue.sendTo("POST", TOPICS, "{'topic_name':'orders','partitions_count':2}"));
+        queue.append(0, 1_000, 2_000, 3_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"{}|0", "{'start':'earliest'}|3", "{'start':'latest'}|0", "{'start':'1970-01-01T00:00:02Z'}|2"})
+    void newQueueBeginsAtItsStart(String body, long lag) {
+        HttpAnswer created = queue.send("PUT", "", body);
+
+        assertThat(created.status()).isEqualTo(201);
+        assertThat(created.json().path("lag").asLong()).isEqualTo(lag);
+    }
+
+    @Test
+    void secondPutChangesNothing() {
+        JsonNode created = ok(queue.send("PUT", "", "{'start':'earliest','dead_letters':false}"));
+
+        HttpAnswer again = queue.send("PUT", "", "{'start':'latest'}");
+
+        assertThat(again.status()).isEqualTo(200);
+        assertThat(again.json()).isEqualTo(created);
+        assertThat(created.path("dead_letter_topic").isNull()).isTrue();
+    }
+
+    @Test
+    void statusHasLagHeldRecordsAndDeadLetters() {
+        ok(queue.send("PUT", "", "{'start':'earliest'}"));
+        queue.acknowledge(entry(queue.receive("{'limit':2}"), "REJECT", 0L));
+
+        assertThat(queue.status().toString().replace('"', '\''))
+                .endsWith("'topic_name':'orders','group_id':'billing','lag':2,'held':1,"
+                        + "'dead_letter_topic':'dlq.billing','dead_letters':1,'partitions':["
+                        + "{'partition_id':0,'start_offset':1,'lag':2,'held':1,'dead':0,'skipped':0},"
+                        + "{'partition_id':1,'start_offset':0,'lag':0,'held':0,'dead':0,'skipped':0}]}");
+    }
+
+    @Test
+    void groupKeepsItsOwnDeadLetterTopic() {
+        queue.sendTo(
+                "POST",
+                QUEUES.replace("queues", "groups/billing/configs:alter"),
+                "{'data':[{'name':'errors.deadletterqueue.topic.name','value':'dlq.all'}]}");
+
+        assertThat(queue.send("PUT", "", "{}").text()).contains("\"dead_letter_topic\":\"dlq.all\",\"dead_letters\":0");
+    }
+
+    @Test
+    void groupIdThatIsNoTopicNameNeedsAChoiceAboutDeadLetters() {
+        QueueClient spaced = new QueueClient(api, "orders", "a%20b");
+
+        assertRefused(spaced.send("PUT", "", "{}"), 400, "dlq.<group id>", "\"dead_letters\":false");
+        assertThat(spaced.send("PUT", "", "{'dead_letters':false}").status()).isEqualTo(201);
+    }
+
+    @Test
+    void seekToATimeDeliversAgainAndEndsTheLocks() {
+        ok(queue.send("PUT", "", "{'start':'earliest'}"));
+        JsonNode before = queue.receive("{}");
+
+        ok(queue.send("POST", ":seek", "{'timestamp':'2000'}"));
+
+        assertThat(deliveries(queue.receive("{}"))).containsExactly("1#1", "2#1");
+        assertThat(queue.acknowledge(entry(before, "ACCEPT"))).containsExactly("LOCK_LOST");
+        assertThat(queue.status().path("held").asLong()).isEqualTo(2);
+    }
+
+    @Test
+    void seekToAnOffsetMustStayInThePartition() {
+        ok(queue.send("PUT", "", "{}"));
+
+        assertRefused(queue.send("POST", ":seek", "{'partition_id':0,'offset':4}"), 416, "end offset is 3");
+        assertRefused(queue.send("POST", ":seek", "{'partition_id':2,'offset':0}"), 404, "partition");
+        ok(queue.send("POST", ":seek", "{'partition_id':0,'offset':2}"));
+        assertThat(deliveries(queue.receive("{}"))).containsExactly("2#1");
+    }
+
+    @Test
+    void deletedQueueIsUnknownToEachRoute() {
+        ok(queue.send("PUT", "", "{'start':'earliest'}"));
+        String accepted = QueueClient.acknowledgements(entry(queue.receive("{}"), "ACCEPT"));
+
+        assertThat(queue.send("DELETE", "", "").status()).isEqualTo(204);
+
+        assertThat(List.of(
+                        queue.send("GET", "", ""),
+                        queue.send("DELETE", "", ""),
+                        queue.send("POST", ":seek", "{'timestamp':'0'}"),
+                        queue.send("POST", "/deliveries:receive", "{}"),
+                        queue.send("POST", "/deliveries:acknowledge", "{" + accepted + "}")))
+                .allSatisfy(answer -> assertRefused(answer, 404, "has no queue billing"));
+        assertThat(api.get(QUEUES).json().path("data")).isEmpty();
+    }
+
+    @Test
+    void pagesOfTheListHaveEachQueueOnce() {
+        ok(queue.sendTo("POST", TOPICS, "{'topic_name':'audit','partitions_count':1}"));
+        List<String> created = new ArrayList<>();
+        for (int i = 101; i <= 202; i++) {
+            // The first page ends between two queues of one group.
+            QueueClient each = new QueueClient(api, i % 2 == 0 ? "audit" : "orders", "g" + (100 + i / 2));
+            ok(each.send("PUT", "", "{}"));
+            created.add(each.group() + " " + each.topic());
+        }
+
+        JsonNode first = api.get(QUEUES).json();
+        JsonNode second = api.get(first.at("/metadata/next").asText()).json();
+
+        assertThat(first.path("data")).hasSize(100);
+        assertThat(second.at("/metadata/next").isNull()).isTrue();
+        assertThat(List.of(first, second).stream()
+                        .flatMap(page -> page.path("data").valueStream())
+                        .map(each -> each.path("group_id").asText() + " "
+                                + each.path("topic_name").asText()))
+                .containsExactlyElementsOf(created);
+        assertRefused(api.get(QUEUES + "?page_token=orders"), 400, "metadata.next");
+    }
+}

@@ -1,0 +1,74 @@
+package io.tidemark.functions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.invocation.InvocationRunner;
+import io.tidemark.api.invocation.MetricLogLine;
+import io.tidemark.api.suite.AwkwardRecords;
+import io.tidemark.functions.invocation.InvocationLogger;
+import io.tidemark.functions.invocation.JsonLogFormatter;
+import io.tidemark.group.GroupId;
+import io.tidemark.queue.QueueName;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.metered.StoreUsageCounter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Sends the event of the schedule in infra/modules/tidemark/queues.tf. */
+class QueueLagMetricTest {
+    private final TestEnvironment env = new TestEnvironment(1);
+    private final List<String> lines = new ArrayList<>();
+    private final InvocationLogger logger = new InvocationLogger(
+            env.clock(),
+            new JsonLogFormatter(),
+            new StoreUsageCounter(),
+            Optional.of(new MetricLogLine("Shop", "tidemark-admin", Map.of())),
+            lines::add);
+    private final HandlerDependencies service = new HandlerDependencies(
+            env.process(),
+            "test",
+            env.clock(),
+            new InvocationRunner(env.clock(), Duration.ZERO, logger),
+            Duration.ZERO);
+
+    @BeforeEach
+    void createQueue() {
+        QueueName name = new QueueName(env.create("orders", 1, Map.of()).name(), new GroupId("billing"));
+        TestEnvironment.value(service.tidemark().queues().admin().create(name, Optional.empty(), List.of()));
+    }
+
+    @Test
+    void lagIsAMetricOfItsQueueAlsoIfItIsZero() {
+        assertThat(lineOf("metric=true").path("QueueLag").toString()).isEqualTo("0");
+        AwkwardRecords.append(service.tidemark(), "orders", "a", "b");
+
+        JsonNode line = lineOf("metric=true");
+
+        assertThat(line.at("/_aws/CloudWatchMetrics/1")).isEqualTo(StrictJsonMapper.read("""
+            {"Namespace":"Shop","Dimensions":[["FunctionName","Queue"]],"Metrics":[{"Name":"QueueLag","Unit":"Count"}]}"""));
+        assertThat(line.path("Queue").asText()).isEqualTo("orders/billing");
+        assertThat(line.path("QueueLag").asLong()).isEqualTo(2);
+    }
+
+    @Test
+    void usualRequestSendsNoMetricThatCostsMoney() {
+        assertThat(lineOf("").toString()).contains("getQueue").doesNotContain("QueueLag");
+    }
+
+    private JsonNode lineOf(String query) {
+        JsonNode event = StrictJsonMapper.read("""
+            {"rawPath":"/v3/clusters/test/topics/orders/queues/billing","rawQueryString":"%s",
+             "requestContext":{"http":{"method":"GET"}}}""".formatted(query));
+        JsonNode response = LambdaApiHost.invoke(new AdminHandler(service), event, Duration.ofSeconds(25));
+        assertThat(response.path("statusCode").asInt()).isEqualTo(200);
+        return StrictJsonMapper.read(lines.get(lines.size() - 1));
+    }
+}
