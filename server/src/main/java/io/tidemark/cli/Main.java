@@ -8,6 +8,7 @@ import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.load.LoadCommand;
 import io.tidemark.cli.manage.CostCommand;
 import io.tidemark.cli.manage.GroupsCommand;
+import io.tidemark.cli.manage.QueuesCommand;
 import io.tidemark.cli.manage.SubscriptionsCommand;
 import io.tidemark.cli.manage.TablesCommand;
 import io.tidemark.cli.manage.TopicsCommand;
@@ -71,6 +72,7 @@ public final class Main {
             TopicsCommand.class,
             GroupsCommand.class,
             SubscriptionsCommand.class,
+            QueuesCommand.class,
             TablesCommand.class,
             SchemasCommand.class,
             CostCommand.class,

@@ -11,6 +11,13 @@ final class SeekTarget {
 
     private SeekTarget() {}
 
+    /** Returns the start of a new reader for the API. */
+    static String start(String typed, ZoneOption times) {
+        return typed.matches("(?i)earliest|latest")
+                ? typed.toLowerCase(Locale.ROOT)
+                : times.parse("--start", typed).toString();
+    }
+
     /** Returns the time for the API. A reader that is moved to a time after all records goes to the end. */
     static String of(String typed, ZoneOption times) {
         return switch (typed.toLowerCase(Locale.ROOT)) {

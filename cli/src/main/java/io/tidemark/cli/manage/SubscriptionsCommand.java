@@ -13,7 +13,6 @@ import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.record.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -162,11 +161,7 @@ public final class SubscriptionsCommand implements Runnable {
             throw new CommandFailure("Name the function to call with --function.");
         }
         ObjectNode body = settings.putInto(JsonNodeFactory.instance.objectNode());
-        start.ifPresent(text -> body.put(
-                "start",
-                text.matches("(?i)earliest|latest")
-                        ? text.toLowerCase(Locale.ROOT)
-                        : times.parse("--start", text).toString()));
+        start.ifPresent(text -> body.put("start", SeekTarget.start(text, times)));
         ApiClient api = connection.connect();
         if (api.find(name.path()).isPresent()) {
             throw new CommandFailure(

@@ -157,6 +157,27 @@ class ManageCommandsIT {
     }
 
     @Test
+    void queueShowsWhatItsWorkersHaveDone() {
+        writeThreeDays("parcels");
+        assertThat(run("queues create parcels packers --start earliest")).contains("Its lag is 3.");
+        assertThat(run("queues create parcels packers")).contains("exists");
+
+        assertThat(run("queues receive parcels packers --limit 1 --then accept"))
+                .contains("\"offset\":0");
+        assertThat(run("queues receive parcels packers --limit 1 --then reject"))
+                .contains("\"offset\":1");
+        run("queues receive parcels packers --then release");
+        assertThat(run("queues receive parcels packers --format table")).containsPattern("\n0 +2 +2 +\\S");
+
+        assertThat(run("queues --format table")).containsPattern("parcels +packers +1 +1 +1 +dlq.packers");
+        assertThat(run("queues describe parcels packers --format table")).containsPattern("\n0 +2 +1 +1 +0");
+        assertThat(run("queues seek parcels packers --to earliest")).contains("Its lag is 3.");
+        run("queues delete parcels packers");
+        assertThat(run("queues list parcels")).isEmpty();
+        assertThat(result("queues receive parcels packers").err()).contains("has no queue packers");
+    }
+
+    @Test
     void subscriptionKeepsItsOtherSettingsAndIsMovedToATime() {
         writeThreeDays("bills");
         run("subscriptions create bills mail --function " + SERVER.url() + "/nothing --start latest --tries 7");

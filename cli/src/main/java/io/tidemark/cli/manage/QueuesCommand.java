@@ -1,0 +1,212 @@
+package io.tidemark.cli.manage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.Listing;
+import io.tidemark.cli.client.ZoneOption;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code tidemark queues}. */
+@Command(
+        name = "queues",
+        description = "manage the queues in which workers share the records of a topic",
+        footer = {
+            "  tidemark queues create orders billing --start earliest",
+            "  tidemark queues receive orders billing --limit 5 --then accept",
+            "  tidemark queues seek orders billing --to -1h"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class QueuesCommand implements Runnable {
+    private static final String[] COLUMNS = {
+        "topic_name", "group_id", "lag", "held", "dead_letters", "dead_letter_topic"
+    };
+
+    @Mixin
+    Listing listing;
+
+    @Mixin
+    ConnectionOptions connection;
+
+    /** The two names of a queue. */
+    static final class Name {
+        @Parameters(index = "0", paramLabel = "TOPIC")
+        String topic = "";
+
+        @Parameters(index = "1", paramLabel = "GROUP", description = "the group of the workers")
+        String group = "";
+
+        String path() {
+            return pathOf(topic, group);
+        }
+    }
+
+    enum Outcome {
+        ACCEPT,
+        RELEASE,
+        REJECT
+    }
+
+    @Override
+    public void run() {
+        list(Optional.empty());
+    }
+
+    @Command(description = "list the queues of all topics (default), or of one")
+    void list(@Parameters(paramLabel = "TOPIC", arity = "0..1") Optional<String> topic) {
+        ApiClient api = connection.connect();
+        // A topic that does not exist is an error, and no empty list.
+        topic.ifPresent(name -> api.bytes(ApiCall.get(ApiCall.topicPath(name))));
+        listing.print(
+                api.list("/queues").stream()
+                        .filter(queue -> topic.map(queue.path("topic_name").asText()::equals)
+                                .orElse(true))
+                        .map(queue -> pathOf(
+                                queue.path("topic_name").asText(),
+                                queue.path("group_id").asText()))
+                        .flatMap(path -> api.find(path).stream())
+                        .toList(),
+                COLUMNS);
+    }
+
+    @Command(aliases = "lag", description = "show a queue, and its lag in each partition")
+    void describe(@Mixin Name name) {
+        JsonNode queue = connection.connect().json(ApiCall.get(name.path()));
+        listing.print(List.of(queue), COLUMNS);
+        if (listing.isTable()) {
+            listing.note("");
+            listing.print(
+                    queue.path("partitions").valueStream().toList(),
+                    "partition_id",
+                    "start_offset",
+                    "lag",
+                    "held",
+                    "skipped");
+        }
+    }
+
+    @Command(description = "create a queue, unless it exists")
+    void create(
+            @Mixin Name name,
+            @Option(names = "--start", paramLabel = "TIME", description = SeekTarget.DESCRIPTION)
+                    Optional<String> start,
+            @Option(
+                            names = "--dead-letters",
+                            paramLabel = "true|false",
+                            arity = "1",
+                            description =
+                                    "keep the records that workers give up in the topic dlq.GROUP (default: true)")
+                    Optional<Boolean> deadLetters,
+            @Mixin ZoneOption times) {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        start.ifPresent(text -> body.put("start", SeekTarget.start(text, times)));
+        deadLetters.ifPresent(value -> body.put("dead_letters", value));
+        ApiClient api = connection.connect();
+        if (api.find(name.path()).isPresent()) {
+            listing.say("The queue " + name.group + " exists, and was not changed. Move it with tidemark queues seek.");
+            return;
+        }
+        JsonNode queue = api.json(ApiCall.json("PUT", name.path(), body).repeatable());
+        listing.say("Created the queue " + name.group + ". Its lag is " + queue.path("lag") + ".");
+    }
+
+    @Command(description = "take records of one partition, as a worker does; each call counts as a delivery")
+    void receive(
+            @Mixin Name name,
+            @Option(
+                            names = "--limit",
+                            paramLabel = "N",
+                            defaultValue = "10",
+                            description = "at most so many records (default: 10)")
+                    int limit,
+            @Option(
+                            names = "--max-wait-ms",
+                            paramLabel = "N",
+                            defaultValue = "0",
+                            description = "how long to wait for records")
+                    int maxWaitMs,
+            @Option(
+                            names = "--then",
+                            paramLabel = "accept|release|reject",
+                            description =
+                                    "what to do after printing (default: nothing, so they return when the lock ends)")
+                    Optional<Outcome> then) {
+        ApiClient api = connection.connect();
+        ObjectNode body =
+                JsonNodeFactory.instance.objectNode().put("limit", limit).put("max_wait_ms", maxWaitMs);
+        JsonNode records = api.json(ApiCall.json("POST", name.path() + "/deliveries:receive", body))
+                .path("data");
+        listing.print(
+                records.valueStream()
+                        .map(record -> listing.isTable() ? asRow(record) : record)
+                        .toList(),
+                "partition_id",
+                "offset",
+                "delivery",
+                "key",
+                "value");
+        if (then.isPresent() && !records.isEmpty()) {
+            acknowledge(api, name, records, then.get());
+        }
+    }
+
+    private static JsonNode asRow(JsonNode record) {
+        ObjectNode row = ((ObjectNode) record.deepCopy()).set("delivery", record.path("delivery_count"));
+        for (String part : List.of("key", "value")) {
+            JsonNode decoded = record.path("decoded_" + part).path("data");
+            JsonNode data = decoded.isMissingNode() ? record.path(part).path("data") : decoded;
+            row.put(part, data.isContainerNode() ? data.toString() : data.asText(""));
+        }
+        return row;
+    }
+
+    private static void acknowledge(ApiClient api, Name name, JsonNode records, Outcome outcome) {
+        if (outcome == Outcome.ACCEPT && records.valueStream().anyMatch(record -> record.has("too_large"))) {
+            throw new CommandFailure("A record is too large for HTTP, and came without content. Nothing was accepted.");
+        }
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        ArrayNode all = body.putArray("acknowledgements");
+        records.valueStream()
+                .map(record -> record.path("lock").asText())
+                .distinct()
+                .forEach(lock -> all.addObject().put("lock", lock).put("type", outcome.name()));
+        JsonNode answer = api.json(ApiCall.json("POST", name.path() + "/deliveries:acknowledge", body)
+                .repeatable());
+        if (answer.path("results")
+                .valueStream()
+                .anyMatch(result -> result.asText().equals("LOCK_LOST"))) {
+            throw new CommandFailure("The lock of some records has ended. They will be delivered again.");
+        }
+    }
+
+    @Command(description = "move a queue to a time; the locks of its workers end")
+    void seek(
+            @Mixin Name name,
+            @Option(names = "--to", paramLabel = "TIME", required = true, description = SeekTarget.DESCRIPTION)
+                    String time,
+            @Mixin ZoneOption times) {
+        ObjectNode body = JsonNodeFactory.instance.objectNode().put("timestamp", SeekTarget.of(time, times));
+        JsonNode queue = connection.connect().json(ApiCall.json("POST", name.path() + ":seek", body));
+        listing.say("Moved the queue " + name.group + ". Its lag is " + queue.path("lag") + ".");
+    }
+
+    @Command(description = "delete a queue; the records and the dead letters stay")
+    void delete(@Mixin Name name) {
+        connection.connect().bytes(ApiCall.delete(name.path()));
+        listing.say("Deleted the queue " + name.group + ".");
+    }
+
+    private static String pathOf(String topic, String group) {
+        return ApiCall.topicPath(topic) + "/queues/" + ApiCall.encode(group);
+    }
+}
