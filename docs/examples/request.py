@@ -17,7 +17,7 @@ import time
 from urllib import error, parse, request
 
 
-def signed(method, url, body):
+def signed(method: str, url: str, body: bytes) -> dict[str, str]:
     """Returns the headers of a request with a signature of version 4."""
     target = parse.urlsplit(url)
     now = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
@@ -42,12 +42,12 @@ def signed(method, url, body):
     return headers
 
 
-def is_refused(report):
+def is_refused(report: dict[str, object]) -> bool:
     """The status is 200 or 207 also if a record was refused."""
     return report.get("error_code", 200) != 200 or bool(report.get("failures"))
 
 
-def main(arguments):
+def main(arguments: list[str]) -> None:
     if len(arguments) not in (2, 3):
         sys.exit(__doc__)
     method, url, body = arguments[0], arguments[1], "".join(arguments[2:]).encode()

@@ -60,6 +60,11 @@ class DocumentationCommandsIT {
     }
 
     @Test
+    void commandsInQueueGuidePrintTheDocumentedOutput() throws Exception {
+        assertSucceeds("docs/queues.md");
+    }
+
+    @Test
     void wrongOutputInDocumentationIsDetected(@TempDir Path directory) throws Exception {
         assertThat(run(directory, "3").status()).isZero();
         assertThat(run(directory, "…").status()).isZero();
