@@ -1708,6 +1708,10 @@ paths:
           in: query
           description: also list the rights on this topic, which need not exist
           schema: {type: string}
+        - name: group_id
+          in: query
+          description: also list the rights on this group, which need not exist
+          schema: {type: string}
       responses:
         "200":
           description: the caller's rights; all of them on a server without logins
@@ -2866,6 +2870,7 @@ components:
         may_create_topics: {type: boolean, description: true if the caller may create a topic with at least one name}
         cluster_operations: {type: array, items: {type: string}}
         topic_operations: {type: array, items: {type: string}, description: only with `topic_name`}
+        group_operations: {type: array, items: {type: string}, description: only with `group_id`}
     ServerList:
       type: object
       required: [kind, metadata, data]

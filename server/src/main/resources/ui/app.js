@@ -4,6 +4,7 @@ import { reportProblem } from './dialog.js';
 import { extrasButton, h, redraw, title } from './dom.js';
 import { hasGroups, showGroup, showGroups } from './groups.js';
 import { showOverview } from './overview.js';
+import { showQueue, showQueues } from './queues.js';
 import { loadRights, mayOnCluster } from './rights.js';
 import { showSubject, showSubjects } from './schemas.js';
 import { showSubscription, showSubscriptions } from './subscriptions.js';
@@ -55,6 +56,8 @@ function showView(isCurrent, view, [name, child], query) {
       return name ? showGroup(main, isCurrent, name) : showGroups(main, isCurrent);
     case 'subscriptions':
       return child ? showSubscription(main, isCurrent, name, child) : showSubscriptions(main, isCurrent);
+    case 'queues':
+      return child ? showQueue(main, isCurrent, name, child) : showQueues(main, isCurrent);
     case 'schemas':
       return name ? showSubject(main, isCurrent, name, query) : showSubjects(main, isCurrent);
     case 'tables':

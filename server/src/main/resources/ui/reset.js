@@ -1,6 +1,6 @@
-/** The form that moves a consumer group or a subscription. It shows the effect before the user confirms. */
+/** The form that moves a consumer group, a subscription or a queue. It shows the effect before the user confirms. */
 
-import { get, offsets, topicPath } from './api.js';
+import { get, offsets, post, topicPath } from './api.js';
 import { ask } from './dialog.js';
 import { field, h, options, redraw } from './dom.js';
 import { count, fromInput, number, sum, toInput, ZONE } from './format.js';
@@ -12,6 +12,7 @@ const TARGETS = { earliest: 'Earliest', latest: 'Latest', time: 'A time', offset
  * @property {string} name
  * @property {string} topic
  * @property {'read_committed' | 'read_uncommitted'} isolation
+ * @property {string} [caveat] what the counted effect leaves out
  * @property {() => Promise<Array<{partition: number, next: number, lag: number}>>} positions fails if it cannot move now
  * @property {(targets: Array<{partition_id: number, offset: number}>) => Promise} move
  */
@@ -58,7 +59,7 @@ export function askForReset(consumer, after, selectedTime) {
       const planned = await plan(consumer, partitions, choice);
       if (current === previews) {
         moves = planned;
-        redraw(effect, h('strong', {}, sentence(moves)), h('small', { class: 'quiet' }, caveats(moves)));
+        redraw(effect, h('strong', {}, sentence(moves)), h('small', { class: 'quiet' }, caveats(moves), consumer.caveat && ` ${consumer.caveat}`));
         confirm.classList.toggle('danger', moves.some((move) => move.skipped));
         confirm.disabled = false;
       }
@@ -70,6 +71,15 @@ export function askForReset(consumer, after, selectedTime) {
   }
 
   return preview();
+}
+
+/** Moves the subscription or queue at this path, one partition after the other. */
+export async function seekEach(path, targets) {
+  for (const [moved, target] of targets.entries()) {
+    await post(`${path}:seek`, target).catch((cause) => {
+      throw new Error(`Moved ${moved} of ${count(targets.length, 'partition')}. ${cause.message}`, { cause });
+    });
+  }
 }
 
 /** A bar of the time line can begin inside a second. */

@@ -14,6 +14,7 @@ export const mayCreateTopics = () => rights.may_create_topics;
 
 /** Returns the operations that the user may do with a topic. The topic need not exist. */
 export const topicRights = async (topic) => (await get(withQuery('/rights', { topic_name: topic }))).topic_operations;
+export const groupRights = async (group) => (await get(withQuery('/rights', { group_id: group }))).group_operations;
 
 /** Returns the note that stands in place of something that the user may not see or do. */
 export const lacking = (operation, resource = 'topic', what = 'This') =>

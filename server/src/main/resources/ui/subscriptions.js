@@ -5,7 +5,7 @@ import { ask, reportDone } from './dialog.js';
 import { button, card, facts, h, link, numeric, PARTITION, redraw, table, title } from './dom.js';
 import { count, number, roughDuration, sum, words } from './format.js';
 import { Listing } from './listing.js';
-import { askForReset } from './reset.js';
+import { askForReset, seekEach } from './reset.js';
 import { lacking, mayOnCluster, topicRights } from './rights.js';
 
 const pathOf = (subscription) => `${topicPath(subscription.topic_name)}/subscriptions/${segment(subscription.subscription_name)}`;
@@ -106,13 +106,7 @@ function asConsumer(subscription) {
     topic: subscription.topic_name,
     isolation: 'read_committed',
     positions: async () => (await get(path)).partitions.map((each) => ({ partition: each.partition_id, next: each.next_offset, lag: each.lag })),
-    move: async (targets) => {
-      for (const [moved, target] of targets.entries()) {
-        await post(`${path}:seek`, target).catch((cause) => {
-          throw new Error(`Moved ${moved} of ${count(targets.length, 'partition')}. ${cause.message}`, { cause });
-        });
-      }
-    },
+    move: (targets) => seekEach(path, targets),
   };
 }
 

@@ -156,14 +156,19 @@ public final class RouteTable {
             onBothHosts("POST", SUBSCRIPTION + ":pause", ADMIN, "pauseSubscription", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("POST", SUBSCRIPTION + ":resume", ADMIN, "resumeSubscription", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("POST", SUBSCRIPTION + ":redrive", ADMIN, "redriveSubscription", ALTER_TOPIC_OR_CLUSTER),
-            onBothHosts("GET", CLUSTER + "/queues", ADMIN, "listQueues", FILTERED_BY_HANDLER).query("page_token"),
+            onBothHosts("GET", CLUSTER + "/queues", ADMIN, "listQueues", FILTERED_BY_HANDLER)
+                    .query("page_token"),
             onBothHosts("GET", QUEUE, ADMIN, "getQueue", DESCRIBE_QUEUE).query("metric"),
             onBothHosts("PUT", QUEUE, ADMIN, "putQueue", READ_QUEUE).body(JSON),
             onBothHosts("DELETE", QUEUE, ADMIN, "deleteQueue", DELETE_QUEUE),
             onBothHosts("POST", QUEUE + ":seek", ADMIN, "seekQueue", READ_QUEUE).body(JSON),
-            onBothHosts("POST", QUEUE + "/deliveries:receive", QUEUES, "receiveDeliveries", READ_QUEUE).body(JSON).with(LARGE),
+            onBothHosts("POST", QUEUE + "/deliveries:receive", QUEUES, "receiveDeliveries", READ_QUEUE)
+                    .body(JSON)
+                    .with(LARGE),
             // The reply is small, but the request may copy some megabytes of dead letters.
-            onBothHosts("POST", QUEUE + "/deliveries:acknowledge", QUEUES, "acknowledgeDeliveries", READ_QUEUE).body(JSON).with(LARGE),
+            onBothHosts("POST", QUEUE + "/deliveries:acknowledge", QUEUES, "acknowledgeDeliveries", READ_QUEUE)
+                    .body(JSON)
+                    .with(LARGE),
             onBothHosts("GET", CLUSTER + "/tables", ADMIN, "listTables", FILTERED_BY_HANDLER)
                     .query("page_token"),
             onBothHosts("GET", TOPIC + "/table", ADMIN, "getTable", DESCRIBE_TOPIC_CONFIGS),
@@ -186,7 +191,7 @@ public final class RouteTable {
                     .with(LENIENT),
             serverOnly("GET", TOPIC + "/consumer-groups", "listTopicConsumerGroups", DESCRIBE_TOPIC)
                     .with(LARGE),
-            serverOnly("GET", CLUSTER + "/rights", "getRights", ANY_USER).query("topic_name"),
+            serverOnly("GET", CLUSTER + "/rights", "getRights", ANY_USER).query("topic_name", "group_id"),
             serverOnly("GET", CLUSTER + "/servers", "listServers", DESCRIBE_CLUSTER),
             serverOnly("GET", CLUSTER + "/subscriptions", "listSubscriptionNames", FILTERED_BY_HANDLER),
             serverOnly("GET", CLUSTER + "/cost", "getCost", DESCRIBE_CLUSTER),

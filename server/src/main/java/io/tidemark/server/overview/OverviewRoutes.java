@@ -47,7 +47,7 @@ public final class OverviewRoutes {
                 "listSubscriptionNames", request -> listSubscriptions(request.permissions()));
     }
 
-    /** Reads only the ACLs, so the answer does not reveal whether the topic exists. */
+    /** Reads only the ACLs, so the answer does not reveal whether the topic or the group exists. */
     private ApiReply rights(ApiRequest request) {
         PermissionChecker checker = request.permissions();
         Permissions caller = checker.caller().permissions();
@@ -65,6 +65,10 @@ public final class OverviewRoutes {
                 .text("topic_name")
                 .ifPresent(topic -> AuthorizedOperations.names(caller, ResourceType.TOPIC, topic)
                         .forEach(json.putArray("topic_operations")::add));
+        request.query()
+                .text("group_id")
+                .ifPresent(group -> AuthorizedOperations.names(caller, ResourceType.GROUP, group)
+                        .forEach(json.putArray("group_operations")::add));
         return ApiReply.json(200, json);
     }
 

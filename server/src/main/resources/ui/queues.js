@@ -1,0 +1,93 @@
+/** Views for queues. */
+
+import { get, list, remove, segment, topicPath, user } from './api.js';
+import { ask } from './dialog.js';
+import { button, card, facts, h, link, numeric, PARTITION, redraw, table, title } from './dom.js';
+import { count, number, sum } from './format.js';
+import { Listing } from './listing.js';
+import { askForReset, seekEach } from './reset.js';
+import { groupRights, lacking, topicRights } from './rights.js';
+
+const pathOf = (queue) => `${topicPath(queue.topic_name)}/queues/${segment(queue.group_id)}`;
+
+/** Shows the queues of all topics. */
+export async function showQueues(main, isCurrent) {
+  const names = await list('/queues');
+  if (!isCurrent()) {
+    return;
+  }
+  const listing = new Listing({
+    noun: 'queue',
+    columns: ['Queue', 'Topic', ...['Lag', 'Held', 'Dead letters'].map(numeric)],
+    text: (each) => `${each.group_id} ${each.topic_name}`,
+    cells: (each) => [link('queues', each.topic_name, each.group_id), link('topics', each.topic_name)],
+    moreCells: async (each) => {
+      const found = await get(pathOf(each));
+      return [found.lag, found.held, found.dead_letters].map((value) => (value === null ? undefined : number(value)));
+    },
+    empty: `There are no queues${user ? ' that you may see' : ''}. In a queue, workers share the records of a topic; see "tidemark queues --help".`,
+  });
+  redraw(main, title('Queues'), card(listing.element));
+  await listing.show(names);
+}
+
+/** Shows how far a queue has come in each partition. */
+export async function showQueue(main, isCurrent, topic, group) {
+  const [queue, onTopic, onGroup] = await Promise.all([
+    get(pathOf({ topic_name: topic, group_id: group })), topicRights(topic), groupRights(group)]);
+  if (!isCurrent()) {
+    return;
+  }
+  const refresh = () => showQueue(main, isCurrent, topic, group);
+  const may = (operation) => onGroup.includes(operation) && onTopic.includes('READ');
+  const skipped = sum(queue.partitions, 'skipped');
+  redraw(main,
+    title(group, {
+      up: ['queues', 'Queues'],
+      subtitle: `${count(queue.lag, 'record')} behind`,
+      tools: [
+        button('Refresh', refresh),
+        may('READ') && button('Reset…', () => askForReset(asConsumer(queue), refresh)),
+        may('DELETE') && button('Delete…', () => askToDelete(queue), { class: 'quiet-button problem' })],
+    }),
+    card(facts([
+      ['Topic', link('topics', topic)],
+      ['Held by workers', count(queue.held, 'record')],
+      ['Dead letters', deadLetters(queue)],
+      skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before their delivery`],
+    ]), !may('READ') && lacking('READ', 'group and the topic', 'A reset')),
+    card(table([PARTITION, ...['First unfinished', 'Lag', 'Held'].map(numeric)],
+      queue.partitions.map((each) => [each.partition_id, ...[each.start_offset, each.lag, each.held].map(number)]))));
+}
+
+/** The topic does not exist before its first dead letter. The count is null if the user may not see it. */
+function deadLetters({ dead_letter_topic: topic, dead_letters: letters }) {
+  if (!topic) {
+    return 'off, so a record that is given up is just finished';
+  }
+  return letters ? [`${number(letters)} in `, link('topics', topic)] : `${letters === 0 ? 'none ' : ''}in ${topic}`;
+}
+
+function asConsumer(queue) {
+  const path = pathOf(queue);
+  return {
+    name: queue.group_id,
+    topic: queue.topic_name,
+    // Right for each isolation level: a queue that is moved to the last stable offset skips no committed record.
+    isolation: 'read_committed',
+    caveat: 'All locks end. Finished records after the first unfinished one can come again, and are not counted.',
+    positions: async () => (await get(path)).partitions.map((each) => ({ partition: each.partition_id, next: each.start_offset, lag: each.lag })),
+    move: (targets) => seekEach(path, targets),
+  };
+}
+
+function askToDelete(queue) {
+  ask({
+    title: `Delete the queue ${queue.group_id}?`,
+    content: h('p', {}, 'Its workers get no more records, and its position is lost. The records and the dead letters stay.'),
+    verb: 'Delete',
+    isDangerous: true,
+    change: () => remove(pathOf(queue)).then(() => `Deleted the queue ${queue.group_id}.`),
+    after: () => (location.hash = '/queues'),
+  });
+}

@@ -1,0 +1,90 @@
+package io.tidemark.server.page;
+
+import static io.tidemark.server.access.SecureServer.ADMIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Each test has a queue of three records: one is a dead letter, one is held, and one waits. */
+class QueuesPageIT extends PageWithLogins {
+    private String topic;
+    private String group;
+    private String path;
+    private String view;
+
+    @BeforeEach
+    void createQueue() {
+        topic = newTopic("jobs", 1);
+        group = unique("packers");
+        path = "topics/" + topic + "/queues/" + group;
+        view = "queues/" + topic + "/" + group;
+        admin.json("PUT", path, "{}");
+        List.of("tea", "milk", "rice").forEach(item -> write(topic, item));
+        String lock = admin.json("POST", path + "/deliveries:receive", "{'limit':2}")
+                .at("/data/0/lock")
+                .asText();
+        admin.json(
+                "POST",
+                path + "/deliveries:acknowledge",
+                "{'acknowledgements':[{'lock':'" + lock + "','type':'REJECT','offsets':[0]}]}");
+    }
+
+    @Test
+    void queueShowsLagHeldRecordsAndDeadLetters() throws IOException {
+        open(ADMIN, "queues");
+        user.sees("main", group + " " + topic + " 2 1 1");
+        user.looksAt("queues");
+
+        user.click(group);
+
+        assertThat(user.sees("main", "2 records behind"))
+                .contains("Held by workers 1 record", "Dead letters 1 in dlq." + group);
+        user.looksAt("queue");
+    }
+
+    @Test
+    void workerResetsItsQueueAndCannotDeleteIt() throws IOException {
+        open(userWhoMay(AclOperation.READ), view);
+
+        user.click("Reset");
+        user.sees("dialog", "It reads 1 record again.");
+        user.looksAt("queue-reset");
+        user.confirm("Reset");
+
+        assertThat(user.sees("main", "3 records behind")).contains("Held by workers 0 records");
+        assertThat(user.buttons()).doesNotContain("Delete…");
+    }
+
+    @Test
+    void observerIsOfferedNoChange() {
+        open(userWhoMay(AclOperation.DESCRIBE), view);
+
+        assertThat(user.sees("main", "A reset needs the permission READ")).contains("Dead letters in dlq." + group);
+        assertThat(user.buttons()).doesNotContain("Reset…", "Delete…");
+    }
+
+    @Test
+    void adminDeletesAQueueWithAnyName() {
+        String marked = "topics/" + topic + "/queues/" + encode(MARKUP);
+        admin.json("PUT", marked, "{'dead_letters':false}");
+        open(ADMIN, "queues/" + topic + "/" + encode(MARKUP));
+        user.sees("main", "Dead letters off");
+
+        user.click("Delete");
+        user.confirm("Delete");
+
+        user.sees("main", group + " " + topic);
+        assertThat(admin.get(marked).statusCode()).isEqualTo(404);
+    }
+
+    private String userWhoMay(AclOperation operation) {
+        String name = userWho(ResourceType.TOPIC, topic, operation);
+        secure.allow(name, operation, ResourceType.GROUP, group);
+        return name;
+    }
+}
