@@ -65,10 +65,13 @@ public enum AuditRule {
     INDEX_IS_CORRECT(
             "A time-index entry lets lookups skip a batch that may match: they may return wrong offsets.",
             "Delete the item of the entry, and report the problem. Without it, lookups are correct, only slower."),
-    /** The leases of a share item lie below its {@code next} and do not overlap, and its counters agree with them. */
+    /**
+     * The leases of a share item lie below its {@code next} and do not overlap, and its counters agree with them. Its
+     * {@code next} is not above the high watermark.
+     */
     QUEUE_IS_CONSISTENT(
-            "The values in the share item of a queue contradict each other: it may hand out records twice, or no more.",
-            "Keep a copy of the item, and report the problem. Then seek the partition to the queue's start offset."),
+            "The share item of a queue contradicts itself or the log: the queue may skip records, or repeat them.",
+            "Keep a copy of the item, and report the problem. Then seek the partition to where it shall go on."),
     SCHEMA_EXISTS(
             "An item of the schema registry has the id of a schema that is missing: its records cannot be decoded.",
             "Restore the table to a time when the schema existed, or register it again with its id in the mode"

@@ -1,8 +1,10 @@
 package io.tidemark.audit;
 
 import io.tidemark.layout.Lease;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +32,12 @@ record QueueAudit(ItemStore items, PartitionUnderAudit partition, AuditReportBui
                     "the counters say " + share.count() + " leases of " + share.span() + " offsets, but there are "
                             + leases.size() + " of " + ShareItem.spanOf(leases));
         }
+        if (isAheadOfTheLog(share)) {
+            findings.add(
+                    AuditRule.QUEUE_IS_CONSISTENT,
+                    where,
+                    "the queue stands at offset " + share.next() + ", above the high watermark");
+        }
         for (int i = 0; i < leases.size(); i++) {
             long limit = i + 1 < leases.size() ? leases.get(i + 1).first() : share.next();
             if (leases.get(i).end() > limit) {
@@ -39,5 +47,15 @@ record QueueAudit(ItemStore items, PartitionUnderAudit partition, AuditReportBui
                         "the lease from offset " + leases.get(i).first() + " must end before offset " + limit);
             }
         }
+    }
+
+    /** The partition may have grown since the audit has read its head. So only a later read proves the error. */
+    private boolean isAheadOfTheLog(ShareItem share) {
+        ItemKey key = PartitionHead.key(partition.id());
+        return share.next() > partition.offsets().high()
+                && items.get(key)
+                        .flatMap(item -> findings.decode(partition.name(), () -> PartitionHead.decode(key, item)))
+                        .filter(head -> share.next() > head.offsets().high())
+                        .isPresent();
     }
 }

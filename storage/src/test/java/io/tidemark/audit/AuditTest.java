@@ -87,10 +87,11 @@ final class AuditTest extends AuditTestLog {
         "9, 2, 2, 7, counters",
         "9, 2, 1, 4, counters",
         "9, 3, 2, 5, before offset 2",
-        "3, 2, 2, 4, before offset 3"
+        "3, 2, 2, 4, before offset 3",
+        "61, 2, 2, 4, above the high watermark"
     })
     void auditReportsInconsistentShareItem(long next, int firstSize, int count, int span, String detail) {
-        ItemKey key = ShareItem.key(topic.partition(1), new GroupId("billing"));
+        ItemKey key = ShareItem.key(partition, new GroupId("billing"));
         Map<LeaseToken, Lease> leases = Map.of(
                 new LeaseToken(1), new Lease(0, 5, Collections.nCopies(firstSize, Mark.CLAIMED)),
                 new LeaseToken(2), new Lease(2, 5, Collections.nCopies(2, Mark.CLAIMED)));
@@ -98,7 +99,7 @@ final class AuditTest extends AuditTestLog {
 
         assertThat(env.audit(QUICK).findings()).singleElement().satisfies(finding -> {
             assertThat(finding.rule()).isEqualTo(AuditRule.QUEUE_IS_CONSISTENT);
-            assertThat(finding.toString()).contains("orders-1 Q#billing", detail);
+            assertThat(finding.toString()).contains("orders-0 Q#billing", detail);
         });
     }
 
