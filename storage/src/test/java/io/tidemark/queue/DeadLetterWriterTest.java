@@ -1,0 +1,178 @@
+package io.tidemark.queue;
+
+import static io.tidemark.queue.Acknowledgement.Result.APPLIED;
+import static io.tidemark.queue.Acknowledgement.Type.ACCEPT;
+import static io.tidemark.queue.Acknowledgement.Type.REJECT;
+import static io.tidemark.queue.QueueTestLog.EXPIRY;
+import static io.tidemark.queue.QueueTestLog.LETTERS;
+import static io.tidemark.queue.QueueTestLog.QUEUE;
+import static io.tidemark.queue.QueueTestLog.all;
+import static io.tidemark.queue.QueueTestLog.offsets;
+import static io.tidemark.queue.QueueTestLog.page;
+import static io.tidemark.queue.QueueTestLog.say;
+import static io.tidemark.simulation.TestEnvironment.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.group.QueueEntry;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Stop;
+import io.tidemark.topic.TopicConfigChange;
+import io.tidemark.topic.TopicPartition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class DeadLetterWriterTest {
+    private final QueueTestLog log = withDeadLetters();
+
+    private static QueueTestLog withDeadLetters() {
+        QueueTestLog log = new QueueTestLog(1);
+        value(log.admin.create(QUEUE, Optional.of(QueueEntry.EARLIEST), QueueAdmin.deadLetterDefaults(QUEUE.group())));
+        return log;
+    }
+
+    @Test
+    void rejectedRecordIsCopiedWithHeadersThatNameIt() {
+        List<RecordHeader> headers = List.of(header("trace", "abc"), header("__dlq.errors.offset", "99"));
+        log.append(log.sized(1), new NewRecord(5, Optional.of(Bytes.utf8("k")), Optional.of(Bytes.utf8("v")), headers));
+        Received got = log.receive(2);
+
+        log.acknowledge(say(REJECT, got, 1L), say(ACCEPT, got));
+
+        assertThat(letters(log))
+                .containsExactly(new StoredRecord(
+                        0,
+                        log.env.clock().millis(),
+                        Optional.of(Bytes.utf8("k")),
+                        Optional.of(Bytes.utf8("v")),
+                        List.of(
+                                header("trace", "abc"),
+                                header("__dlq.errors.topic", "orders"),
+                                header("__dlq.errors.partition", "0"),
+                                header("__dlq.errors.offset", "1"),
+                                header("__dlq.errors.group", "billing"),
+                                header("__dlq.errors.delivery.count", "1"),
+                                header("__dlq.errors.message", "A worker has rejected the record."))));
+        assertThat(log.status().lag()).isZero();
+    }
+
+    @Test
+    void letterHasNoContentUnlessTheGroupAsksForIt() {
+        log.configure("errors.deadletterqueue.copy.record.enable", false);
+        log.append(0, 1);
+
+        log.acknowledge(say(REJECT, log.receive(1)));
+
+        assertThat(letters(log))
+                .singleElement()
+                .satisfies(letter -> assertThat(letter.value()).isEmpty());
+    }
+
+    @Test
+    void recordThatCrashesItsWorkersBecomesALetterWithoutItsNeighbours() {
+        log.append(0, 3);
+
+        for (int i = 0; i < 20; i++) {
+            Received got = log.receive(3);
+            if (!got.records().isEmpty() && !offsets(got).contains(1L)) {
+                log.acknowledge(say(ACCEPT, got));
+            }
+            log.env.passes(EXPIRY);
+        }
+
+        assertThat(letters(log))
+                .singleElement()
+                .satisfies(letter -> assertThat(letter.headers())
+                        .contains(
+                                header("__dlq.errors.offset", "1"),
+                                header("__dlq.errors.delivery.count", "5"),
+                                header("__dlq.errors.message", "The record has reached the delivery limit.")));
+        assertThat(log.status().lag()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Stop.class)
+    void crashAtAnyCallOfARejectionLosesNoLetter(Stop stop) {
+        boolean hasCrashed = true;
+        for (int call = 1; hasCrashed; call++) {
+            QueueTestLog each = withDeadLetters();
+            each.append(0, 1);
+            Received got = each.receive(1);
+            FaultInjector crash = new FaultInjector().stopAt(call, stop);
+            each.env.process(crash).queues().acknowledge(QUEUE, all(say(REJECT, got)));
+            hasCrashed = crash.triggered();
+
+            // The creation of the letters' topic may have stopped half way, which blocks its name for a while.
+            each.env.passes(Duration.ofHours(1));
+            Received again = each.receive(1);
+            if (!again.records().isEmpty()) {
+                each.acknowledge(say(REJECT, again));
+            }
+
+            assertThat(letters(each)).as("call %d", call).hasSizeBetween(1, 2);
+            assertThat(each.status().lag()).as("call %d", call).isZero();
+        }
+    }
+
+    @Test
+    void recordStaysDeadUntilItsTopicTakesTheLetter() {
+        log.env.create(LETTERS.value(), 1, Map.of("max.message.bytes", "1000"));
+        log.append(log.sized(2_000));
+
+        assertThat(log.acknowledge(say(REJECT, log.receive(1)))).containsExactly(APPLIED);
+        assertThat(log.status().partitions()).containsExactly(new QueueStatus.Partition(0, 0, 1, 0, 1, 0));
+
+        value(log.process.topics().alterConfigs(LETTERS, List.of(TopicConfigChange.set("max.message.bytes", "9000"))));
+        log.env.passes(EXPIRY);
+        assertThat(log.receive(1).records()).isEmpty();
+        assertThat(letters(log)).hasSize(1);
+        assertThat(log.status().lag()).isZero();
+    }
+
+    @Test
+    void largeLeaseIsCopiedInBatchesThatATopicWithDefaultsTakes() {
+        log.env.create(LETTERS.value(), 1, Map.of());
+        for (int i = 0; i < 8; i++) {
+            log.append(log.sized(600_000));
+        }
+
+        log.acknowledge(say(REJECT, value(log.queues.receive(QUEUE, all(), page(8, 6_000_000)))));
+        assertThat(log.status().partitions().get(0).dead()).isEqualTo(2);
+        log.env.passes(EXPIRY);
+        log.receive(1);
+
+        assertThat(letters(log)).hasSize(8);
+    }
+
+    @Test
+    void rejectedLetterOfTheSameGroupGetsNoCopy() {
+        log.append(0, 1);
+        log.acknowledge(say(REJECT, log.receive(1)));
+        QueueName redrive = new QueueName(LETTERS, QUEUE.group());
+        value(log.admin.create(redrive, Optional.of(QueueEntry.EARLIEST), List.of()));
+
+        Received letter = value(log.queues.receive(redrive, all(), page(1, 1_000)));
+        value(log.queues.acknowledge(redrive, all(say(REJECT, letter))));
+
+        assertThat(letters(log)).hasSize(1);
+        assertThat(value(log.admin.describe(redrive)).lag()).isZero();
+    }
+
+    private static RecordHeader header(String name, String value) {
+        return new RecordHeader(name, Optional.of(Bytes.utf8(value)));
+    }
+
+    private static List<StoredRecord> letters(QueueTestLog log) {
+        return log.env.fetch(new TopicPartition(LETTERS, 0), 0, 8 << 20).batches().stream()
+                .flatMap(batch -> batch.records().stream())
+                .toList();
+    }
+}
