@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Refuses the file at its first bad row. With --skip-bad, it names and counts the rows instead. Used for one pass. */
+/**
+ * Refuses the file at its first bad row or doubt. It names and counts them instead: bad rows with --skip-bad, and doubts
+ * after a {@link Decision}. Used for one pass.
+ */
 final class BadRows {
     private static final int MAX_EXPLAINED = 10;
     private static final int MAX_NAMED = 1_000;
@@ -15,11 +18,16 @@ final class BadRows {
     private final List<BadRow> explained = new ArrayList<>();
     private final List<Long> furtherLines = new ArrayList<>();
     private long count;
+    private final boolean isSettled;
+    private long doubts;
+    private String firstDoubt = "";
     private long known = Long.MAX_VALUE;
+    private long knownDoubts = Long.MAX_VALUE;
     private Consumer<String> newRows = row -> {};
 
     BadRows(InputOptions options) {
         this.skips = options.skipsBad;
+        this.isSettled = options.decision.isPresent();
     }
 
     boolean skips() {
@@ -31,8 +39,9 @@ final class BadRows {
     }
 
     /** Names each row at once that comes after those which an earlier pass has reported. */
-    void announceAfter(long reported, Consumer<String> listener) {
-        known = reported;
+    void announceAfter(BadRows earlier, Consumer<String> listener) {
+        known = earlier.count;
+        knownDoubts = earlier.doubts;
         newRows = listener;
     }
 
@@ -52,6 +61,19 @@ final class BadRows {
         }
     }
 
+    /** Throws unless the format is settled. Anybody who can write to a log can cause doubts, so not all are named. */
+    void doubt(InputException doubt) {
+        if (!isSettled) {
+            throw doubt;
+        }
+        String warning = doubt.getMessage() + " The feed goes on as it began.";
+        firstDoubt = doubts++ == 0 ? warning : firstDoubt;
+        long unreported = doubts - knownDoubts;
+        if (unreported > 0 && (unreported <= MAX_EXPLAINED || doubts % MAX_NAMED == 0)) {
+            newRows.accept(warning + " Such lines so far: " + doubts + ".");
+        }
+    }
+
     /** Throws if the text has bytes that its encoding does not allow. Without --skip-bad, they never get this far. */
     void requireText(long line, String text) {
         if (skips && text.indexOf(FileText.UNDECODABLE) >= 0) {
@@ -68,7 +90,7 @@ final class BadRows {
         }
     }
 
-    /** Returns the lines of a report, or none if no row was skipped. */
+    /** Returns the lines of a report, or none if all rows were good. */
     List<String> report() {
         List<String> report = new ArrayList<>();
         if (count > 0) {
@@ -80,6 +102,9 @@ final class BadRows {
                     .map(String::valueOf)
                     .collect(Collectors.joining(
                             ", ", "  also lines ", count > MAX_NAMED ? ", and " + (count - MAX_NAMED) + " more" : "")));
+        }
+        if (doubts > 0) {
+            report.add(firstDoubt + " Such lines: " + doubts + ".");
         }
         return report;
     }

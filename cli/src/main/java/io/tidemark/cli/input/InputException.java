@@ -39,6 +39,15 @@ public class InputException extends RuntimeException {
         }
     }
 
+    /** Thrown if a record has two fields that can be its time. No later line decides that. */
+    public static final class TwoTimes extends InputException {
+        private static final long serialVersionUID = 1L;
+
+        TwoTimes(long line, String one, String other) {
+            super(line, "both " + quote(one) + " and " + quote(other) + " look like a time. Choose one with --time.");
+        }
+    }
+
     /** Thrown if one row, object or line cannot become a record. The rest of the file may be good. */
     static final class BadRow extends InputException {
         private static final long serialVersionUID = 1L;

@@ -22,7 +22,8 @@ public final class InputFile {
     private final Source source;
     private final Reading reading;
     private final InputSummary summary;
-    private final long badRows;
+    private final BadRows badRows;
+    private final Decision decision;
     private final Optional<String> firstUndatedTime;
     private final boolean endsInsideTime;
 
@@ -55,13 +56,16 @@ public final class InputFile {
     }
 
     /** The state of one reading of the file, from its start. */
-    private record Pass(TimeParser times, BadRows badRows, RecordParser parser) {
+    private record Pass(TimeParser times, BadRows badRows, TimeAndKeyFields fields, RecordParser parser) {
         /** The last argument is false if an earlier pass has checked all records that this one gets. */
         static Pass of(Source source, Reading reading, boolean checksRecords) {
-            InputOptions options = source.options();
+            return of(source, source.options(), reading, checksRecords);
+        }
+
+        static Pass of(Source source, InputOptions options, Reading reading, boolean checksRecords) {
             TimeParser times = new TimeParser(options, source.clock(), reading, source.above());
             BadRows badRows = new BadRows(options);
-            TimeAndKeyFields fields = new TimeAndKeyFields(options, times, checksRecords);
+            TimeAndKeyFields fields = new TimeAndKeyFields(options, times, badRows, checksRecords);
             String beginning = source.beginning();
             RecordParser parser = switch (source.format()) {
                 case CSV, TSV ->
@@ -80,7 +84,7 @@ public final class InputFile {
                             badRows);
                 case LOG -> new LogParser(beginning, options, times, badRows);
             };
-            return new Pass(times, badRows, parser);
+            return new Pass(times, badRows, fields, parser);
         }
     }
 
@@ -88,7 +92,14 @@ public final class InputFile {
         this.source = source;
         this.reading = reading;
         this.summary = summary;
-        this.badRows = pass.badRows().count();
+        this.badRows = pass.badRows();
+        Optional<Decision> earlier = source.options().decision;
+        this.decision = new Decision(
+                pass.fields().foundField(),
+                Optional.of(reading.isDayFirst())
+                        .filter(any -> pass.times().isOrderProven())
+                        .or(() -> earlier.flatMap(Decision::isDayFirst)),
+                pass.times().spellings().zones().expectsZones());
         this.firstUndatedTime = pass.times().firstUndatedTime();
         this.endsInsideTime = pass.parser().endsInsideTime();
     }
@@ -141,7 +152,7 @@ public final class InputFile {
                     Optional.empty(),
                     source.progress()));
             // The zone may still be wrong.
-            return tried.badRows == 0
+            return tried.badRows.count() == 0
                     && tried.summary.maxTimestampMs()
                             <= source.clock().millis() + Duration.ofDays(1).toMillis();
         } catch (InputException e) {
@@ -155,6 +166,10 @@ public final class InputFile {
 
     public InputSummary summary() {
         return summary;
+    }
+
+    public Decision decision() {
+        return decision;
     }
 
     /** Returns the text of the first time, if the times have no year or no date. */
@@ -175,13 +190,13 @@ public final class InputFile {
     /**
      * Reads the file again, and goes on with what is appended to it.
      *
-     * @param skippedRows gets a message for each appended row that --skip-bad leaves out
+     * @param skippedRows gets a message for each appended row that --skip-bad leaves out, and for doubts
      * @param awaitMore is called when all bytes are read. It gets the last record if more lines can belong to it; the
      *     action has not got that one yet. The reading ends only with an exception.
      */
     public void follow(
             Consumer<InputRecord> action, Consumer<String> skippedRows, Consumer<Optional<InputRecord>> awaitMore) {
-        Pass pass = Pass.of(source, reading, true);
+        Pass pass = Pass.of(source, source.options().keeping(decision), reading, true);
         pass.badRows().announceAfter(badRows, skippedRows);
         RecordParser parser = pass.parser();
         parse(source, source.file().follow(() -> awaitMore.accept(parser.openRecord())), parser, action);
@@ -189,6 +204,10 @@ public final class InputFile {
 
     /** If both orders of day and month fail, the one that came further has the better message. */
     private static InputFile checkInEitherOrder(Source source) {
+        Optional<Boolean> settled = source.options().decision.flatMap(Decision::isDayFirst);
+        if (settled.isPresent()) {
+            return run(source, Pass.of(source, settled.get() ? Reading.DAY_FIRST : Reading.MONTH_FIRST, true));
+        }
         Pass pass = Pass.of(source, Reading.DAY_FIRST, true);
         InputFile checked;
         try {

@@ -110,13 +110,25 @@ public final class InputOptions implements Cloneable {
     /** The advice that these options try out. A trial passes over the doubts that further options will settle. */
     Optional<TimeAdvice.Options> trial = Optional.empty();
 
-    InputOptions trying(TimeAdvice.Options advice) {
-        InputOptions copy;
+    Optional<Decision> decision = Optional.empty();
+
+    public InputOptions keeping(Decision settled) {
+        InputOptions copy = copy();
+        copy.decision = Optional.of(settled);
+        return copy;
+    }
+
+    private InputOptions copy() {
         try {
-            copy = (InputOptions) super.clone();
+            return (InputOptions) super.clone();
         } catch (CloneNotSupportedException e) {
             throw new IllegalStateException("the class is Cloneable", e);
         }
+    }
+
+    InputOptions trying(TimeAdvice.Options advice) {
+        InputOptions copy = copy();
+        copy.decision = Optional.empty();
         copy.trial = Optional.of(advice);
         copy.timeRegex = advice.regex().map(Pattern::compile).or(() -> timeRegex);
         copy.timeFormat = advice.format().or(() -> timeFormat);

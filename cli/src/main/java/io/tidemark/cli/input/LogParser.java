@@ -19,6 +19,9 @@ import java.util.function.Consumer;
 final class LogParser implements RecordParser {
     private static final int MAX_JOINED_LINES = 1_000;
 
+    /** More unclear times in a row are no accident: a feed would join all its further lines. */
+    private static final int MAX_UNCLEAR_TIMES = 10;
+
     private final InputOptions options;
     private final TimeParser times;
     private final BadRows badRows;
@@ -37,6 +40,7 @@ final class LogParser implements RecordParser {
     private boolean isInBadRow;
     private boolean hasSeenKey;
     private boolean endsInsideTime;
+    private int unclearTimes;
     private long bannerStart;
     private String firstOfBanner = "";
     private long bannerLines;
@@ -52,10 +56,10 @@ final class LogParser implements RecordParser {
         if (layout.statesUtc()) {
             times.assumeZone(ZoneOffset.UTC);
         }
-        if (!layout.hasZones()) {
-            times.spellings().zones().expectNoZones();
-        }
-        this.starts = new RecordStarts(options, times, layout);
+        times.spellings()
+                .zones()
+                .expectZones(options.decision.map(Decision::hasZones).orElseGet(layout::hasZones));
+        this.starts = new RecordStarts(options, times, layout, badRows);
         this.beside = new TextBesideTime(options, times);
         this.trial = options.trial.map(TrialOfLog::new);
     }
@@ -81,7 +85,7 @@ final class LogParser implements RecordParser {
             throw noTime();
         }
         starts.finish();
-        beside.finish();
+        beside.finish().ifPresent(badRows::doubt);
         if (timeLine > 0 && options.key.isPresent() && !hasSeenKey) {
             throw TimeAndKeyFields.missingKey(options.key.get());
         }
@@ -101,7 +105,7 @@ final class LogParser implements RecordParser {
                         .isPresent()) {
             List<String> keys = layout.places().timeKeys(layout.timedLines().get(0));
             if (keys.size() > 1) {
-                throw new InputException(TimeAndKeyFields.twoTimes(keys.get(0), keys.get(1)));
+                badRows.doubt(new InputException.TwoTimes(1, keys.get(0), keys.get(1)));
             }
         }
     }
@@ -118,7 +122,7 @@ final class LogParser implements RecordParser {
         }
         try {
             badRows.requireText(number, raw);
-            Optional<Long> timeMs = options.asksForNow() ? Optional.of(times.nowMs()) : timeOfNewRecord(number, line);
+            Optional<Long> timeMs = options.asksForNow() ? Optional.of(times.nowMs()) : timeDespiteDoubts(number, line);
             if (timeMs.isPresent()) {
                 begin(number, raw, timeMs.get(), records);
             } else {
@@ -128,6 +132,21 @@ final class LogParser implements RecordParser {
         } catch (BadRow e) {
             badRows.add(e);
             isInBadRow = true;
+        }
+    }
+
+    /** In a running feed, a line that raises a doubt is a part of a record. */
+    private Optional<Long> timeDespiteDoubts(long number, String line) {
+        try {
+            return timeOfNewRecord(number, line);
+        } catch (InputException e) {
+            if ((e instanceof BadRow && badRows.skips())
+                    || (e instanceof TimeDoubt doubt
+                            && (doubt.kind() == TimeDoubt.Cause.CLOCK_CHANGE || ++unclearTimes > MAX_UNCLEAR_TIMES))) {
+                throw e;
+            }
+            badRows.doubt(e);
+            return Optional.empty();
         }
     }
 
@@ -153,6 +172,7 @@ final class LogParser implements RecordParser {
         append(number, line);
         timeLine = number;
         timestampMs = timeMs;
+        unclearTimes = 0;
         isInBadRow = false;
         key = options.key
                 .flatMap(name -> Logfmt.value(line, name))
@@ -170,13 +190,15 @@ final class LogParser implements RecordParser {
             bannerStart = number;
             firstOfBanner = LinePlaces.visible(line, options);
         }
-        if (number - (timeLine == 0 ? bannerStart : timeLine) > MAX_JOINED_LINES && options.otherTimes.isEmpty()) {
-            throw timeLine == 0
-                    ? noTime()
-                    : new InputException(
-                            number,
-                            "no time was found in 1,000 lines. Say where it is with --time-regex, or how it is written"
-                                    + " with --time-format. If a record has so many lines, give --other-times join.");
+        long first = timeLine == 0 ? bannerStart : timeLine;
+        if (number - first > MAX_JOINED_LINES && lastLine - first <= MAX_JOINED_LINES && options.otherTimes.isEmpty()) {
+            if (timeLine == 0) {
+                throw noTime();
+            }
+            badRows.doubt(new InputException(
+                    number,
+                    "no time was found in 1,000 lines. Say where it is with --time-regex, or how it is written"
+                            + " with --time-format. If a record has so many lines, give --other-times join."));
         }
         append(number, line);
         if (timeLine == 0) {

@@ -56,6 +56,7 @@ final class RecordStarts {
 
     private final InputOptions options;
     private final TimeParser times;
+    private final BadRows badRows;
     private final Matcher clock = CLOCK.matcher("");
     private Optional<Found> typical;
     private Optional<Style> style;
@@ -80,7 +81,8 @@ final class RecordStarts {
     private long joinedOthers;
     private long firstJoinedOther;
 
-    RecordStarts(InputOptions options, TimeParser times, LogLayout layout) {
+    RecordStarts(InputOptions options, TimeParser times, LogLayout layout, BadRows badRows) {
+        this.badRows = badRows;
         this.options = options;
         this.times = times;
         this.typical = layout.typicalTime();
@@ -220,12 +222,12 @@ final class RecordStarts {
     /** Notes the time of a line that begins a record. */
     void begin(long number, String line, Found found, long timeMs) {
         if (unconfirmed.isPresent() && timeMs < recordMs - DISORDER_MS) {
-            throw doubt(unconfirmed.get());
+            badRows.doubt(doubt(unconfirmed.get()));
         }
         boolean isOther = !isSame(style.orElseThrow(), Style.of(found));
         // A banner can have one time. But a date, a number or a labelled time below it may as well be in a message.
         if (records == 0 && suspects.size() > (isConvincing(style.get()) ? 1 : 0)) {
-            throw timesElsewhere();
+            badRows.doubt(timesElsewhere());
         }
         unconfirmed = verdict == Verdict.BEGINS_RECORD_IF_SORTED
                 ? Optional.of(new Line(number, line, Style.of(found).hasZone()))
@@ -234,7 +236,7 @@ final class RecordStarts {
         recordLine = line;
         recordTimeEnd = found.end();
         if (records == 0 && suspects.stream().anyMatch(banner -> hasClockLikeRecords(banner.text()))) {
-            throw timesElsewhere();
+            badRows.doubt(timesElsewhere());
         }
         recordMs = timeMs;
         minMs = Math.min(minMs, timeMs);
@@ -328,7 +330,7 @@ final class RecordStarts {
     /** Throws if most times at the start of the file are not in the place that was found. */
     void finish() {
         if (suspects.size() >= MIN_SUSPECT_LINES && suspects.size() > 2 * records) {
-            throw timesElsewhere();
+            badRows.doubt(timesElsewhere());
         }
         suspects.clear();
     }

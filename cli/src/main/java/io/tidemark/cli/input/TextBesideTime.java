@@ -83,7 +83,11 @@ final class TextBesideTime {
     /** Notes a line of the header or banner, which can name the zone of the file. */
     void noteLineAbove(String line) {
         Matcher stated = STATED_ZONE.matcher(line);
-        if (options.zone.isEmpty() && options.trial.isEmpty() && zoneAbove.isEmpty() && stated.find()) {
+        if (options.zone.isEmpty()
+                && options.trial.isEmpty()
+                && options.decision.isEmpty()
+                && zoneAbove.isEmpty()
+                && stated.find()) {
             zoneAbove = zones.whole(stated.group(1));
         }
     }
@@ -219,9 +223,6 @@ final class TextBesideTime {
                     time,
                     "may end at its comma, as other times do. Name the fields of the file with --columns."));
         }
-        if (hasNumberAfterComma && fractionBeforeComma.isPresent()) {
-            throw fractionBeforeComma.get();
-        }
     }
 
     private WrittenTime withZone(long number, String line, Found found, int end, Calendar time) {
@@ -269,15 +270,14 @@ final class TextBesideTime {
         return count * 10 >= all * 9;
     }
 
-    /** Call this after the last line. */
-    void finish() {
-        if (clockElsewhere.isPresent() && isNearlyAll(datesWithClockElsewhere, records - datesWithoutText)) {
-            throw clockElsewhere.get();
-        }
+    /** Returns the doubt that all lines together raise. */
+    Optional<InputException> finish() {
         boolean isSteady = (long) signedNumbers.getMax() - signedNumbers.getMin() <= 1;
-        if (zoneNearby.isPresent() && options.trial.isEmpty() && isSteady && isNearlyAll(recordsWithZone, records)) {
-            throw zoneNearby.get();
-        }
+        return clockElsewhere
+                .filter(any -> isNearlyAll(datesWithClockElsewhere, records - datesWithoutText))
+                .or(() -> fractionBeforeComma.filter(any -> hasNumberAfterComma))
+                .or(() -> zoneNearby.filter(
+                        any -> options.trial.isEmpty() && isSteady && isNearlyAll(recordsWithZone, records)));
     }
 
     Optional<String> note() {

@@ -34,6 +34,8 @@ final class TimeAndKeyFields {
     private final InputOptions options;
     private final TimeParser times;
     private final TimeSpellings spellings;
+    private final BadRows badRows;
+    private final Optional<String> settledField;
     private boolean checksOtherFields;
     private List<String> timeFields = List.of();
     private Optional<Zone> zoneInName = Optional.empty();
@@ -41,7 +43,9 @@ final class TimeAndKeyFields {
     private boolean hasSeenKey;
 
     /** Only the first pass over a file needs to check that no other field looks like a time. */
-    TimeAndKeyFields(InputOptions options, TimeParser times, boolean isFirstPass) {
+    TimeAndKeyFields(InputOptions options, TimeParser times, BadRows badRows, boolean isFirstPass) {
+        this.badRows = badRows;
+        this.settledField = options.decision.flatMap(Decision::timeField);
         this.options = options;
         this.times = times;
         this.spellings = times.spellings();
@@ -85,9 +89,9 @@ final class TimeAndKeyFields {
         return new InputException("no record has the field " + InputException.quote(name) + " that --key names.");
     }
 
-    static String twoTimes(String one, String other) {
-        return "both " + InputException.quote(one) + " and " + InputException.quote(other)
-                + " look like a time. Choose one with --time.";
+    /** Returns the field that was found to have the time. */
+    Optional<String> foundField() {
+        return timeFields.stream().findFirst().filter(any -> options.time.isEmpty());
     }
 
     List<String> notes() {
@@ -112,7 +116,9 @@ final class TimeAndKeyFields {
             timeFields = List.of("eventTime");
             checksOtherFields = false;
         } else {
-            timeFields = List.of(firstField(fields, this::isPlainTime)
+            timeFields = List.of(settledField
+                    .filter(fields::containsKey)
+                    .or(() -> firstField(fields, this::isPlainTime))
                     .or(() -> firstField(fields, spellings::looksLikeTime))
                     .orElseThrow(() -> noTime(line, fields)));
         }
@@ -164,7 +170,14 @@ final class TimeAndKeyFields {
     private long timestamp(long line, Map<String, String> fields) {
         WrittenTime time = spellings.read(timeText(fields));
         if (checksOtherFields) {
-            fields.forEach((name, value) -> requireNoPartOfTime(line, time, name, value.strip()));
+            try {
+                fields.forEach((name, value) -> requireNoPartOfTime(line, time, name, value.strip()));
+            } catch (InputException e) {
+                if (!settledField.equals(foundField())) {
+                    throw e;
+                }
+                badRows.doubt(e);
+            }
         }
         if (options.trial.isEmpty() && zoneInName.isPresent() && isChangedBy(time, zoneInName.get())) {
             throw new TimeDoubt(
@@ -196,7 +209,7 @@ final class TimeAndKeyFields {
             return;
         }
         if (isPlainTime(name, value)) {
-            throw new InputException(line, twoTimes(chosen, name));
+            throw new InputException.TwoTimes(line, chosen, name);
         }
         if (!(time instanceof Calendar calendar) || calendar.zone().isPresent()) {
             return;

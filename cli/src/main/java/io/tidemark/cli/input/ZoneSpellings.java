@@ -110,9 +110,13 @@ final class ZoneSpellings {
         return TimeZone.getTimeZone(zone).getDisplayName(isSummer, TimeZone.SHORT, Locale.ENGLISH);
     }
 
-    /** Notes that the times of the file have no zones as a rule. Then a zone that can begin a message is not read. */
-    void expectNoZones() {
-        expectsZones = false;
+    /** Notes whether the times of the file have zones as a rule. If not, a zone that can begin a message is not read. */
+    void expectZones(boolean asARule) {
+        expectsZones = asARule;
+    }
+
+    boolean expectsZones() {
+        return expectsZones;
     }
 
     /** Returns the zone that follows a time which ends at this position. */

@@ -1,6 +1,7 @@
 package io.tidemark.cli.load;
 
 import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.input.Decision;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputFile;
 import io.tidemark.cli.input.InputFormat;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
  * Checks a file. A last line without an end belongs to a finished file, but not to one whose writer is in the middle
@@ -38,6 +40,21 @@ record FirstPass(
 
     FirstPass with(LoadHistory ofTopic) {
         return new FirstPass(options, schemas, again, ofTopic, pace, report);
+    }
+
+    FirstPass keeping(Decision decision) {
+        return new FirstPass(options.keeping(decision), schemas, again, history, pace, report);
+    }
+
+    /** Returns what a beginning of the file settles, if one can be read. */
+    Optional<Decision> decisionOfBeginning(SourceFile file) {
+        return LongStream.iterate(file.size() - 1, size -> size > 0, size -> size * 3 / 4)
+                .map(size -> sizeOfWholeLines(file, size))
+                .distinct()
+                .mapToObj(size -> tryCheck(file, size, true))
+                .flatMap(Optional::stream)
+                .map(beginning -> beginning.content().decision())
+                .findFirst();
     }
 
     /** Checks the file as it is now. Leaves out a last line that is probably being written, and says so. */

@@ -2,6 +2,7 @@ package io.tidemark.cli.load;
 
 import io.tidemark.cli.client.ApiOutage;
 import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.input.Decision;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputFormat;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -27,7 +29,7 @@ final class Follower {
     private static final Duration AFTER_OUTAGE = Duration.ofSeconds(5);
 
     private final Path path;
-    private final FirstPass firstPass;
+
     private final Loader loader;
     private final LoadHistory history;
     private final Pace pace;
@@ -37,6 +39,14 @@ final class Follower {
     private Instant lookedAt = Instant.EPOCH;
     private boolean hasReportedContent;
     private String lastWarning = "";
+
+    /** It keeps the decision of the feed, as soon as there is one. */
+    private FirstPass firstPass;
+
+    private boolean isSettled;
+
+    /** False at the first look at a log that the notes do not know. The user can then still choose options. */
+    private boolean isRunning;
 
     /** What was last seen of the open file, and since when. */
     private List<Object> state = List.of();
@@ -55,6 +65,11 @@ final class Follower {
 
     /** Returns only at the end of a pipe. Closes the file. */
     void run(Optional<SourceFile> first) {
+        // Each pipe has the same name.
+        Optional<LoadHistory.LastLoad> last = history.lastLoad(SourceFile.name(path));
+        boolean isPipe = first.filter(SourceFile::isPipe).isPresent();
+        last.filter(any -> !isPipe).flatMap(LoadHistory.LastLoad::decision).ifPresent(this::settle);
+        isRunning = isPipe || last.isPresent();
         if (history.firstSeen(SourceFile.name(path)).isEmpty()) {
             Instant modified = first.map(SourceFile::modified).orElseGet(pace::now);
             loader.notes().write(LoadHistory.seenNote(SourceFile.name(path), modified));
@@ -120,13 +135,13 @@ final class Follower {
 
     private Optional<CheckedFile> loadWholeLines(SourceFile file) {
         try {
-            CheckedFile checked = firstPass.checkWholeLines(file);
+            CheckedFile checked = check(file, FirstPass::checkWholeLines);
             load(checked);
             return Optional.of(checked);
         } catch (InputException.NoRecords e) {
             return Optional.empty();
         } catch (InputException e) {
-            if (!file.isYoung()) {
+            if (!file.isYoung() || e instanceof InputException.TwoTimes) {
                 throw e;
             }
             warnOnce(e.getMessage() + " Waiting for more lines.");
@@ -134,6 +149,28 @@ final class Follower {
             warnOnce(e.getMessage() + " Waiting for more lines.");
         }
         return Optional.empty();
+    }
+
+    /** If odd lines arrive together with the first ones, the first ones decide. */
+    private CheckedFile check(SourceFile file, BiFunction<FirstPass, SourceFile, CheckedFile> pass) {
+        try {
+            CheckedFile checked = pass.apply(firstPass, file);
+            settle(checked.content().decision());
+            return checked;
+        } catch (InputException e) {
+            if (isSettled || !(isRunning || file.isYoung())) {
+                throw e;
+            }
+            settle(firstPass.decisionOfBeginning(file).orElseThrow(() -> e));
+            return check(file, pass);
+        } finally {
+            isRunning = true;
+        }
+    }
+
+    private void settle(Decision decision) {
+        firstPass = firstPass.keeping(decision);
+        isSettled = true;
     }
 
     private boolean growsByLines(CheckedFile file) {
@@ -177,7 +214,7 @@ final class Follower {
 
     private void loadEnded(SourceFile file) {
         try {
-            load(firstPass.checkEnded(file));
+            load(check(file, FirstPass::checkEnded));
         } catch (InputException.NoRecords e) {
             // A log that got no line before its rotation is as it should be.
         }
@@ -230,12 +267,13 @@ final class Follower {
         boolean isFirst = !hasReportedContent && file.source().path().equals(path);
         if (isFirst) {
             hasReportedContent = true;
-            report.content(file);
+            report.content(file, List.of());
         }
         loader.notes().readNew();
         long written = loader.load(file, loader.plan(file));
         lastWarning = "";
         if (isFirst || written > 0) {
+            file.summary().badRows().forEach(row -> report.warn(file.source().path(), row.strip()));
             report.written(
                     SourceFile.label(file.source().path()) + ": ",
                     loader.topicName(),

@@ -174,7 +174,7 @@ public final class LoadCommand implements Callable<Integer> {
         file.awaitCopy();
         try {
             CheckedFile checked = firstPass.check(file);
-            firstPass.report().content(checked);
+            firstPass.report().content(checked, checked.summary().badRows());
             return Optional.of(checked);
         } catch (InputException.NoRecords e) {
             if (!mayBeEmpty) {
@@ -259,7 +259,7 @@ public final class LoadCommand implements Callable<Integer> {
     private TargetTopic create(ApiClient api, List<CheckedFile> checked, Report report) {
         List<InputSummary> summaries =
                 checked.stream().map(CheckedFile::summary).toList();
-        if (api.createTopic(topicName, partitions, TargetTopic.configsFor(summaries, pace.now()))) {
+        if (api.createTopic(topicName, partitions, TargetTopic.configsFor(summaries, follow, pace.now()))) {
             report.print("Created the topic " + topicName + ". It keeps records of any age.");
         }
         return TargetTopic.find(api, topicName)

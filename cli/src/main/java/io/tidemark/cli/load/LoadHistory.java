@@ -3,6 +3,7 @@ package io.tidemark.cli.load;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.cli.input.Decision;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -48,8 +49,9 @@ final class LoadHistory {
      * @param part empty for a note of release 0.3.0
      * @param fileBytes how much of the file was read for it
      * @param times empty for a note of release 0.3.0
+     * @param decision empty for a note of release 0.4.0 or older
      */
-    record LastLoad(Optional<Part> part, long fileBytes, Optional<TimeSpan> times) {}
+    record LastLoad(Optional<Part> part, long fileBytes, Optional<TimeSpan> times, Optional<Decision> decision) {}
 
     private record EncodedFile(int schemaId, String lastPart) {}
 
@@ -97,7 +99,12 @@ final class LoadHistory {
         parts.put(part.to().hash(), part);
         Optional<TimeSpan> times = Optional.ofNullable(note.get("times")).map(TimeSpan::decode);
         lastLoads.put(
-                file, new LastLoad(Optional.of(part), note.path("file_bytes").asLong(), times));
+                file,
+                new LastLoad(
+                        Optional.of(part),
+                        note.path("file_bytes").asLong(),
+                        times,
+                        Optional.ofNullable(note.get("decision")).map(Decision::decode)));
         if (note.has("schema")) {
             FileEncoder.Choice choice = FileEncoder.Choice.decode(note.path("schema"));
             encodedFiles.put(
@@ -124,7 +131,7 @@ final class LoadHistory {
         String hash = note.path("records_sha256").asText();
         if (!isKnown(hash)) {
             wholeFiles.put(hash, Part.Producer.decode(note));
-            lastLoads.put(file, new LastLoad(Optional.empty(), 0, Optional.empty()));
+            lastLoads.put(file, new LastLoad(Optional.empty(), 0, Optional.empty(), Optional.empty()));
         }
     }
 

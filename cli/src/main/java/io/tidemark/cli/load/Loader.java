@@ -136,6 +136,7 @@ final class Loader {
         Part part = Part.of(from, hashes, growth, nextProducer());
         ObjectNode note =
                 history.beginNote(part, file.name(), fileBytes, file.source().modified());
+        note.set("decision", file.content().decision().encode());
         note.set("times", TimeSpan.of(hashes).encode());
         UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));
         file.schema().ifPresent(schema -> note.set("schema", schema.encode()));

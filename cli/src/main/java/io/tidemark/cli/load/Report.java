@@ -9,6 +9,7 @@ import io.tidemark.cli.input.InputSummary;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 
@@ -39,14 +40,14 @@ record Report(PrintWriter out, PrintWriter err) {
         return new Progress(err);
     }
 
-    void content(CheckedFile file) {
+    void content(CheckedFile file, List<String> badRows) {
         InputSummary summary = file.summary();
         print(SourceFile.label(file.source().path()) + ": "
                 + summary.format().name().toLowerCase(Locale.ROOT) + ", " + count(summary.records())
                 + " from " + Instant.ofEpochMilli(summary.minTimestampMs()) + " to "
                 + Instant.ofEpochMilli(summary.maxTimestampMs()));
         print("  " + String.join("; ", summary.notes()));
-        summary.badRows().forEach(line -> print("  " + line));
+        badRows.forEach(line -> print("  " + line));
     }
 
     void written(String prefix, String topic, long written, long records) {

@@ -23,10 +23,10 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
     /** A record that expires sooner would be gone before anyone has read it. */
     private static final Duration MIN_LIFE = Duration.ofHours(1);
 
-    /** Returns the configs of a new topic that keeps the records of these files. */
-    static Map<String, String> configsFor(List<InputSummary> files, Instant now) {
+    /** Returns the configs of a new topic that keeps the records of these files. A later line of a feed can have any time. */
+    static Map<String, String> configsFor(List<InputSummary> files, boolean isFeed, Instant now) {
         Map<String, String> configs = new TreeMap<>(Map.of("retention.ms", "-1"));
-        if (files.stream().anyMatch(file -> file.maxTimestampMs() > now.toEpochMilli())) {
+        if (isFeed || files.stream().anyMatch(file -> file.maxTimestampMs() > now.toEpochMilli())) {
             configs.put("message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
         }
         long batchBytes =
