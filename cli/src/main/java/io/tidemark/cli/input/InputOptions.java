@@ -1,6 +1,8 @@
 package io.tidemark.cli.input;
 
 import java.nio.charset.Charset;
+import java.time.Clock;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -142,6 +144,11 @@ public final class InputOptions implements Cloneable {
     /** Returns the date or year that the user gives the first line. A later one is the larger text. */
     public Optional<String> start() {
         return date.map(LocalDate::toString).or(() -> year.map(String::valueOf));
+    }
+
+    public boolean isBeforeStart(Instant time, Clock machine) {
+        String day = LocalDate.ofInstant(time, zone.orElse(machine.getZone())).toString();
+        return start().filter(start -> day.compareTo(start) < 0).isPresent();
     }
 
     /** Returns whether records get the time of the load. A field that is named "now" counts more. */

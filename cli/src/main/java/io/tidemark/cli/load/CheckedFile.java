@@ -31,6 +31,15 @@ record CheckedFile(
         return source.name();
     }
 
+    /** Returns the name that the file had before its rotation. */
+    String logName() {
+        return SourceFile.name(RotatedFiles.logOf(source.path()));
+    }
+
+    boolean isUndated() {
+        return content.firstUndatedTime().isPresent();
+    }
+
     InputSummary summary() {
         return content.summary();
     }

@@ -14,11 +14,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
  * Checks a file. A last line without an end belongs to a finished file, but not to one whose writer is in the middle
  * of that line. Only the signs of a writer tell the two apart.
+ *
+ * @param olderFiles the files of this command that were checked before
  */
 record FirstPass(
         InputOptions options,
@@ -26,7 +29,8 @@ record FirstPass(
         boolean again,
         LoadHistory history,
         Pace pace,
-        Report report) {
+        Report report,
+        List<CheckedFile> olderFiles) {
     /** A file that has not changed for so long has no writer in the middle of a line. */
     static final Duration AT_REST = Duration.ofMinutes(1);
 
@@ -39,11 +43,15 @@ record FirstPass(
     private static final long MAX_RECORD_BYTES = 4_400_000;
 
     FirstPass with(LoadHistory ofTopic) {
-        return new FirstPass(options, schemas, again, ofTopic, pace, report);
+        return new FirstPass(options, schemas, again, ofTopic, pace, report, olderFiles);
+    }
+
+    FirstPass after(List<CheckedFile> older) {
+        return new FirstPass(options, schemas, again, history, pace, report, List.copyOf(older));
     }
 
     FirstPass keeping(Decision decision) {
-        return new FirstPass(options.keeping(decision), schemas, again, history, pace, report);
+        return new FirstPass(options.keeping(decision), schemas, again, history, pace, report, olderFiles);
     }
 
     /** Returns what a beginning of the file settles, if one can be read. */
@@ -135,10 +143,8 @@ record FirstPass(
 
     /** If the times have no year or no date, a file that was loaded before must get the same ones again. */
     private CheckedFile check(SourceFile file, long size, boolean isLineEnd) {
-        UndatedLogs undated = history.undated();
-        CheckedFile asNew =
-                read(file, size, isLineEnd, options.start().flatMap(option -> undated.endOfLog(file, option)));
-        List<Instant> otherStarts = undated.startsOf(asNew).stream()
+        CheckedFile asNew = readAsNew(file, above -> read(file, size, isLineEnd, above));
+        List<Instant> otherStarts = history.undated().startsOf(asNew).stream()
                 .filter(this::outweighsOption)
                 .map(UndatedLogs.Start::time)
                 .filter(start -> !start.equals(TimeSpan.of(asNew.hashes()).first()))
@@ -151,6 +157,27 @@ record FirstPass(
                 .filter(known -> new Comparison(known, history).isKnownLog())
                 .findFirst()
                 .orElse(asNew);
+    }
+
+    /** A file goes on where its log has ended, in the notes or in this command. */
+    private CheckedFile readAsNew(SourceFile file, Function<Optional<Instant>, CheckedFile> readBelow) {
+        Optional<Instant> noted =
+                options.start().flatMap(option -> history.undated().endOfLog(file, option));
+        Optional<CheckedFile> before = UndatedFiles.lastOfLog(olderFiles, file);
+        Optional<Instant> end = before.map(older -> TimeSpan.of(older.hashes()).last())
+                .filter(time -> noted.filter(time::isBefore).isEmpty());
+        if (end.isEmpty()) {
+            return readBelow.apply(noted);
+        }
+        CheckedFile next = readBelow.apply(end);
+        if (options.isBeforeStart(TimeSpan.of(next.hashes()).first(), pace.clock())) {
+            return readBelow.apply(noted);
+        }
+        return before.filter(older -> UndatedLogs.firstLineOf(older).equals(UndatedLogs.firstLineOf(next)))
+                .flatMap(older -> Optional.of(readBelow.apply(
+                                Optional.of(TimeSpan.of(older.hashes()).first())))
+                        .filter(copy -> UndatedFiles.beginAlike(copy.hashes(), older.hashes())))
+                .orElse(next);
     }
 
     /** A later option means that time has passed, as with --year $(date +%Y). An earlier one corrects a mistake. */

@@ -9,13 +9,13 @@ import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -98,7 +98,7 @@ public final class LoadCommand implements Callable<Integer> {
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
         Optional<LoadSchemas> schemas = subject.map(name -> new LoadSchemas(connection.connectToRegistry(), name));
-        FirstPass firstPass = new FirstPass(input, schemas, again, new LoadHistory(), pace, report);
+        FirstPass firstPass = new FirstPass(input, schemas, again, new LoadHistory(), pace, report, List.of());
         List<SourceFile> opened = new ArrayList<>();
         try {
             if (dryRun) {
@@ -160,14 +160,25 @@ public final class LoadCommand implements Callable<Integer> {
     private List<CheckedFile> checkAll(List<SourceFile> opened, FirstPass firstPass) {
         files.forEach(path -> opened.add(Report.about(path, () -> SourceFile.open(path))));
         List<CheckedFile> checked = new ArrayList<>();
-        for (SourceFile file : opened) {
+        List<SourceFile> ordered = inOrder(opened);
+        for (SourceFile file : ordered) {
             // A log is empty after its rotation. Any other load without a record is a mistake.
             boolean mayBeEmpty = !checked.isEmpty()
-                    || !file.equals(opened.get(opened.size() - 1))
+                    || !file.equals(ordered.get(ordered.size() - 1))
                     || opened.stream().anyMatch(any -> firstPass.history().knows(any.name()));
-            Report.about(file.path(), () -> check(file, mayBeEmpty, firstPass)).ifPresent(checked::add);
+            Report.about(file.path(), () -> check(file, mayBeEmpty, firstPass.after(checked)))
+                    .ifPresent(checked::add);
         }
+        UndatedFiles.requireClearOrder(checked, firstPass.history());
         return checked;
+    }
+
+    private List<SourceFile> inOrder(List<SourceFile> sources) {
+        return input.start().isEmpty()
+                ? sources
+                : sources.stream()
+                        .sorted(Comparator.comparing(SourceFile::path, RotatedFiles.OLDEST_FIRST))
+                        .toList();
     }
 
     private static Optional<CheckedFile> check(SourceFile file, boolean mayBeEmpty, FirstPass firstPass) {
@@ -204,6 +215,9 @@ public final class LoadCommand implements Callable<Integer> {
             requireKnownOrPresent(sources, new LoadHistory());
             return create(api, checkedSoFar(opened, firstPass), report);
         });
+        if (opened.size() > 1 && input.start().isPresent()) {
+            loadUndated(loader(api, topic, report), opened, firstPass);
+        }
         List<Loader> loaders =
                 files.stream().map(path -> loader(api, topic, report)).toList();
         requireKnownOrPresent(sources, loaders.get(0).notes().history());
@@ -240,16 +254,34 @@ public final class LoadCommand implements Callable<Integer> {
     }
 
     /** Returns the files that can be read already. The followers report the problems of the others. */
-    private static List<CheckedFile> checkedSoFar(List<SourceFile> sources, FirstPass firstPass) {
-        return sources.stream()
-                .flatMap(file -> {
-                    try {
-                        return Stream.of(firstPass.checkWholeLines(file));
-                    } catch (InputException | FileBytes.ChangedException e) {
-                        return Stream.<CheckedFile>empty();
-                    }
-                })
-                .toList();
+    private List<CheckedFile> checkedSoFar(List<SourceFile> sources, FirstPass firstPass) {
+        List<CheckedFile> checked = new ArrayList<>();
+        for (SourceFile file : inOrder(sources)) {
+            try {
+                checked.add(firstPass.after(checked).checkWholeLines(file));
+            } catch (InputException | FileBytes.ChangedException e) {
+                // Its follower looks at it again.
+            }
+        }
+        UndatedFiles.requireClearOrder(checked, firstPass.history());
+        return checked;
+    }
+
+    /** Each follower sees only its own file. So the files get their dates here, and keep them through the notes. */
+    private void loadUndated(Loader loader, List<SourceFile> sources, FirstPass firstPass) {
+        for (CheckedFile file :
+                checkedSoFar(sources, firstPass.with(loader.notes().history()))) {
+            if (file.isUndated()) {
+                long written = Report.about(file.source().path(), () -> loader.load(file, loader.plan(file)));
+                firstPass
+                        .report()
+                        .written(
+                                SourceFile.label(file.source().path()) + ": ",
+                                topicName,
+                                written,
+                                file.hashes().count());
+            }
+        }
     }
 
     private Loader loader(ApiClient api, TargetTopic topic, Report report) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -26,6 +27,14 @@ final class RotatedFiles {
 
     private static final Pattern SIGNS_OF_ROTATION =
             Pattern.compile(DATE + "(?=\\.[a-z])|(\\.\\d+|" + DATE + "|\\.old)?" + PACKED + "$");
+
+    private static final Pattern AGE = Pattern.compile("\\.(?:(\\d{1,3})|old)" + PACKED + "$");
+
+    /** Sorts the files of each log by their names: app.log.2, app.log.1, app.log. */
+    static final Comparator<Path> OLDEST_FIRST = Comparator.comparing(
+                    (Path file) -> logOf(file).endsWith(SourceFile.name(file)))
+            .thenComparingInt(file -> -age(file))
+            .thenComparing(SourceFile::name);
 
     private final Path directory;
     private final Pattern names;
@@ -56,6 +65,11 @@ final class RotatedFiles {
         return file.toAbsolutePath()
                 .normalize()
                 .resolveSibling(SIGNS_OF_ROTATION.matcher(name).replaceAll(""));
+    }
+
+    private static int age(Path file) {
+        Matcher age = AGE.matcher(SourceFile.name(file));
+        return age.find() ? Integer.parseInt(Objects.requireNonNullElse(age.group(1), "1")) : 0;
     }
 
     /** Returns the files that were changed at this time or later, the oldest first. */

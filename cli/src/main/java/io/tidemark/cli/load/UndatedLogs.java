@@ -74,7 +74,7 @@ final class UndatedLogs {
     }
 
     /** A banner can be the same in all files, so the first time counts too. */
-    private static Optional<String> firstLineOf(CheckedFile file) {
+    static Optional<String> firstLineOf(CheckedFile file) {
         return file.content().firstUndatedTime().map(time -> {
             String value =
                     file.hashes().first().record().value().orElse(Bytes.EMPTY).utf8();
