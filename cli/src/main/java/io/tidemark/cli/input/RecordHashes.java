@@ -24,6 +24,21 @@ public final class RecordHashes {
     private @Nullable InputRecord first;
     private @Nullable InputRecord last;
     private long count;
+    private final String salt;
+
+    public RecordHashes() {
+        this("");
+    }
+
+    /** Files with different salts have no hash in common, also if their records are equal. */
+    public RecordHashes(String salt) {
+        this.salt = salt;
+        beforeLast.update(Bytes.utf8(salt).asByteBuffer());
+    }
+
+    public String salt() {
+        return salt;
+    }
 
     /** Returns the hash of some bytes. */
     public static String of(Bytes bytes) {

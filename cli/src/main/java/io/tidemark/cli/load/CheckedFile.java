@@ -5,6 +5,7 @@ import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 record CheckedFile(
         SourceFile source,
         InputFile content,
+        RecordHashes hashes,
         long bytes,
         LastValue.Growth growth,
         Optional<String> startOption,
@@ -44,8 +46,14 @@ record CheckedFile(
         return content.summary();
     }
 
-    RecordHashes hashes() {
-        return summary().hashes();
+    /** Returns the file with hashes that only its path and its time of change give. Each pipe gets new ones. */
+    CheckedFile asSnapshot() {
+        RecordHashes own = new RecordHashes(
+                source.isPipe()
+                        ? UUID.randomUUID().toString()
+                        : SourceFile.pathHash(source.path()) + source.modified());
+        content.read(own::add);
+        return new CheckedFile(source, content, own, bytes, growth, startOption, schema);
     }
 
     void read(RecordSink sink) {

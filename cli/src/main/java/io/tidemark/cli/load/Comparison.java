@@ -17,7 +17,7 @@ final class Comparison {
     private final Optional<Part> namesake;
     private final Optional<TimeSpan> timesOfNamesake;
     private final boolean isNameKnown;
-    private final RecordHashes hashes = new RecordHashes();
+    private final RecordHashes hashes;
     private Optional<Part> loaded = Optional.empty();
     private InputSummary.Builder newRecords = new InputSummary.Builder();
     private long firstTimestampMs;
@@ -28,11 +28,13 @@ final class Comparison {
     Comparison(CheckedFile file, LoadHistory history) {
         this.file = file;
         this.history = history;
+        this.hashes = new RecordHashes(file.hashes().salt());
         this.candidates = candidates();
         this.wholeFiles = Map.copyOf(history.wholeFiles());
-        this.namesake = history.lastLoad(file.name()).flatMap(LoadHistory.LastLoad::part);
-        this.timesOfNamesake = history.lastLoad(file.name()).flatMap(LoadHistory.LastLoad::times);
-        this.isNameKnown = history.lastLoad(file.name()).isPresent();
+        Optional<LoadHistory.LastLoad> last = history.lastLoad(file.source().path());
+        this.namesake = last.flatMap(LoadHistory.LastLoad::part);
+        this.timesOfNamesake = last.flatMap(LoadHistory.LastLoad::times);
+        this.isNameKnown = last.isPresent();
         if (!candidates.isEmpty() || !wholeFiles.isEmpty() || namesake.isPresent()) {
             Map<Long, List<Part>> byRecords = candidates.stream()
                     .collect(Collectors.groupingBy(part -> part.to().records()));
@@ -127,7 +129,7 @@ final class Comparison {
     }
 
     /**
-     * Returns whether the file seems to be an edited form of the last one with its name, or to be read with other
+     * Returns whether the file seems to be an edited form of the last one with its path, or to be read with other
      * options. A log that has begun anew is not, because it shares no records with the old one.
      */
     boolean repeatsNamesake() {
@@ -135,7 +137,7 @@ final class Comparison {
             // A note of release 0.3.0 has too little to tell the two cases apart.
             return loaded.isEmpty() && isNameKnown;
         }
-        // The logs of two machines can have one name, and some equal lines.
+        // Older notes have no path. The logs of two machines can have one name, and some equal lines.
         boolean continuesAnEnd = loaded.isPresent() && history.childCount(loaded.map(Part::to)) == 0;
         return !beginsWithNamesake
                 && !continuesAnEnd

@@ -73,7 +73,7 @@ record FirstPass(
         if (isOpenLine && !file.isPipe() && OpenFiles.hasWriter(file.path())) {
             return withoutOpenLine(file, size, "its writer has closed the file");
         }
-        if (!isFresh || !(history.hasGrown(file.name(), size) || (isOpenLine && grows(file, size)))) {
+        if (!isFresh || !(history.hasGrown(file.path(), size) || (isOpenLine && grows(file, size)))) {
             CheckedFile checked = checkAll(file, size, isFresh || history.knows(file.name()));
             if (!isFresh || !isOpenLine || !checked.content().endsInsideTime()) {
                 return checked;
@@ -202,6 +202,7 @@ record FirstPass(
         return new CheckedFile(
                 file,
                 content,
+                content.summary().hashes(),
                 size,
                 LastValue.Growth.of(content.summary().format(), isLineEnd),
                 options.start(),

@@ -66,7 +66,7 @@ final class Follower {
     /** Returns only at the end of a pipe. Closes the file. */
     void run(Optional<SourceFile> first) {
         // Each pipe has the same name.
-        Optional<LoadHistory.LastLoad> last = history.lastLoad(SourceFile.name(path));
+        Optional<LoadHistory.LastLoad> last = history.lastLoad(path);
         boolean isPipe = first.filter(SourceFile::isPipe).isPresent();
         last.filter(any -> !isPipe).flatMap(LoadHistory.LastLoad::decision).ifPresent(this::settle);
         isRunning = isPipe || last.isPresent();

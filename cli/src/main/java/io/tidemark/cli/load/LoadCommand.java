@@ -41,6 +41,11 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class LoadCommand implements Callable<Integer> {
+    enum EqualRows {
+        NEW,
+        LOADED
+    }
+
     @Spec
     CommandSpec spec;
 
@@ -74,6 +79,12 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(names = "--again", description = "load a file although it repeats records of an earlier one with its name")
     boolean again;
 
+    @Option(
+            names = "--equal-rows",
+            paramLabel = "new|loaded",
+            description = "with --time now: what the rows are with which a loaded file begins too")
+    Optional<EqualRows> equalRows = Optional.empty();
+
     @Option(names = "--dry-run", description = "only check the files, and print what they contain")
     boolean dryRun;
 
@@ -94,6 +105,10 @@ public final class LoadCommand implements Callable<Integer> {
     public Integer call() {
         if (files.stream().filter(SourceFile.STANDARD_INPUT::equals).count() > 1) {
             throw new ParameterException(spec.commandLine(), "standard input (-) can be read only once");
+        }
+        if (follow && hasSnapshots()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--follow continues a file, so it cannot have --equal-rows new");
         }
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
@@ -123,18 +138,46 @@ public final class LoadCommand implements Callable<Integer> {
         List<CheckedFile> checked = checkAll(opened, firstPass);
         Loader loader = existing.orElseGet(() -> loader(api, create(api, checked, report), report));
         List<Optional<Comparison>> plans = checked.stream()
-                .map(file -> Report.about(file.source().path(), () -> loader.plan(file)))
+                .map(file -> Report.about(file.source().path(), () -> loader.plan(identified(file, loader))))
                 .toList();
         for (int i = 0; i < checked.size(); i++) {
             CheckedFile file = checked.get(i);
             Optional<Comparison> plan = plans.get(i);
             Path path = file.source().path();
+            long written = Report.about(path, () -> {
+                if (file.hashes().first().hasOwnTime()) {
+                    return write(loader, file, plan, firstPass);
+                }
+                // A file of this command may have had the same rows.
+                CheckedFile own = identified(file, loader);
+                return write(loader, own, loader.plan(own), firstPass);
+            });
             report.written(
                     files.size() == 1 ? "" : SourceFile.label(path) + ": ",
                     topicName,
-                    Report.about(path, () -> write(loader, file, plan, firstPass)),
+                    written,
                     file.hashes().count());
         }
+    }
+
+    private boolean hasSnapshots() {
+        return equalRows.equals(Optional.of(EqualRows.NEW));
+    }
+
+    /** A file without times can be a loaded one that has grown, or the next snapshot. Only a log is known to grow. */
+    private CheckedFile identified(CheckedFile file, Loader loader) {
+        boolean isKnownLog =
+                file.logName().endsWith(".log") && loader.notes().history().knows(file.logName());
+        if (equalRows.map(EqualRows.LOADED::equals).orElse(isKnownLog) || !loader.hasEqualRows(file)) {
+            return file;
+        }
+        if (equalRows.isEmpty()) {
+            throw new CommandFailure(
+                    "Its rows have no times, and begin like those of a loaded file. Nothing was written of it."
+                            + " If it is a new snapshot, give --equal-rows new. If it is that file, perhaps with more rows, give"
+                            + " --equal-rows loaded.");
+        }
+        return file.asSnapshot();
     }
 
     private static long write(Loader loader, CheckedFile file, Optional<Comparison> plan, FirstPass firstPass) {
@@ -285,7 +328,7 @@ public final class LoadCommand implements Callable<Integer> {
     }
 
     private Loader loader(ApiClient api, TargetTopic topic, Report report) {
-        return new Loader(api, topic, again, pace, report);
+        return new Loader(api, topic, again || hasSnapshots(), pace, report);
     }
 
     private TargetTopic create(ApiClient api, List<CheckedFile> checked, Report report) {

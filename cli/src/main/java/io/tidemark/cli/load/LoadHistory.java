@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.input.Decision;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -38,20 +39,30 @@ final class LoadHistory {
     private final Map<String, Integer> children = new HashMap<>();
     private final Set<String> finished = new HashSet<>();
     private final Deque<String> continued = new ArrayDeque<>();
+    private final Set<String> loadedNames = new HashSet<>();
+
+    /** By the hash of the path. Notes up to release 0.4.0 have only the name. */
     private final Map<String, LastLoad> lastLoads = new HashMap<>();
+
     private final Map<String, Instant> firstSeen = new HashMap<>();
     private final Map<String, EncodedFile> encodedFiles = new HashMap<>();
     private final UndatedLogs undated = new UndatedLogs();
 
     /**
-     * The newest part of a file name.
+     * The newest part of a path.
      *
      * @param part empty for a note of release 0.3.0
      * @param fileBytes how much of the file was read for it
      * @param times empty for a note of release 0.3.0
+     * @param modified empty for a note of release 0.3.0
      * @param decision empty for a note of release 0.4.0 or older
      */
-    record LastLoad(Optional<Part> part, long fileBytes, Optional<TimeSpan> times, Optional<Decision> decision) {}
+    record LastLoad(
+            Optional<Part> part,
+            long fileBytes,
+            Optional<TimeSpan> times,
+            Optional<Instant> modified,
+            Optional<Decision> decision) {}
 
     private record EncodedFile(int schemaId, String lastPart) {}
 
@@ -98,13 +109,14 @@ final class LoadHistory {
         }
         parts.put(part.to().hash(), part);
         Optional<TimeSpan> times = Optional.ofNullable(note.get("times")).map(TimeSpan::decode);
+        Instant modified = Instant.parse(note.path("modified").asText());
+        Optional<Decision> decision = Optional.ofNullable(note.get("decision")).map(Decision::decode);
+        loadedNames.add(file);
+        lastLoads.remove(file);
         lastLoads.put(
-                file,
+                note.path("path_sha256").asText(file),
                 new LastLoad(
-                        Optional.of(part),
-                        note.path("file_bytes").asLong(),
-                        times,
-                        Optional.ofNullable(note.get("decision")).map(Decision::decode)));
+                        Optional.of(part), note.path("file_bytes").asLong(), times, Optional.of(modified), decision));
         if (note.has("schema")) {
             FileEncoder.Choice choice = FileEncoder.Choice.decode(note.path("schema"));
             encodedFiles.put(
@@ -112,10 +124,7 @@ final class LoadHistory {
                     new EncodedFile(choice.schemaId(), part.to().hash()));
         }
         if (note.has("undated")) {
-            undated.take(
-                    note.path("undated"),
-                    times.orElseThrow(),
-                    Instant.parse(note.path("modified").asText()));
+            undated.take(note.path("undated"), times.orElseThrow(), modified);
         }
         if (children.merge(parent, 1, Integer::sum) == 1 && part.from().isPresent()) {
             // A run begins a part only after the one before it is stored.
@@ -131,7 +140,8 @@ final class LoadHistory {
         String hash = note.path("records_sha256").asText();
         if (!isKnown(hash)) {
             wholeFiles.put(hash, Part.Producer.decode(note));
-            lastLoads.put(file, new LastLoad(Optional.empty(), 0, Optional.empty(), Optional.empty()));
+            lastLoads.put(
+                    file, new LastLoad(Optional.empty(), 0, Optional.empty(), Optional.empty(), Optional.empty()));
         }
     }
 
@@ -189,8 +199,24 @@ final class LoadHistory {
         return undated;
     }
 
-    Optional<LastLoad> lastLoad(String file) {
-        return Optional.ofNullable(lastLoads.get(file));
+    Optional<LastLoad> lastLoad(Path file) {
+        return Optional.ofNullable(
+                lastLoads.getOrDefault(SourceFile.pathHash(file), lastLoads.get(SourceFile.name(file))));
+    }
+
+    /** Returns whether the last load at this path was one of this very file, and not of a later one with equal rows. */
+    boolean isLastLoad(CheckedFile file) {
+        String hash = file.hashes().all();
+        SourceFile source = file.source();
+        return lastLoad(source.path())
+                .filter(last ->
+                        last.part().map(part -> part.to().hash().equals(hash)).orElse(wholeFiles.containsKey(hash)))
+                .filter(last -> !isFinished(hash)
+                        || (!source.isPipe()
+                                && last.modified()
+                                        .map(source.modified()::equals)
+                                        .orElse(true)))
+                .isPresent();
     }
 
     /** Returns when the file was last changed before the first note about its name. */
@@ -199,10 +225,11 @@ final class LoadHistory {
     }
 
     /** Returns whether the notes show that this file is a log with a writer: it was followed, or had another size. */
-    boolean hasGrown(String file, long bytes) {
+    boolean hasGrown(Path file, long bytes) {
+        String name = SourceFile.name(file);
         return lastLoad(file)
                 .map(last -> last.part().isPresent() && last.fileBytes() != bytes)
-                .orElse(firstSeen.containsKey(file));
+                .orElse(firstSeen.containsKey(name) && !loadedNames.contains(name));
     }
 
     boolean knows(String file) {

@@ -78,6 +78,15 @@ final class Loader {
         return Optional.of(comparison);
     }
 
+    /** Returns whether the file begins like another loaded one. Without times, that does not make it the same file. */
+    boolean hasEqualRows(CheckedFile file) {
+        if (file.hashes().first().hasOwnTime() || history.isLastLoad(file)) {
+            return false;
+        }
+        Comparison comparison = new Comparison(file, history);
+        return comparison.loaded().isPresent() || isOlderCopy(file, comparison);
+    }
+
     void requireKept(InputSummary records) {
         if (records.records() > 0) {
             topic.requireKeeps(records, pace.now());
@@ -136,6 +145,7 @@ final class Loader {
         Part part = Part.of(from, hashes, growth, nextProducer());
         ObjectNode note =
                 history.beginNote(part, file.name(), fileBytes, file.source().modified());
+        note.put("path_sha256", SourceFile.pathHash(file.source().path()));
         note.set("decision", file.content().decision().encode());
         note.set("times", TimeSpan.of(hashes).encode());
         UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));

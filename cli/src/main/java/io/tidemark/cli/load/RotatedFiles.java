@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 
 /** Finds the older files of a log in its directory, such as app.log.1, app.log-20240309.gz or app-2024-03-09.log. */
 final class RotatedFiles {
-    private static final String NUMBER = "([._-]\\d[\\d._T-]*|\\.old|(?=\\.))";
+    private static final String NUMBER = "[._-]\\d[\\d._T-]*";
 
-    /** Before the extension, only a date shows a rotation: worker-2.log is not an older worker.log. */
+    /** Where no extension has ended the name, a hyphen needs a date: web-2 is not an older web. */
     private static final String DATE = "[._-]\\d{4}-?\\d\\d-?\\d\\d[\\d._T-]*";
 
     /** Some of these cannot be unpacked. They are found all the same, so that the user learns what is missing. */
@@ -55,8 +55,9 @@ final class RotatedFiles {
         String name = SourceFile.name(log);
         int dot = name.lastIndexOf('.') > 0 ? name.lastIndexOf('.') : name.length();
         this.directory = log.toAbsolutePath().resolveSibling("");
-        this.names = Pattern.compile("(" + Pattern.quote(name) + NUMBER + "|" + Pattern.quote(name.substring(0, dot))
-                + DATE + Pattern.quote(name.substring(dot)) + ")" + PACKED);
+        String number = dot < name.length() ? NUMBER : "(?=\\.)" + NUMBER + "|" + DATE;
+        this.names = Pattern.compile("(" + Pattern.quote(name) + "(" + number + "|\\.old|(?=\\.))|"
+                + Pattern.quote(name.substring(0, dot)) + DATE + Pattern.quote(name.substring(dot)) + ")" + PACKED);
     }
 
     /** Returns the absolute path that a file had before its rotation. */

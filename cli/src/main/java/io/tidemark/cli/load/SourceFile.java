@@ -7,6 +7,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
+import io.tidemark.cli.input.RecordHashes;
+import io.tidemark.record.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -58,6 +60,12 @@ final class SourceFile implements AutoCloseable {
 
     static String name(Path path) {
         return String.valueOf(path.getFileName());
+    }
+
+    /** Returns what notes say in place of the path, because all users of {@code load} can read them. */
+    static String pathHash(Path path) {
+        return RecordHashes.of(Bytes.utf8(
+                (path.equals(STANDARD_INPUT) ? path : path.toAbsolutePath().normalize()).toString()));
     }
 
     static SourceFile open(Path path) {

@@ -172,6 +172,7 @@ final class LoadRig {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         new CommandLine(command)
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .parseArgs(Stream.concat(

@@ -1,0 +1,149 @@
+package io.tidemark.cli.load;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.UnreliableProxy.Fate;
+import io.tidemark.testing.TidemarkServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files that only resemble each other are loaded in full, or refused. */
+class DifferentFilesIT {
+    private static final String NOW = "--time=now";
+    private static final String NEW = "--equal-rows=new";
+    private static final String TWO_ROWS = "item,count\na,1\nb,2\n";
+    private static final String THREE_ROWS = TWO_ROWS + "c,3\n";
+
+    @AutoClose
+    private static final TidemarkServer SERVER = TidemarkServer.start();
+
+    @TempDir
+    Path directory;
+
+    private LoadRig rig;
+
+    @BeforeEach
+    void createTopic() {
+        rig = new LoadRig(SERVER.url(), directory, 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"web, web-2, 1", "web, web_2.gz, 1", "web, web.2, 2", "web, web-20240309, 2", "web.log, web.log-2, 2"})
+    void followerTakesOnlyARotationForAPartOfItsLog(String log, String neighbour, int records) {
+        rig.append(log, "2024-03-09 08:15:00 a\n");
+        rig.append(neighbour, "2024-03-09 08:15:01 b\n");
+
+        rig.follow(pause -> pause < 3, log);
+
+        assertThat(rig.values()).hasSize(records);
+    }
+
+    @Test
+    void filesWithOneNameAndEqualTimesInTwoDirectoriesAreBothLoaded() throws IOException {
+        for (String city : List.of("oslo", "lisbon")) {
+            Files.createDirectory(rig.path(city));
+            rig.append(city + "/day.csv", "t,v\n2024-03-09 08:00," + city + "\n2024-03-09 09:00,0");
+
+            assertThat(rig.load(city + "/day.csv").err()).isEmpty();
+        }
+        rig.overwrite("oslo/day.csv", "t,v,w\n2024-03-09 08:00,oslo,1\n2024-03-09 09:00,0,1\n");
+
+        assertThat(rig.load("oslo/day.csv").err()).contains("--again");
+        assertThat(rig.values()).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stock.csv", "stock-2024-03-1%d.csv", "stock-2024-03-1%d.log"})
+    void snapshotThatBeginsLikeAnotherIsRefusedUntilItsRowsAreCalledNew(String names) {
+        rig.overwrite(names.replace("%d", "0"), TWO_ROWS);
+        rig.load(names.replace("%d", "0"), NOW, "--format=csv");
+        List<String> days = List.of(THREE_ROWS, TWO_ROWS, "item,count\na,1\n");
+
+        for (int day = 0; day < days.size(); day++) {
+            String name = names.replace("%d", String.valueOf(day + 1));
+            rig.overwrite(name, days.get(day));
+
+            assertThat(rig.load(name, NOW, "--format=csv", "--again").err())
+                    .contains("Nothing was written", "--equal-rows");
+            assertThat(rig.load(name, NOW, "--format=csv", NEW).out()).doesNotContain("Already loaded");
+            assertThat(rig.load(name, NOW, "--format=csv", NEW).out()).contains("Wrote 0 records");
+        }
+
+        assertThat(rig.values()).hasSize(2 + 3 + 2 + 1);
+    }
+
+    @Test
+    void equalSnapshotsInOneCommandAreEachWrittenOnce() {
+        rig.append("a.csv", TWO_ROWS);
+        rig.append("b.csv", TWO_ROWS);
+
+        assertThat(rig.load("a.csv", "b.csv", NOW).err()).contains("b.csv", "--equal-rows");
+        rig.load("a.csv", "b.csv", NOW, NEW);
+        rig.load("b.csv", "a.csv", NOW, NEW);
+
+        assertThat(rig.values()).hasSize(4);
+    }
+
+    @Test
+    void snapshotThatStopsAtAnyRequestIsCompleted() {
+        for (int moment = 5, status = 1; status != 0; moment += 2) {
+            createTopic();
+            rig.append("a.csv", TWO_ROWS);
+            rig.load("a.csv", NOW);
+            rig.append("b.csv", THREE_ROWS);
+            int chosen = moment;
+
+            status = rig.load(request -> request == chosen ? Fate.FAIL_AFTER : Fate.FORWARD, "b.csv", NOW, NEW)
+                    .status();
+            rig.load("b.csv", NOW, NEW);
+
+            assertThat(rig.values()).as("request %d", moment).hasSize(5);
+        }
+    }
+
+    @Test
+    void equalSnapshotsFromAPipeAreNotTheSameFile() {
+        pipe(NOW);
+
+        assertThat(pipe(NOW).err()).contains("--equal-rows");
+        pipe(NOW, NEW);
+        pipe(NOW, NEW);
+        assertThat(rig.values()).hasSize(6);
+    }
+
+    @Test
+    void tableWithoutTimesIsContinuedOnRequest() {
+        rig.append("a.csv", TWO_ROWS);
+        rig.load("a.csv", NOW);
+        rig.append("a.csv", "c,3\n");
+
+        assertThat(rig.load("a.csv", NOW, "--equal-rows=loaded").out()).contains("Wrote 1 record");
+    }
+
+    @Test
+    void logWithoutTimesIsContinuedAfterItsRotation() {
+        rig.append("app.log", "a\n");
+        rig.load("app.log", NOW);
+        rig.append("app.log", "b\n");
+        rig.rename("app.log", "app.log.1");
+
+        assertThat(rig.load("app.log.1", NOW).err()).isEmpty();
+        assertThat(rig.values()).containsExactly("a", "b");
+    }
+
+    private CommandResult pipe(String... options) {
+        String[] arguments = ("- " + String.join(" ", options)).split(" ", -1);
+        return CommandResult.withInput(TWO_ROWS.getBytes(UTF_8), () -> rig.load(arguments));
+    }
+}
