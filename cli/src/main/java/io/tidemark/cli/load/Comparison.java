@@ -25,7 +25,14 @@ final class Comparison {
     private boolean overlapsNamesake;
 
     /** Reads the file, unless the notes show that no loaded file has anything to do with it. */
-    Comparison(CheckedFile file, LoadHistory history) {
+    static Comparison of(CheckedFile file, LoadHistory history) {
+        Comparison comparison = new Comparison(file, history);
+        return comparison.loaded.filter(history::completeAfter).isPresent()
+                ? new Comparison(file, history)
+                : comparison;
+    }
+
+    private Comparison(CheckedFile file, LoadHistory history) {
         this.file = file;
         this.history = history;
         this.hashes = new RecordHashes(file.hashes().salt());

@@ -38,6 +38,7 @@ final class Follower {
     private final Set<List<Object>> loadedStates = new HashSet<>();
     private Instant lookedAt = Instant.EPOCH;
     private boolean hasReportedContent;
+    private boolean hadOutage;
     private String lastWarning = "";
 
     /** It keeps the decision of the feed, as soon as there is one. */
@@ -103,11 +104,17 @@ final class Follower {
     /** Returns whether the step has succeeded. Throws unless another attempt can succeed. */
     private boolean attempt(Runnable step) {
         try {
+            if (hadOutage) {
+                // It may have stopped a reading of all notes halfway.
+                loader.notes().readNew();
+                hadOutage = false;
+            }
             step.run();
             return true;
         } catch (FileBytes.ChangedException e) {
             pace.sleep(POLL);
         } catch (ApiOutage e) {
+            hadOutage = true;
             warnOnce(e.getMessage() + " The load goes on when the server answers.");
             pace.sleep(AFTER_OUTAGE);
         }

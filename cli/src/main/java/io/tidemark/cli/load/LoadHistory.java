@@ -7,6 +7,7 @@ import io.tidemark.cli.input.Decision;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -23,6 +24,9 @@ import java.util.Set;
  *
  * <p>The parts form a tree. A note for a new part says how many children of its parent the writer has seen. It counts
  * only if there is no other one yet. So of two runs that want to continue a file, the second one must look again.
+ *
+ * <p>A history can begin with a {@link #summary}, which lacks the middle parts of each file. It must then decide as one
+ * that has taken all notes. Where a missing part could matter, it has all notes read again.
  */
 final class LoadHistory {
     /** A file that is followed gets a part every few seconds. Only so many parts that have a successor are kept. */
@@ -46,7 +50,25 @@ final class LoadHistory {
 
     private final Map<String, Instant> firstSeen = new HashMap<>();
     private final Map<String, EncodedFile> encodedFiles = new HashMap<>();
-    private final UndatedLogs undated = new UndatedLogs();
+    private UndatedLogs undated = new UndatedLogs();
+
+    /** The notes of the first and the last part that each file had at each path, by their hash. */
+    private final Map<String, JsonNode> outerNotes = new LinkedHashMap<>();
+
+    /** The parts of a summary whose successors may be missing. */
+    private final Set<String> cut = new HashSet<>();
+
+    private final Runnable readAll;
+    private boolean isFromSummary;
+
+    LoadHistory() {
+        this(() -> {});
+    }
+
+    /** @param readAll calls {@link #clear}, and gives this history all notes of its topic */
+    LoadHistory(Runnable readAll) {
+        this.readAll = readAll;
+    }
 
     /**
      * The newest part of a path.
@@ -85,6 +107,64 @@ final class LoadHistory {
         return JsonNodeFactory.instance.objectNode().put("records_sha256", hash).put("finished", true);
     }
 
+    /** Returns notes that give the state of this history to {@link #takeFromSummary}. */
+    List<JsonNode> summary() {
+        List<JsonNode> notes = new ArrayList<>();
+        firstSeen.forEach((file, modified) -> notes.add(seenNote(file, modified)));
+        outerNotes.forEach((hash, note) -> notes.add(note.<ObjectNode>deepCopy()
+                .remove(List.of("topic_name", "topic_id"))
+                .put("continued", children.containsKey(hash) || !isKnown(hash))));
+        finished.stream().filter(hash -> !children.containsKey(hash)).forEach(hash -> notes.add(finishNote(hash)));
+        return notes;
+    }
+
+    /** Returns about how many notes a summary has. */
+    int summarySize() {
+        return outerNotes.size() + firstSeen.size();
+    }
+
+    void takeFromSummary(JsonNode note) {
+        isFromSummary = true;
+        if (note.has("to")) {
+            addPart(Part.decode(note), note);
+        } else {
+            take(note);
+        }
+        if (note.path("continued").asBoolean()) {
+            String hash =
+                    note.at("/to/sha256").asText(note.path("records_sha256").asText());
+            cut.add(hash);
+            finished.add(hash);
+            children.put(hash, 1);
+        }
+    }
+
+    /** Returns whether {@link #take} can tell if the note has won. */
+    boolean canJudge(JsonNode note) {
+        String parent = note.at("/from/sha256").asText(ROOT);
+        return !isFromSummary
+                || !(cut.contains(parent)
+                        || cut.contains(note.at("/to/sha256").asText())
+                        || (!parent.equals(ROOT) && !isKnown(parent)));
+    }
+
+    /** Reads all notes if successors of the part may be missing, and returns whether it did. */
+    boolean completeAfter(Part part) {
+        if (!cut.contains(part.to().hash())) {
+            return false;
+        }
+        readAll.run();
+        return true;
+    }
+
+    void clear() {
+        List.of(parts, wholeFiles, children, lastLoads, firstSeen, encodedFiles, outerNotes)
+                .forEach(Map::clear);
+        List.of(finished, continued, loadedNames, cut).forEach(Collection::clear);
+        undated = new UndatedLogs();
+        isFromSummary = false;
+    }
+
     void take(JsonNode note) {
         String file = note.path("file").asText(note.path("seen").asText());
         if (note.has("modified")) {
@@ -93,13 +173,13 @@ final class LoadHistory {
         if (note.path("finished").asBoolean()) {
             finished.add(note.path("records_sha256").asText());
         } else if (note.has("to")) {
-            takePart(file, note);
+            takePart(note);
         } else if (note.has("producer_id")) {
             takeWholeFile(file, note);
         }
     }
 
-    private void takePart(String file, JsonNode note) {
+    private void takePart(JsonNode note) {
         Part part = Part.decode(note);
         String parent = hashOf(part.from());
         if (isKnown(part.to().hash())
@@ -107,6 +187,20 @@ final class LoadHistory {
                 || note.path("siblings").asInt() != childCount(part.from())) {
             return;
         }
+        addPart(part, note);
+    }
+
+    private void addPart(Part part, JsonNode note) {
+        String file = note.path("file").asText();
+        String parent = hashOf(part.from());
+        JsonNode before = outerNotes.get(parent);
+        if (before != null
+                && before.has("from")
+                && before.path("file").equals(note.path("file"))
+                && before.path("path_sha256").equals(note.path("path_sha256"))) {
+            outerNotes.remove(parent);
+        }
+        outerNotes.put(part.to().hash(), note);
         parts.put(part.to().hash(), part);
         Optional<TimeSpan> times = Optional.ofNullable(note.get("times")).map(TimeSpan::decode);
         Instant modified = Instant.parse(note.path("modified").asText());
@@ -139,6 +233,7 @@ final class LoadHistory {
     private void takeWholeFile(String file, JsonNode note) {
         String hash = note.path("records_sha256").asText();
         if (!isKnown(hash)) {
+            outerNotes.put(hash, note);
             wholeFiles.put(hash, Part.Producer.decode(note));
             lastLoads.put(
                     file, new LastLoad(Optional.empty(), 0, Optional.empty(), Optional.empty(), Optional.empty()));

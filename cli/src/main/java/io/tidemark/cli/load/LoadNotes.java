@@ -10,24 +10,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads and writes the notes about the loads into one topic. They are records of the topic {@code tidemark-loads}. */
+/**
+ * Reads and writes the notes about the loads into one topic. They are records of the topic {@code tidemark-loads}. The
+ * server leaves out those of other topics, and a start reads only what follows the newest {@link NoteSummary}.
+ */
 final class LoadNotes {
     static final String TOPIC = "tidemark-loads";
+    static final String PARTITION = ApiCall.topicPath(TOPIC) + "/partitions/0";
 
-    private static final String RECORDS = ApiCall.topicPath(TOPIC) + "/partitions/0/records";
+    /** So many notes of this topic are worth a summary. So are ten times as many of all topics, which the server scans. */
+    static final int SUMMARY_STEP = 100;
 
     private final ApiClient api;
     private final TargetTopic target;
-    private final LoadHistory history = new LoadHistory();
-    private Optional<Long> nextOffset = Optional.empty();
+    private final LoadHistory history = new LoadHistory(this::readAll);
+    private String pageToken = "";
+    private long notesAfterSummary;
+    private long offsetOfSummary;
+    private boolean hasNeededAll;
 
     LoadNotes(ApiClient api, TargetTopic target) {
         this.api = api;
         this.target = target;
-        if (api.find(ApiCall.topicPath(TOPIC)).isEmpty()) {
+        Optional<JsonNode> partition = api.find(PARTITION);
+        if (partition.isEmpty()) {
             api.createTopic(TOPIC, Optional.of(1), Map.of("retention.ms", "-1"));
         }
+        long end = partition.map(found -> found.path("high_watermark").asLong()).orElse(0L);
+        if (end >= 10 * SUMMARY_STEP) {
+            long start = partition.orElseThrow().path("log_start_offset").asLong();
+            NoteSummary.newest(api, target)
+                    .filter(summary -> summary.beginsAtOrAfter(start))
+                    .ifPresent(summary -> {
+                        summary.read(api, history::takeFromSummary);
+                        pageToken = summary.pageToken();
+                    });
+        }
         readNew();
+        summarizeIfDue((end - offsetOfSummary) / 10);
     }
 
     /** Returns what the notes say that were read so far. Later reads change the same object. */
@@ -37,25 +57,58 @@ final class LoadNotes {
 
     /** Appends a note, and reads it back with those of other runs. A note that is stored twice does no harm. */
     void write(ObjectNode note) {
-        note.put("topic_name", target.name()).put("topic_id", target.id());
-        NewRecord record = new NewRecord(
-                System.currentTimeMillis(), Optional.empty(), Optional.of(Bytes.utf8(note.toString())), List.of());
-        api.bytes(PartitionWriter.append(RECORDS, List.of(record), Optional.empty()));
+        append(api, note.put("topic_name", target.name()).put("topic_id", target.id()));
         readNew();
+        summarizeIfDue(notesAfterSummary);
+    }
+
+    /** Returns the offset. */
+    static long append(ApiClient api, JsonNode value) {
+        NewRecord record = new NewRecord(
+                System.currentTimeMillis(), Optional.empty(), Optional.of(Bytes.utf8(value.toString())), List.of());
+        return api.json(PartitionWriter.append(PARTITION + "/records", List.of(record), Optional.empty()))
+                .path("last_offset")
+                .asLong();
+    }
+
+    /** A larger summary waits for more notes, so that summaries take about as much space as notes. */
+    private void summarizeIfDue(long notes) {
+        if (hasNeededAll || notes >= SUMMARY_STEP + history.summarySize()) {
+            NoteSummary.write(api, target, history.summary(), pageToken);
+            notesAfterSummary = 0;
+            hasNeededAll = false;
+        }
     }
 
     void readNew() {
         JsonNode page;
         do {
+            // Summaries store page tokens, which fit only this query.
             page = api.json(ApiCall.get(
-                    RECORDS + "?offset=" + nextOffset.map(String::valueOf).orElse("earliest")));
+                    ApiCall.topicPath(TOPIC) + "/records",
+                    Map.of("partition", "0", "follow", "true", "contains", target.id(), "page_token", pageToken)));
             for (JsonNode record : page.path("data")) {
                 JsonNode note = record.at("/value/data");
-                if (note.path("topic_id").asText().equals(target.id())) {
+                if (NoteSummary.isHead(note, target)) {
+                    notesAfterSummary = 0;
+                    offsetOfSummary = record.path("offset").asLong();
+                } else if (note.path("topic_id").asText().equals(target.id())) {
+                    if (!history.canJudge(note)) {
+                        readAll();
+                        return;
+                    }
                     history.take(note);
+                    notesAfterSummary++;
                 }
             }
-            nextOffset = Optional.of(page.path("next_offset").asLong());
-        } while (nextOffset.get() < page.path("high_watermark").asLong());
+            pageToken = page.path("next_page_token").asText();
+        } while (!page.path("caught_up").asBoolean());
+    }
+
+    private void readAll() {
+        history.clear();
+        pageToken = "";
+        hasNeededAll = true;
+        readNew();
     }
 }

@@ -65,7 +65,7 @@ final class Loader {
         if (history.isFinished(file.hashes().all())) {
             return Optional.empty();
         }
-        Comparison comparison = new Comparison(file, history);
+        Comparison comparison = Comparison.of(file, history);
         if (!again && comparison.repeatsNamesake() && !isOlderCopy(file, comparison)) {
             String cause = comparison.isNamesakeOfOlderRelease()
                     ? " by an older release. That file had other content or options, or that release has misread its"
@@ -83,7 +83,7 @@ final class Loader {
         if (file.hashes().first().hasOwnTime() || history.isLastLoad(file)) {
             return false;
         }
-        Comparison comparison = new Comparison(file, history);
+        Comparison comparison = Comparison.of(file, history);
         return comparison.loaded().isPresent() || isOlderCopy(file, comparison);
     }
 

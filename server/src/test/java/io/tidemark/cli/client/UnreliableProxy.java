@@ -11,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
 /** Forwards HTTP requests to a server. A test chooses the fate of each request by its number, from 1 on. */
@@ -19,6 +20,7 @@ public final class UnreliableProxy implements AutoCloseable {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicLong answerBytes = new AtomicLong();
     private final String target;
     private final IntFunction<Fate> fates;
     private volatile String authorization = "";
@@ -48,6 +50,10 @@ public final class UnreliableProxy implements AutoCloseable {
         return requests.get();
     }
 
+    public long answerBytes() {
+        return answerBytes.get();
+    }
+
     public String lastAuthorization() {
         return authorization;
     }
@@ -73,6 +79,7 @@ public final class UnreliableProxy implements AutoCloseable {
                 return;
             }
             HttpResponse<byte[]> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+            answerBytes.addAndGet(answer.body().length);
             if (fate != Fate.FORWARD) {
                 exchange.sendResponseHeaders(fate == Fate.LOSE_ANSWER ? 504 : 500, -1);
                 return;

@@ -1,6 +1,7 @@
 package io.tidemark.cli.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.CommandResult;
@@ -10,6 +11,8 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.UnreliableProxy;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -25,6 +28,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,6 +136,38 @@ final class LoadRig {
     /** Loads files through a proxy. If a request fails, all later ones do, as if the process had died there. */
     CommandResult load(IntFunction<Fate> fates, String... arguments) {
         return run(fates, pause -> true, arguments);
+    }
+
+    /** Loads files, and returns how many bytes the server has sent for that. */
+    long bytesForLoad(String... arguments) throws IOException {
+        try (UnreliableProxy proxy = new UnreliableProxy(server.toString(), request -> Fate.FORWARD)) {
+            assertThat(run(proxy.url(), pause -> true, arguments).err()).isEmpty();
+            return proxy.answerBytes();
+        }
+    }
+
+    /** Appends records to the topic of the notes, as many other loads do over time. */
+    void addNotes(List<String> notes) {
+        api.createTopic(LoadNotes.TOPIC, Optional.of(1), Map.of("retention.ms", "-1"));
+        for (int i = 0; i < notes.size(); i += 500) {
+            api.bytes(PartitionWriter.append(
+                    ApiCall.topicPath(LoadNotes.TOPIC) + "/partitions/0/records",
+                    notes.stream()
+                            .skip(i)
+                            .limit(500)
+                            .map(note -> new NewRecord(
+                                    System.currentTimeMillis(),
+                                    Optional.empty(),
+                                    Optional.of(Bytes.utf8(note)),
+                                    List.of()))
+                            .toList(),
+                    Optional.empty()));
+        }
+    }
+
+    /** Makes the next start write a summary. */
+    void age() {
+        addNotes(Collections.nCopies(2_000, "{}"));
     }
 
     /** Follows a file. At each pause, the test gets its number, from 1 on, and returns false to kill the command. */

@@ -48,7 +48,7 @@ class RandomGrowingLogsIT {
     @EnumSource
     void eachLineIsStoredOnce(Reader reader) throws InterruptedException {
         SeededTestRunner.forEach(1, 60, seed -> {
-            // Each load reads the notes of all topics, so a shared server would get slower with each seed.
+            // The number of notes on the server decides when there are summaries.
             try (TidemarkServer server = TidemarkServer.start()) {
                 new Run(server, seed, reader).run();
             }
@@ -87,6 +87,9 @@ class RandomGrowingLogsIT {
             assertThat(rig.load(name).err()).isEmpty();
             for (int round = 0; round < ROUNDS; round++) {
                 IntStream.range(0, random.nextInt(5)).forEach(i -> change());
+                if (random.nextInt(3) == 0) {
+                    rig.age();
+                }
                 if (reader == Reader.CRON || (reader == Reader.BOTH && random.nextBoolean())) {
                     requireSuccessOrKill(rig.load(faults(), allFiles()));
                 } else {
@@ -126,7 +129,7 @@ class RandomGrowingLogsIT {
 
         /** Returns the fates for one run. At one of its requests, something happens. */
         private IntFunction<Fate> faults() {
-            int moment = 1 + random.nextInt(35);
+            int moment = 1 + random.nextInt(45);
             int event = random.nextInt(6);
             return request -> request != moment
                     ? Fate.FORWARD
