@@ -131,6 +131,11 @@ final class Comparison {
                 || candidates.stream().anyMatch(part -> part.sharesBeginningWith(file.hashes()));
     }
 
+    /** Returns whether the file is the last one with its path, and more. */
+    boolean extendsNamesake() {
+        return beginsWithNamesake && newRecords().records() > 0;
+    }
+
     boolean isNamesakeOfOlderRelease() {
         return namesake.isEmpty() && isNameKnown;
     }

@@ -5,6 +5,7 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
+import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
 import java.nio.file.Path;
@@ -164,11 +165,15 @@ public final class LoadCommand implements Callable<Integer> {
         return equalRows.equals(Optional.of(EqualRows.NEW));
     }
 
-    /** A file without times can be a loaded one that has grown, or the next snapshot. Only a log is known to grow. */
+    /** A file without times can be a loaded one that has grown, or the next snapshot. Lines grow, but tables are replaced. */
     private CheckedFile identified(CheckedFile file, Loader loader) {
         boolean isKnownLog =
                 file.logName().endsWith(".log") && loader.notes().history().knows(file.logName());
-        if (equalRows.map(EqualRows.LOADED::equals).orElse(isKnownLog) || !loader.hasEqualRows(file)) {
+        boolean mayGrow = equalRows.isEmpty()
+                && !file.source().isPipe()
+                && List.of(InputFormat.LOG, InputFormat.JSONL)
+                        .contains(file.summary().format());
+        if (equalRows.map(EqualRows.LOADED::equals).orElse(isKnownLog) || !loader.hasEqualRows(file, mayGrow)) {
             return file;
         }
         if (equalRows.isEmpty()) {

@@ -78,13 +78,18 @@ final class Loader {
         return Optional.of(comparison);
     }
 
-    /** Returns whether the file begins like another loaded one. Without times, that does not make it the same file. */
-    boolean hasEqualRows(CheckedFile file) {
+    /**
+     * Returns whether the file begins like another loaded one. Without times, that does not make it the same file.
+     *
+     * @param mayGrow whether more lines at the same path are the same file
+     */
+    boolean hasEqualRows(CheckedFile file, boolean mayGrow) {
         if (file.hashes().first().hasOwnTime() || history.isLastLoad(file)) {
             return false;
         }
         Comparison comparison = Comparison.of(file, history);
-        return comparison.loaded().isPresent() || isOlderCopy(file, comparison);
+        return !(mayGrow && comparison.extendsNamesake())
+                && (comparison.loaded().isPresent() || isOlderCopy(file, comparison));
     }
 
     void requireKept(InputSummary records) {

@@ -142,6 +142,17 @@ class DifferentFilesIT {
         assertThat(rig.values()).containsExactly("a", "b");
     }
 
+    @Test
+    void jsonLinesWithoutTimesMayGrowButNotShrink() {
+        rig.append("a.jsonl", "{\"id\":1}\n");
+        rig.load("a.jsonl", NOW);
+        rig.append("a.jsonl", "{\"id\":2}\n");
+        assertThat(rig.load("a.jsonl", NOW).out()).contains("Wrote 1 record");
+        rig.overwrite("a.jsonl", "{\"id\":1}\n");
+
+        assertThat(rig.load("a.jsonl", NOW).err()).contains("--equal-rows");
+    }
+
     private CommandResult pipe(String... options) {
         String[] arguments = ("- " + String.join(" ", options)).split(" ", -1);
         return CommandResult.withInput(TWO_ROWS.getBytes(UTF_8), () -> rig.load(arguments));
