@@ -9,7 +9,7 @@ import io.tidemark.layout.PartitionHead;
  */
 public record PartitionOffsets(long logStartOffset, long lastStableOffset, long highWatermark) {
 
-    public static PartitionOffsets of(PartitionHead head) {
+    static PartitionOffsets of(PartitionHead head) {
         return new PartitionOffsets(
                 head.offsets().low(), head.lastStableOffset(), head.offsets().high());
     }

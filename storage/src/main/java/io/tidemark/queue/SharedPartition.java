@@ -12,7 +12,8 @@ record SharedPartition(OpenQueue queue, int number, PartitionHead head, ShareIte
     }
 
     SharePlan plan(long nowMs, RandomGenerator random) {
-        PartitionOffsets offsets = PartitionOffsets.of(head);
+        PartitionOffsets offsets = new PartitionOffsets(
+                head.offsets().low(), head.lastStableOffset(), head.offsets().high());
         OffsetRange log = new OffsetRange(offsets.logStartOffset(), offsets.end(queue.isolation()));
         return new SharePlan(share, log, queue.rules(), nowMs, random);
     }
