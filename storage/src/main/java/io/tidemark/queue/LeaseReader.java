@@ -8,6 +8,7 @@ import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangeRecord;
+import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
@@ -27,6 +28,9 @@ import java.util.stream.Collectors;
  */
 final class LeaseReader {
     private static final int FETCH_BYTES = 1 << 20;
+
+    /** A fetch returns its first batch even if that is larger than its limit. */
+    private static final int ONE_BATCH = 1;
 
     /** Limits the work for a lease whose records are far apart, or in many small objects. */
     private static final int MAX_FETCHES = 8;
@@ -85,6 +89,7 @@ final class LeaseReader {
         private long next;
 
         private boolean isOver;
+        private int fetchBytes = FETCH_BYTES;
 
         Read(List<Long> offsets) {
             this.wanted = new TreeSet<>(offsets);
@@ -96,7 +101,12 @@ final class LeaseReader {
                 next = Objects.requireNonNull(wanted.ceiling(next));
                 FetchResult result = fetch();
                 if (result instanceof FetchResult.FailedFetch failed) {
-                    return Optional.of(failed.details());
+                    if (failed.details().error() != KafkaError.CORRUPT_MESSAGE || fetchBytes == ONE_BATCH) {
+                        return Optional.of(failed.details());
+                    }
+                    // The damage may be in a later batch. The seek over it would also pass the records before it.
+                    fetchBytes = ONE_BATCH;
+                    continue;
                 }
                 long from = next;
                 if (result instanceof FetchedBatches fetched) {
@@ -115,7 +125,7 @@ final class LeaseReader {
             FetchRequest request = new FetchRequest(
                     queue.topicPartition(partition.number()),
                     next,
-                    FETCH_BYTES,
+                    fetchBytes,
                     queue.isolation(),
                     Duration.ZERO,
                     Optional.empty(),

@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.range.RangeRecord;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
@@ -39,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class QueueServiceTest {
@@ -135,6 +137,49 @@ final class QueueServiceTest {
         log.faults.heal();
 
         assertThat(deliveryCounts(log.receive(2))).containsExactly(1, 1);
+    }
+
+    /** A limit of 3 ends each lease with a batch. With more, sound records share a lease with damaged ones. */
+    @ParameterizedTest
+    @CsvSource({"3, true", "3, false", "4, true", "500, false"})
+    void damagedBatchIsNeitherSkippedNorGivenUpUntilASeek(int limit, boolean hasDeadLetters) {
+        if (hasDeadLetters) {
+            log.configure("errors.deadletterqueue.topic.name", QueueTestLog.LETTERS);
+        }
+        for (int i = 0; i < 4; i++) {
+            log.append(0, 3);
+        }
+        log.damageBatch(1);
+        List<Long> accepted = new ArrayList<>();
+
+        for (int i = 0; i < 20; i++) {
+            if (log.tryToReceive(limit) instanceof ResultOrError.Success<Received> got) {
+                accepted.addAll(offsets(got.value()));
+                log.acknowledge(say(ACCEPT, got.value()));
+            }
+            log.env.passes(EXPIRY);
+        }
+
+        assertRefused(log.tryToReceive(limit), KafkaError.CORRUPT_MESSAGE, "offset 3");
+        assertThat(accepted).startsWith(0L, 1L, 2L).doesNotContain(3L, 4L, 5L);
+        assertThat(log.status().partitions())
+                .containsExactly(new QueueStatus.Partition(0, 3, 12 - accepted.size(), 0, 0, 0));
+        value(log.admin.seek(QUEUE, 0, 6));
+        assertThat(offsets(log.receive(10))).containsExactly(6L, 7L, 8L, 9L, 10L, 11L);
+    }
+
+    @Test
+    void recordsBehindADamagedBatchAreDeliveredIfTheyGetALeaseOfTheirOwn() {
+        log.append(0, 3);
+        log.append(0, 3);
+        log.damageBatch(0);
+        assertRefused(log.tryToReceive(3), KafkaError.CORRUPT_MESSAGE, "offset 0");
+
+        Received later = log.receive(6);
+
+        assertThat(offsets(later)).containsExactly(3L, 4L, 5L);
+        assertRefused(log.tryToReceive(6, say(ACCEPT, later)), KafkaError.CORRUPT_MESSAGE, "offset 0");
+        assertThat(log.status().partitions()).containsExactly(new QueueStatus.Partition(0, 0, 3, 0, 0, 0));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.group.GroupId;
 import io.tidemark.group.QueueEntry;
+import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
@@ -74,6 +75,17 @@ final class QueueTestLog {
 
     void append(NewRecord... records) {
         value(TopicEnvironment.produce(env.process(), 0, BatchWriter.plain(List.of(records), Optional.empty())));
+    }
+
+    /** Changes the last byte of a batch in the tail of partition 0. */
+    void damageBatch(int index) {
+        BatchReference.InObject batch =
+                (BatchReference.InObject) env.head(0).tail().get(index);
+        String key = batch.object().objectKey();
+        byte[] bytes = env.objects().get(key, 0, 1 << 20).orElseThrow().toByteArray();
+        bytes[bytes.length - 1] ^= 1;
+        env.objects().delete(List.of(key));
+        env.objects().putIfAbsent(key, Bytes.wrap(bytes));
     }
 
     NewRecord sized(int valueBytes) {
