@@ -10,6 +10,7 @@ import io.tidemark.api.json.RangePageJson;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.QueueName;
+import io.tidemark.queue.QueueService;
 import io.tidemark.queue.Received;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
@@ -29,9 +30,6 @@ import java.util.concurrent.TimeUnit;
  * at once. A server may hold thousands of these, so a waiting one keeps nothing of the request's body.
  */
 final class QueuePoll {
-    /** With more partitions, workers learn of records from the queue's board. It would not show a new one yet. */
-    private static final int MAX_WATCHED_PARTITIONS = 4;
-
     private final HandlerDependencies service;
     private final QueueName queue;
     private final FunctionInvocation invocation;
@@ -104,8 +102,11 @@ final class QueuePoll {
         return service.tidemark().newRecords().nextChange(watched.orElseThrow());
     }
 
+    /** A queue with a board watches nothing, because the board would not show a new record yet. */
     private Map<TopicPartition, PartitionOffsets> offsetsToWatch() {
         Topic topic = HttpErrorConverter.valueOf(service.tidemark().topics().describe(queue.topic()));
-        return topic.partitionCount() <= MAX_WATCHED_PARTITIONS ? service.offsetsOf(topic) : Map.of();
+        return topic.partitionCount() <= QueueService.MAX_PARTITIONS_WITHOUT_BOARD
+                ? service.offsetsOf(topic)
+                : Map.of();
     }
 }

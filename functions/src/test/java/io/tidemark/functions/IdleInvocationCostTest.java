@@ -1,20 +1,34 @@
 package io.tidemark.functions;
 
+import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.tidemark.Tidemark;
+import io.tidemark.admin.NewTopic;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.api.invocation.MetricLogLine;
+import io.tidemark.api.route.HttpLambdaFunction;
+import io.tidemark.api.suite.AwkwardRecords;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
+import io.tidemark.group.GroupId;
+import io.tidemark.queue.Acknowledgements;
+import io.tidemark.queue.QueueName;
+import io.tidemark.range.PageLimits;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.simulation.ManualClock;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.store.metered.LambdaPrices;
+import io.tidemark.store.metered.ListPrices;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
-import java.time.Clock;
+import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +51,7 @@ import org.junit.jupiter.api.Test;
 class IdleInvocationCostTest {
     private static final Logger LOG = Logger.getLogger("io.tidemark");
 
+    private final ManualClock clock = new ManualClock(TestEnvironment.START.toEpochMilli());
     private final StoreUsageCounter meter = new StoreUsageCounter();
     private final List<String> metricLines = new ArrayList<>();
     private final HandlerDependencies service = service();
@@ -46,6 +61,7 @@ class IdleInvocationCostTest {
             new OffsetLookupHandler(service),
             new AdminHandler(service),
             new TransactionsHandler(service),
+            new SchemasHandler(service),
             new QueuesHandler(service));
 
     @Test
@@ -87,6 +103,52 @@ class IdleInvocationCostTest {
         assertThat(used.objectWrites().puts()).isZero();
     }
 
+    /**
+     * Runs the schedules of one day. The queue has a backlog and an expired lock, but no worker. As in docs/cost.md, each
+     * call is assumed to take 100 ms with 1,769 MB, and Lambda to log 1.5 KB about it. The module's tests check the
+     * schedules, and that there are six alarms.
+     */
+    @Test
+    void deploymentWithAnIdleQueueCostsLessThanADollarAMonth() {
+        Duration day = Duration.ofDays(1);
+        MaintenanceHandler maintenance = new MaintenanceHandler(service);
+        createQueueWithALock();
+        for (int hour = 0; hour < 48; hour++) {
+            clock.advance(Duration.ofHours(1));
+            maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(15)));
+        }
+        StoreUsage before = meter.reading();
+        metricLines.clear();
+
+        handlers.forEach(IdleInvocationCostTest::statusOfEmptyEvent);
+        for (int minute = 0; minute < day.toMinutes(); minute++) {
+            clock.advance(Duration.ofMinutes(1));
+            maintenance.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(15)));
+        }
+
+        double call = LambdaPrices.SCHEDULED_CALL
+                + LambdaPrices.run(1_769, Duration.ofMillis(100))
+                + 1_500 * LambdaPrices.LOGGED_BYTE;
+        double month = meter.reading().minus(before).dollarsPerMonth(day)
+                + ListPrices.perMonth((double) (handlers.size() + day.toMinutes()) * call, day);
+        assertThat(handlers).hasSameSizeAs(HttpLambdaFunction.values());
+        assertThat(metricLines).as("only the daily sweep reports").hasSizeLessThanOrEqualTo(1);
+        assertThat(month).isCloseTo(0.30, within(0.05));
+        assertThat(month + 6 * LambdaPrices.ALARM_PER_MONTH).isLessThan(1);
+    }
+
+    private void createQueueWithALock() {
+        Tidemark log = service.tidemark();
+        QueueName queue = new QueueName(new TopicName("jobs"), new GroupId("packers"));
+        value(log.topics().create(new NewTopic("jobs", Optional.of(4), Map.of())));
+        value(log.queues().admin().create(queue, Optional.empty(), List.of()));
+        AwkwardRecords.append(log, "jobs", "held", "waiting");
+        PageLimits one = new PageLimits(1, 1_000, record -> 1, RequestDeadline.NONE);
+        assertThat(value(log.queues().receive(queue, Acknowledgements.NONE, one))
+                        .records())
+                .hasSize(1);
+    }
+
     private static int statusOfEmptyEvent(HttpEventHandler handler) {
         return LambdaApiHost.invoke(handler, Map.of(), Duration.ofSeconds(25))
                 .path("statusCode")
@@ -98,15 +160,15 @@ class IdleInvocationCostTest {
         Tidemark tidemark = new Tidemark(
                 new MeteredObjectStore(store.objects(), meter),
                 new MeteredItemStore(store.items(), meter),
-                new RuntimeEnvironment(Clock.systemUTC(), new Random(1), pause -> {}, Runnable::run));
+                new RuntimeEnvironment(clock, new Random(1), pause -> {}, Runnable::run));
         InvocationLogger observer = new InvocationLogger(
-                Clock.systemUTC(),
+                clock,
                 new JsonLogFormatter(),
                 meter,
                 Optional.of(new MetricLogLine("Tidemark", "test", Map.of())),
                 metricLines::add);
-        InvocationRunner invocations = new InvocationRunner(Clock.systemUTC(), Duration.ofSeconds(6), observer);
-        return new HandlerDependencies(tidemark, "test", Clock.systemUTC(), invocations, Duration.ofSeconds(15));
+        InvocationRunner invocations = new InvocationRunner(clock, Duration.ofSeconds(6), observer);
+        return new HandlerDependencies(tidemark, "test", clock, invocations, Duration.ofSeconds(15));
     }
 
     private static List<String> logLinesOf(Runnable calls) {

@@ -38,6 +38,9 @@ public final class QueueService {
     /** The most records that one request receives. */
     public static final int MAX_RECORDS = 500;
 
+    /** A receive tries all partitions of so small a topic. Otherwise it finds records only after a scan has seen them. */
+    public static final int MAX_PARTITIONS_WITHOUT_BOARD = 4;
+
     /** A worker leaves a partition that has records once in so many requests, so that no other one starves. */
     private static final int LEAVES_ONE_IN = 8;
 

@@ -24,9 +24,6 @@ import java.util.random.RandomGenerator;
  * records until the next scan, and does no other harm.
  */
 final class WorkFinder {
-    /** A topic with so few partitions has no board. A worker tries them all. */
-    static final int MAX_WITHOUT_BOARD = 4;
-
     private static final int MAX_FROM_BOARD = 3;
     private static final long MIN_PAUSE_SECONDS = 1;
     private static final long MAX_PAUSE_SECONDS = 5;
@@ -56,8 +53,8 @@ final class WorkFinder {
     }
 
     Hint find(OpenQueue queue) {
-        if (queue.topic().partitionCount() <= MAX_WITHOUT_BOARD) {
-            return new Hint(pick(queue.partitions(), MAX_WITHOUT_BOARD), Optional.empty());
+        if (queue.topic().partitionCount() <= QueueService.MAX_PARTITIONS_WITHOUT_BOARD) {
+            return new Hint(pick(queue.partitions(), queue.topic().partitionCount()), Optional.empty());
         }
         QueueBoard board = currentBoard(queue);
         List<Integer> known =

@@ -7,6 +7,7 @@ import static io.tidemark.queue.QueueTestLog.page;
 import static io.tidemark.queue.QueueTestLog.say;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.tidemark.Tidemark;
 import io.tidemark.group.QueueEntry;
@@ -14,8 +15,11 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.simulation.VirtualTime;
 import io.tidemark.store.ItemSize;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.store.metered.LambdaPrices;
+import io.tidemark.store.metered.ListPrices;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Duration;
@@ -23,13 +27,21 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Counts the requests of a worker whose process has its topic and its group in the caches. */
+/**
+ * Counts the requests of a worker whose process has its topic and its group in the caches. The prices are those of
+ * docs/queues.md.
+ */
 final class QueueCostTest {
     private static final int RECORD_BYTES = 900;
+    private static final int MILLION = 1_000_000;
+    private static final double CALL_DOLLARS =
+            LambdaPrices.API_REQUEST + LambdaPrices.run(1_769, Duration.ofMillis(50));
 
     private final StoreUsageCounter meter = new StoreUsageCounter();
     private final EmbeddedStore store = EmbeddedStore.inMemory();
@@ -43,13 +55,7 @@ final class QueueCostTest {
     void receiveThatCarriesAcknowledgementsWritesOneUnit(int batch, int itemReads, int objectGets) {
         int receives = 40;
         TopicEnvironment env = environment(1);
-        Tidemark producer = env.process();
-        NewRecord record = new NewRecord(
-                env.clock().millis(), Optional.empty(), Optional.of(Bytes.wrap(new byte[RECORD_BYTES])), List.of());
-        Bytes bytes = BatchWriter.plain(Collections.nCopies(batch, record), Optional.empty());
-        for (int i = 0; i < 3 * receives; i++) {
-            value(TopicEnvironment.produce(producer, 0, bytes));
-        }
+        append(env, 3 * receives, batch);
         QueueService worker = worker(env);
         Received got = value(worker.receive(QUEUE, all(), page(batch, 1 << 20)));
         StoreUsage before = meter.reading();
@@ -64,6 +70,53 @@ final class QueueCostTest {
         assertThat(used.itemReads().chargedUnits() / receives).as("%s", used).isEqualTo(itemReads);
         assertThat(used.objectReads().gets()).isEqualTo((long) objectGets * receives);
         assertThat(used.objectWrites().puts()).isZero();
+    }
+
+    /** The price of a million produce requests is from docs/cost.md. It includes their maintenance. */
+    @ParameterizedTest
+    @CsvSource({"1, 3.48, 3.84, 7.32", "10, 0.38, 8.50, 1.23", "100, 0.04, 8.50, 0.12"})
+    void millionMessagesCostWhatTheGuideSays(int batch, double receiving, double produceRequests, double together) {
+        int receives = 512;
+        TopicEnvironment env = environment(1);
+        append(env, receives, batch);
+        QueueService worker = worker(env);
+        StoreUsage before = meter.reading();
+
+        Acknowledgements last = all();
+        for (int i = 0; i < receives; i++) {
+            last = all(say(ACCEPT, value(worker.receive(QUEUE, last, page(batch, 1 << 20)))));
+        }
+
+        double perRequest = ListPrices.dollars(meter.reading().minus(before)) / receives + CALL_DOLLARS;
+        assertThat(perRequest * MILLION / batch).isCloseTo(receiving, within(0.01));
+        assertThat((perRequest * MILLION + produceRequests) / batch).isCloseTo(together, within(0.01));
+    }
+
+    @Test
+    void idleWorkersCostADollarAMonthEachAndShareSevenForTheScanOfAHundredPartitions() throws InterruptedException {
+        int workers = 10;
+        Duration measured = Duration.ofMinutes(10);
+        TopicEnvironment env = environment(100);
+        List<QueueService> processes =
+                Stream.generate(() -> worker(env)).limit(workers).toList();
+        env.passes(Duration.ofHours(1));
+        VirtualTime time = new VirtualTime(env::passes);
+        AtomicInteger polls = new AtomicInteger();
+        StoreUsage before = meter.reading();
+
+        time.run(processes.stream()
+                .<Runnable>map(worker -> () -> {
+                    while (time.elapsed().compareTo(measured) < 0) {
+                        polls.incrementAndGet();
+                        time.sleep(value(worker.receive(QUEUE, all(), page(10, 1_000)))
+                                .retryAfter());
+                    }
+                })
+                .toList());
+
+        assertThat(ListPrices.perMonth(polls.get() * CALL_DOLLARS / workers, measured))
+                .isCloseTo(1, within(0.2));
+        assertThat(meter.reading().minus(before).dollarsPerMonth(measured)).isCloseTo(7, within(0.5));
     }
 
     @Test
@@ -92,9 +145,9 @@ final class QueueCostTest {
 
     @Test
     void emptyPollWithoutABoardReadsTwoItemsForEachPartition() {
-        StoreUsage used = poll(worker(environment(WorkFinder.MAX_WITHOUT_BOARD)));
+        StoreUsage used = poll(worker(environment(QueueService.MAX_PARTITIONS_WITHOUT_BOARD)));
 
-        assertThat(used.itemReads().chargedUnits()).isEqualTo(2 * WorkFinder.MAX_WITHOUT_BOARD);
+        assertThat(used.itemReads().chargedUnits()).isEqualTo(2 * QueueService.MAX_PARTITIONS_WITHOUT_BOARD);
         assertThat(used.itemWrites().requests()).isZero();
     }
 
@@ -108,6 +161,16 @@ final class QueueCostTest {
         }
 
         assertThat(ItemSize.bytes(log.shareKey(0), log.shareItem())).isLessThanOrEqualTo(1_024);
+    }
+
+    private static void append(TopicEnvironment env, int batches, int records) {
+        Tidemark producer = env.process();
+        NewRecord record = new NewRecord(
+                env.clock().millis(), Optional.empty(), Optional.of(Bytes.wrap(new byte[RECORD_BYTES])), List.of());
+        Bytes bytes = BatchWriter.plain(Collections.nCopies(records, record), Optional.empty());
+        for (int i = 0; i < batches; i++) {
+            value(TopicEnvironment.produce(producer, 0, bytes));
+        }
     }
 
     private TopicEnvironment environment(int partitions) {
