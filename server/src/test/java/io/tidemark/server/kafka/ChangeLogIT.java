@@ -48,6 +48,7 @@ final class ChangeLogIT {
             ApiKeys.HEARTBEAT,
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
             ApiKeys.STREAMS_GROUP_HEARTBEAT,
+            ApiKeys.SHARE_GROUP_HEARTBEAT,
             // These never change anything.
             ApiKeys.ALTER_CLIENT_QUOTAS,
             ApiKeys.ELECT_LEADERS);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -23,6 +24,14 @@ record GroupRequests(RawClient client) {
                 .setMemberId("member")
                 .setRebalanceTimeoutMs(60_000)
                 .setTopicPartitions(List.of());
+    }
+
+    /** Returns the first heartbeat of a share consumer. */
+    static ShareGroupHeartbeatRequestData sharing(String group, String topic) {
+        return new ShareGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId("member")
+                .setSubscribedTopicNames(List.of(topic));
     }
 
     /** Joins a group of the new protocol. */

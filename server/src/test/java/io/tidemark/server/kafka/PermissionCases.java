@@ -410,6 +410,8 @@ final class PermissionCases {
         add("", data.joinConsumers(consumers), new Need(READ, GROUP, consumers), topic(DESCRIBE));
         String streams = data.name("new-streams");
         add("", data.joinStreams(streams, List.of()), new Need(READ, GROUP, streams), topic(DESCRIBE));
+        String sharers = data.name("new-sharers");
+        add("", GroupRequests.sharing(sharers, orders), new Need(READ, GROUP, sharers), topic(DESCRIBE));
     }
 
     private void addTransactionChanges() {

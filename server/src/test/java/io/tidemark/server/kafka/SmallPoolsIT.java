@@ -126,6 +126,16 @@ final class SmallPoolsIT {
     }
 
     @Test
+    void shareConsumerThatDoesNotFitIsRefused() throws IOException {
+        create("wide");
+        GroupRequests groups = new GroupRequests(connect());
+        List.of("a", "b", "c").forEach(group -> join(groups, joining(group).setSubscribedTopicNames(WIDE)));
+
+        assertThat(groups.errorOf(GroupRequests.sharing("d", "wide"))).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+        assertThat(groups.errorOf(GroupRequests.sharing("d", "other"))).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void topicThatAppearsAfterTheJoinsIsAssignedOnlyWhileItFits() throws IOException {
         GroupRequests groups = new GroupRequests(connect());
         List<ConsumerGroupHeartbeatRequestData> heartbeats = Stream.of("a", "b", "c", "d")

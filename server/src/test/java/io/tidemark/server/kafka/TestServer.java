@@ -80,15 +80,13 @@ public final class TestServer implements AutoCloseable {
      * are short by default, so that rebalances in tests are fast.
      */
     public static TestServer withBrokerConfigs(Map<String, String> configs) {
-        Map<String, String> groups = new HashMap<>(Map.of(
-                "group.initial.rebalance.delay.ms", "0",
-                "group.consumer.min.heartbeat.interval.ms", "500",
-                "group.consumer.heartbeat.interval.ms", "500",
-                "group.consumer.assignment.interval.ms", "0",
-                "group.streams.min.heartbeat.interval.ms", "500",
-                "group.streams.heartbeat.interval.ms", "500",
-                "group.streams.assignment.interval.ms", "0",
-                "group.streams.initial.rebalance.delay.ms", "0"));
+        Map<String, String> groups = new HashMap<>(
+                Map.of("group.initial.rebalance.delay.ms", "0", "group.streams.initial.rebalance.delay.ms", "0"));
+        for (String prefix : List.of("group.consumer.", "group.share.", "group.streams.")) {
+            groups.put(prefix + "min.heartbeat.interval.ms", "500");
+            groups.put(prefix + "heartbeat.interval.ms", "500");
+            groups.put(prefix + "assignment.interval.ms", "0");
+        }
         configs.forEach((name, value) -> {
             if (name.startsWith("group.") || name.startsWith("offsets.")) {
                 groups.put(name, value);

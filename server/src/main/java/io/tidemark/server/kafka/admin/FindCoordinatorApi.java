@@ -79,7 +79,8 @@ public final class FindCoordinatorApi {
         ResourceType resource = switch (CoordinatorType.forId(type)) {
             case TRANSACTION -> ResourceType.TRANSACTIONAL_ID;
             case GROUP -> ResourceType.GROUP;
-            case SHARE -> throw new InvalidRequestException("This server has no share groups.");
+            case SHARE ->
+                throw new InvalidRequestException("This server has no share coordinator. Only brokers need one.");
         };
         if (!permissions.allows(resource, key)) {
             return CompletableFuture.completedFuture(refused(key, permissions.denial(resource)));

@@ -5,6 +5,7 @@ import static io.tidemark.server.kafka.network.ErrorTexts.shortened;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -24,6 +25,8 @@ final class CoordinatorErrorTexts {
         } else if (response instanceof StreamsGroupDescribeResponseData streams) {
             streams.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
         } else if (response instanceof ConsumerGroupHeartbeatResponseData heartbeat) {
+            heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
+        } else if (response instanceof ShareGroupHeartbeatResponseData heartbeat) {
             heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));
         } else if (response instanceof StreamsGroupHeartbeatResponseData heartbeat) {
             heartbeat.setErrorMessage(shortened(heartbeat.errorMessage()));

@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
@@ -114,12 +115,27 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                     () -> current()
                             .ifPresent(each ->
                                     leaderElection.loaded().forEach(each.endNotifier()::forwardMarkersIfLoaded)));
+            repeat(
+                    timer,
+                    Duration.ofMillis(config.offsetsRetentionCheckIntervalMs()),
+                    () -> current().ifPresent(this::forgetEmptyShareGroups));
         }
     }
 
     private void repeat(ServerScheduler timer, Duration interval, Runnable action) {
         Runnable guarded = timer.guard(action);
         timer.repeat(Duration.ZERO, interval, () -> workers.execute(guarded));
+    }
+
+    /** Kafka's coordinator would keep them for ever. Their queues and configs stay, because it does not have those. */
+    private void forgetEmptyShareGroups(RunningCoordinator coordinator) {
+        for (CoordinatorPartitionState partition : leaderElection.loaded()) {
+            for (String groupId : partition.memberMemory().emptyShareGroups()) {
+                // The coordinator refuses this if a member has joined since. After a failure, the next run tries again.
+                CompletableFuture<?> unused =
+                        coordinator.service().deleteGroups(null, List.of(groupId), BufferSupplier.NO_CACHING);
+            }
+        }
     }
 
     private synchronized Optional<RunningCoordinator> current() {

@@ -7,31 +7,49 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupCurrentMemberAssignmentKey;
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupMemberMetadataKey;
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmentMemberKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupCurrentMemberAssignmentKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupTargetAssignmentMemberKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupCurrentMemberAssignmentKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMemberMetadataKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupTargetAssignmentMemberKey;
 
 /** A member of a group of the new protocols. Three records in {@code __consumer_offsets} describe it. */
-record GroupMember(String groupId, String memberId, boolean isStreams) {
+record GroupMember(String groupId, String memberId, Protocol protocol) {
+    enum Protocol {
+        CONSUMER,
+        STREAMS,
+        SHARE
+    }
+
     /** Returns the member that a record describes, if it describes one. */
     static Optional<GroupMember> of(ApiMessage key) {
         if (key instanceof ConsumerGroupCurrentMemberAssignmentKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), false));
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.CONSUMER));
         }
         if (key instanceof ConsumerGroupTargetAssignmentMemberKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), false));
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.CONSUMER));
         }
         if (key instanceof ConsumerGroupMemberMetadataKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), false));
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.CONSUMER));
         }
         if (key instanceof StreamsGroupCurrentMemberAssignmentKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), true));
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.STREAMS));
         }
         if (key instanceof StreamsGroupTargetAssignmentMemberKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), true));
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.STREAMS));
         }
         if (key instanceof StreamsGroupMemberMetadataKey member) {
-            return Optional.of(new GroupMember(member.groupId(), member.memberId(), true));
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.STREAMS));
+        }
+        if (key instanceof ShareGroupCurrentMemberAssignmentKey member) {
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.SHARE));
+        }
+        if (key instanceof ShareGroupTargetAssignmentMemberKey member) {
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.SHARE));
+        }
+        if (key instanceof ShareGroupMemberMetadataKey member) {
+            return Optional.of(new GroupMember(member.groupId(), member.memberId(), Protocol.SHARE));
         }
         return Optional.empty();
     }
@@ -47,16 +65,9 @@ record GroupMember(String groupId, String memberId, boolean isStreams) {
     }
 
     List<ApiMessage> keys() {
-        return isStreams
-                ? List.of(
-                        new StreamsGroupCurrentMemberAssignmentKey()
-                                .setGroupId(groupId)
-                                .setMemberId(memberId),
-                        new StreamsGroupTargetAssignmentMemberKey()
-                                .setGroupId(groupId)
-                                .setMemberId(memberId),
-                        new StreamsGroupMemberMetadataKey().setGroupId(groupId).setMemberId(memberId))
-                : List.of(
+        return switch (protocol) {
+            case CONSUMER ->
+                List.of(
                         new ConsumerGroupCurrentMemberAssignmentKey()
                                 .setGroupId(groupId)
                                 .setMemberId(memberId),
@@ -64,5 +75,24 @@ record GroupMember(String groupId, String memberId, boolean isStreams) {
                                 .setGroupId(groupId)
                                 .setMemberId(memberId),
                         new ConsumerGroupMemberMetadataKey().setGroupId(groupId).setMemberId(memberId));
+            case STREAMS ->
+                List.of(
+                        new StreamsGroupCurrentMemberAssignmentKey()
+                                .setGroupId(groupId)
+                                .setMemberId(memberId),
+                        new StreamsGroupTargetAssignmentMemberKey()
+                                .setGroupId(groupId)
+                                .setMemberId(memberId),
+                        new StreamsGroupMemberMetadataKey().setGroupId(groupId).setMemberId(memberId));
+            case SHARE ->
+                List.of(
+                        new ShareGroupCurrentMemberAssignmentKey()
+                                .setGroupId(groupId)
+                                .setMemberId(memberId),
+                        new ShareGroupTargetAssignmentMemberKey()
+                                .setGroupId(groupId)
+                                .setMemberId(memberId),
+                        new ShareGroupMemberMetadataKey().setGroupId(groupId).setMemberId(memberId));
+        };
     }
 }

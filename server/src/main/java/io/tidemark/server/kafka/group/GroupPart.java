@@ -15,6 +15,10 @@ import org.apache.kafka.coordinator.group.generated.ConsumerGroupRegularExpressi
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmentMemberValue;
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmentMemberValue.TopicPartition;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupCurrentMemberAssignmentValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupTargetAssignmentMemberValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupCurrentMemberAssignmentValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupTargetAssignmentMemberValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupTopologyValue;
@@ -37,6 +41,7 @@ record GroupPart(
     static final int TOPIC_BYTES = 200;
 
     private static final int RECORD_BYTES = 400;
+    private static final int SET_ENTRY_BYTES = 56;
 
     /** A text or an array is in the request or record, in the coordinator, and in the keys of this estimate. */
     private static final int COPIES = 3;
@@ -72,6 +77,26 @@ record GroupPart(
                             .flatMap(List::stream)
                             .map(StreamsGroupCurrentMemberAssignmentValue.TaskIds::partitions));
         }
+        if (value instanceof ShareGroupTargetAssignmentMemberValue target) {
+            return assigned(
+                    bytes,
+                    target.topicPartitions().stream()
+                            .map(ShareGroupTargetAssignmentMemberValue.TopicPartition::partitions));
+        }
+        if (value instanceof ShareGroupCurrentMemberAssignmentValue current) {
+            return assigned(
+                    bytes,
+                    current.assignedPartitions().stream()
+                            .map(ShareGroupCurrentMemberAssignmentValue.TopicPartitions::partitions));
+        }
+        if (value instanceof ShareGroupStatePartitionMetadataValue state) {
+            // It names each partition that the group has ever had, and stays when the members have left.
+            return ofBytes(bytes
+                    + Stream.concat(state.initializingTopics().stream(), state.initializedTopics().stream())
+                            .mapToLong(topic ->
+                                    TOPIC_BYTES + (long) topic.partitions().size() * SET_ENTRY_BYTES)
+                            .sum());
+        }
         if (value instanceof ConsumerGroupRegularExpressionValue resolved) {
             return new GroupPart(bytes, (long) resolved.topics().size() * TOPIC_BYTES, List.of(), "", List.of());
         }
@@ -87,6 +112,10 @@ record GroupPart(
             List<String> topics = member.subscribedTopicNames();
             return new GroupPart(
                     bytes + (long) topics.size() * TOPIC_BYTES + patternBytes(pattern), 0, topics, pattern, List.of());
+        }
+        if (value instanceof ShareGroupMemberMetadataValue member) {
+            List<String> topics = member.subscribedTopicNames();
+            return ofBytes(bytes + (long) topics.size() * TOPIC_BYTES).withTopics(topics);
         }
         if (value instanceof StreamsGroupTopologyValue topology) {
             // A topology has many short lists and names.

@@ -34,6 +34,7 @@ import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.SyncGroupRequest;
@@ -166,6 +167,10 @@ public final class GroupRequestForwarder {
                 ApiKeys.STREAMS_GROUP_HEARTBEAT,
                 StreamsGroupHeartbeatRequest.class,
                 new StreamsGroupHeartbeatApi(topics, groups.groupConfigs(), admission, workers)::answer);
+        add(
+                ApiKeys.SHARE_GROUP_HEARTBEAT,
+                ShareGroupHeartbeatRequest.class,
+                new ShareGroupHeartbeatApi(groups.groupConfigs(), admission)::answer);
     }
 
     /** Kafka's coordinator counts a repeated protocol as that of another member. The group could then never choose one. */

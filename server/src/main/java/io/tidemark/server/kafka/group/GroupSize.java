@@ -68,9 +68,13 @@ final class GroupSize {
         }
     }
 
-    /** Forgets the subscribed partitions if no member is left, and none is joining. */
+    /** Returns whether no member of the new protocols is left, and none is joining. */
+    boolean isEmpty() {
+        return members.isEmpty() && parts.keySet().stream().noneMatch(MemberMemory.Admission.class::isInstance);
+    }
+
     void forgetUnusedSubscriptions() {
-        if (members.isEmpty() && parts.keySet().stream().noneMatch(MemberMemory.Admission.class::isInstance)) {
+        if (isEmpty()) {
             subscribedBytes = 0;
             isCounted = false;
             topicsOfPatterns.clear();

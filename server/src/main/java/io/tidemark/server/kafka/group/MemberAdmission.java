@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.group;
 
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
+import io.tidemark.server.kafka.group.GroupMember.Protocol;
 import io.tidemark.server.kafka.group.MemberMemory.ClassicMember;
 import io.tidemark.server.kafka.group.MemberMemory.PromisedId;
 import io.tidemark.server.kafka.network.ClientPattern;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -27,6 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.SchemaException;
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupMemberMetadataValue;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupTopologyKey;
 import org.apache.kafka.coordinator.group.streams.StreamsCoordinatorRecordHelpers;
 
@@ -52,7 +55,7 @@ final class MemberAdmission {
         if (!pattern.isEmpty()) {
             ClientPattern unused = ClientPattern.of(pattern);
         }
-        GroupMember member = new GroupMember(request.groupId(), request.memberId(), false);
+        GroupMember member = new GroupMember(request.groupId(), request.memberId(), Protocol.CONSUMER);
         Optional<GroupPart> wanted = Optional.empty();
         if (request.memberEpoch() == 0
                 || request.subscribedTopicNames() != null
@@ -75,7 +78,7 @@ final class MemberAdmission {
             RunningCoordinator coordinator,
             StreamsGroupHeartbeatRequestData request,
             Supplier<CompletableFuture<T>> call) {
-        GroupMember member = new GroupMember(request.groupId(), request.memberId(), true);
+        GroupMember member = new GroupMember(request.groupId(), request.memberId(), Protocol.STREAMS);
         Optional<GroupPart> wanted = Optional.empty();
         if (request.memberEpoch() == 0 || request.clientTags() != null || request.processId() != null) {
             wanted = Optional.of(
@@ -96,6 +99,25 @@ final class MemberAdmission {
                 request.memberEpoch(),
                 Optional.of(topology.withBytes(topology.bytes() + memberBytes)),
                 call);
+    }
+
+    <T> CompletableFuture<T> heartbeat(
+            RunningCoordinator coordinator,
+            ShareGroupHeartbeatRequestData request,
+            String clientId,
+            Supplier<CompletableFuture<T>> call) {
+        GroupMember member = new GroupMember(request.groupId(), request.memberId(), Protocol.SHARE);
+        Optional<GroupPart> wanted = Optional.empty();
+        if (request.subscribedTopicNames() != null || request.rackId() != null) {
+            wanted = Optional.of(GroupPart.of(
+                    member.metadataKey(),
+                    new ShareGroupMemberMetadataValue()
+                            .setClientId(clientId)
+                            .setRackId(request.rackId())
+                            .setSubscribedTopicNames(
+                                    Objects.requireNonNullElse(request.subscribedTopicNames(), List.of()))));
+        }
+        return heartbeat(coordinator, member, request.memberEpoch(), wanted, call);
     }
 
     /** Any heartbeat can assign partitions, because a topic may have appeared since the member has subscribed. */
@@ -152,7 +174,7 @@ final class MemberAdmission {
             return admit(coordinator, groupId, new ClassicMember(request.memberId()), part, counted);
         }
         // In a group of the new protocol, the coordinator also assigns the partitions of a classic member.
-        ApiMessage key = new GroupMember(groupId, request.memberId(), false).metadataKey();
+        ApiMessage key = new GroupMember(groupId, request.memberId(), Protocol.CONSUMER).metadataKey();
         return admit(
                 coordinator,
                 groupId,

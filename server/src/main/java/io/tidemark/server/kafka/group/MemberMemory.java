@@ -18,6 +18,9 @@ import org.apache.kafka.coordinator.group.generated.ConsumerGroupRegularExpressi
 import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmentMetadataKey;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupTargetAssignmentMetadataKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMetadataKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupTargetAssignmentMetadataKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupTopologyKey;
@@ -151,6 +154,15 @@ final class MemberMemory {
         return Set.copyOf(find(groupId).map(GroupSize::members).orElse(Set.of()));
     }
 
+    /** Returns the ids of the share groups that have no member, and none that is joining. */
+    synchronized List<String> emptyShareGroups() {
+        return groups.entrySet().stream()
+                .filter(group -> group.getValue().isEmpty()
+                        && group.getValue().keys().contains(new ShareGroupMetadataKey().setGroupId(group.getKey())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     synchronized long sizeOf(String groupId) {
         return find(groupId).map(GroupSize::sizeBytes).orElse(0L);
     }
@@ -221,6 +233,15 @@ final class MemberMemory {
             return Optional.of(group.groupId());
         }
         if (key instanceof StreamsGroupTopologyKey group) {
+            return Optional.of(group.groupId());
+        }
+        if (key instanceof ShareGroupMetadataKey group) {
+            return Optional.of(group.groupId());
+        }
+        if (key instanceof ShareGroupTargetAssignmentMetadataKey group) {
+            return Optional.of(group.groupId());
+        }
+        if (key instanceof ShareGroupStatePartitionMetadataKey group) {
             return Optional.of(group.groupId());
         }
         return key instanceof GroupMetadataKey group ? Optional.of(group.group()) : Optional.empty();

@@ -25,6 +25,7 @@ public final class RetriedErrors {
                     LEAVE_GROUP,
                     CONSUMER_GROUP_HEARTBEAT,
                     STREAMS_GROUP_HEARTBEAT,
+                    SHARE_GROUP_HEARTBEAT,
                     DESCRIBE_GROUPS,
                     CONSUMER_GROUP_DESCRIBE,
                     STREAMS_GROUP_DESCRIBE,

@@ -29,6 +29,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -78,6 +79,9 @@ public final class RequestPermissions {
                         .andEach(DESCRIBE, TOPIC);
             case STREAMS_GROUP_HEARTBEAT ->
                 group(READ, StreamsGroupHeartbeatRequestData.class, StreamsGroupHeartbeatRequestData::groupId)
+                        .andEach(DESCRIBE, TOPIC);
+            case SHARE_GROUP_HEARTBEAT ->
+                group(READ, ShareGroupHeartbeatRequestData.class, ShareGroupHeartbeatRequestData::groupId)
                         .andEach(DESCRIBE, TOPIC);
             case OFFSET_COMMIT ->
                 group(READ, OffsetCommitRequestData.class, OffsetCommitRequestData::groupId)
