@@ -504,11 +504,15 @@ paths:
         - $ref: "#/components/parameters/isolation_level"
         - name: contains
           in: query
-          description: only records whose key or value has the UTF-8 bytes of this text
+          description: only records whose stored key or value has the UTF-8 bytes of this text
           schema: {type: string}
+        - $ref: "#/components/parameters/search"
+        - $ref: "#/components/parameters/search_in"
         - name: ignore_case
           in: query
-          description: With `true`, capital and small letters of `contains` count as equal. It can then have 1,000 bytes.
+          description: |
+            With `true`, capital and small letters of `search` and `contains` count as equal. `contains` can then have
+            1,000 bytes.
           schema: {type: boolean, default: false}
         - name: order
           in: query
@@ -730,7 +734,8 @@ paths:
       tags: [fetch]
       summary: Read records or batches, starting at an offset
       description: |
-        At the end of the log, the answer is empty and has status 200.
+        At the end of the log, the answer is empty and has status 200. `search` is only for JSON answers. With it, an
+        answer can be empty before the end: go on at `next_offset`.
 
         JSON answers have no transaction markers. With `read_committed`, they also have no records of aborted
         transactions.
@@ -779,6 +784,12 @@ paths:
             On AWS, a waiting fetch occupies a Lambda function. This costs about $60 a month for each reader and
             partition that always waits. Without it, readers ask again after a pause.
           schema: {type: integer, minimum: 0, maximum: 20000, default: 0}
+        - $ref: "#/components/parameters/search"
+        - $ref: "#/components/parameters/search_in"
+        - name: ignore_case
+          in: query
+          description: With `true`, capital and small letters of `search` count as equal.
+          schema: {type: boolean, default: false}
         - name: key_format
           in: query
           description: format of keys in JSON; a key that does not have this format is returned as BINARY
@@ -2453,6 +2464,19 @@ components:
       bearerFormat: JWT
       description: a token of the server's `--oidc-issuer`; its user is `jwt:SUBJECT`
   parameters:
+    search:
+      name: search
+      in: query
+      description: |
+        Only records that show this text, of at most 128 KiB. A key or value with a schema is searched as its decoded
+        JSON, whatever the formats are. In JSON, the text is also found as a string escapes it. Bytes that are not UTF-8
+        are also found as `base64:` and the beginning of their base64. An answer ends after a search of 128 MiB.
+      schema: {type: string}
+    search_in:
+      name: search_in
+      in: query
+      schema:
+        $ref: "#/components/schemas/SearchScope"
     include_authorized_operations:
       name: include_authorized_operations
       in: query
@@ -4273,6 +4297,14 @@ components:
         * `partition`: one partition after the other. This reads less, and is best for exports.
       enum: [time, partition]
       default: time
+    SearchScope:
+      description: |
+        Where `search` looks. `all`: in key and value, decoded if they have a schema, and in the names and values of
+        headers. It also finds `"id": 5` in `"id":5`. `stored`: only in the stored key and value. `auto`: as `all` in a
+        record with a schema, and as `stored` in any other.
+      type: string
+      enum: [all, auto, stored]
+      default: all
     RangeQuery:
       description: the parameters of `GET …/records`
       type: object
@@ -4286,6 +4318,9 @@ components:
         isolation_level:
           $ref: "#/components/schemas/IsolationLevel"
         contains: {type: [string, "null"]}
+        search: {type: [string, "null"]}
+        search_in:
+          $ref: "#/components/schemas/SearchScope"
         ignore_case: {type: [boolean, "null"]}
         order:
           $ref: "#/components/schemas/RangeOrder"

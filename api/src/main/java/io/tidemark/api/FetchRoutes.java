@@ -15,6 +15,7 @@ import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.json.FetchedRecordsJson;
 import io.tidemark.api.json.ListOffsetsJson;
 import io.tidemark.api.json.RecordJson;
+import io.tidemark.api.json.RecordSearch;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.log.FetchRequest;
@@ -22,6 +23,7 @@ import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.FetchedFromTime;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.range.RecordFilter;
 import io.tidemark.record.StoredBatch;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -32,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** HTTP operations that read records: as JSON, as server-sent events, or as batches in Kafka's binary format. */
@@ -72,14 +75,17 @@ final class FetchRoutes {
                         .number("max_wait_ms", 0, HttpLimits.MAX_WAIT.toMillis())
                         .orElse(0L)));
         Instant end = service.clock().instant().plus(wait);
-        FirstFetch first = firstFetch(request, isServer ? Duration.ZERO : wait, limit);
+        Supplier<Optional<RecordFilter>> search =
+                () -> RecordSearch.of(request.query(), service.schemas().lookup());
+        FirstFetch first = firstFetch(
+                request, isServer ? Duration.ZERO : wait, search.get().isPresent() ? Long.MAX_VALUE : limit);
         FetchRequest fetch = first.request();
         Function<FetchedBatches, ApiReply> encode = fetched -> request.answerType() == MediaType.OCTETS
                 ? binary(fetch, fetched)
                 : json(
                         fetched,
                         FetchedRecordsJson.of(
-                                fetch, fetched, form, service.schemas().lookup(), limit));
+                                fetch, fetched, form, service.schemas().lookup(), limit, search.get()));
         return isServer ? poll(request, fetch, first.result(), encode, end) : reply(request, first.result(), encode);
     }
 
@@ -211,6 +217,11 @@ final class FetchRoutes {
                 .anyMatch(name -> request.query().text(name).isPresent());
         if (request.answerType() == MediaType.OCTETS && isForJson) {
             throw HttpErrorException.badRequest("key_format, value_format and limit are only for JSON answers.");
+        }
+        if (request.answerType() != MediaType.JSON
+                && request.query().text("search").isPresent()) {
+            throw request.query()
+                    .invalid("search", "is only for JSON answers here. The route of the topic has it for all");
         }
         return form;
     }

@@ -8,6 +8,7 @@ import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.PartitionOffsets;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
+import io.tidemark.range.RangeSelection;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicPartition;
@@ -28,13 +29,15 @@ final class RangeEventStream {
     private static final Duration GATHER_TIME = Duration.ofMillis(200);
 
     private final Tidemark tidemark;
-    private final RangeQuery query;
+    private final Supplier<RangeQuery> queries;
+    private final RangeSelection selection;
     private final int pageRecords;
     private final Supplier<RangePageJson> pages;
 
-    RangeEventStream(Tidemark tidemark, RangeQuery query, int pageRecords, Supplier<RangePageJson> pages) {
+    RangeEventStream(Tidemark tidemark, Supplier<RangeQuery> queries, int pageRecords, Supplier<RangePageJson> pages) {
         this.tidemark = tidemark;
-        this.query = query;
+        this.queries = queries;
+        this.selection = queries.get().selection();
         this.pageRecords = pageRecords;
         this.pages = pages;
     }
@@ -49,7 +52,7 @@ final class RangeEventStream {
 
     private ResultOrError<ApiReply> read(Optional<String> token) {
         RangePageJson json = pages.get();
-        return tidemark.readRange(query, token, json.limits(pageRecords, RequestDeadline.NONE))
+        return tidemark.readRange(queries.get(), token, json.limits(pageRecords, RequestDeadline.NONE))
                 .map(page -> send(page, json));
     }
 
@@ -72,8 +75,7 @@ final class RangeEventStream {
     /** Completes when a partition grows, or after a silence. The page after a silence finds new partitions. */
     private CompletableFuture<Boolean> growth(Map<Integer, Long> ends) {
         Map<TopicPartition, PartitionOffsets> seen = new HashMap<>();
-        ends.forEach((partition, end) ->
-                seen.put(new TopicPartition(query.selection().topic(), partition), seen(end)));
+        ends.forEach((partition, end) -> seen.put(new TopicPartition(selection.topic(), partition), seen(end)));
         return tidemark.newRecords()
                 .nextChange(seen)
                 .completeOnTimeout(false, EventStreamPart.MAX_SILENCE.toMillis(), TimeUnit.MILLISECONDS);
@@ -81,7 +83,7 @@ final class RangeEventStream {
 
     /** Returns offsets that only the end for this reader's isolation level can overtake. */
     private PartitionOffsets seen(long end) {
-        return query.selection().isolation() == IsolationLevel.READ_COMMITTED
+        return selection.isolation() == IsolationLevel.READ_COMMITTED
                 ? new PartitionOffsets(Long.MAX_VALUE, end, Long.MAX_VALUE)
                 : new PartitionOffsets(Long.MAX_VALUE, Long.MAX_VALUE, end);
     }

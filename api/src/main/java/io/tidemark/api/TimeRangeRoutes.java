@@ -15,6 +15,7 @@ import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.ListOffsetsJson;
 import io.tidemark.api.json.RangePageJson;
 import io.tidemark.api.json.RecordJson;
+import io.tidemark.api.json.RecordSearch;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.RouteTable;
@@ -31,6 +32,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** HTTP operations that read and count the records of a topic between two times. */
 final class TimeRangeRoutes {
@@ -66,14 +68,16 @@ final class TimeRangeRoutes {
     private ApiReply read(ApiRequest request, QueryParameters parameters) {
         boolean isStream = request.answerType() == MediaType.EVENTS;
         RangeSelection selection = selection(request, parameters);
-        RangeQuery query = new RangeQuery(
+        Supplier<RangeQuery> queries = () -> new RangeQuery(
                 selection,
                 searchText(parameters),
                 parameters.choice("order", ORDERS).orElse(RangeQuery.Order.TIME),
                 parameters.text("follow").isPresent()
                         ? parameters.flag("follow")
                         : isStream && selection.times().toMs().isEmpty(),
-                parameters.flag("ignore_case"));
+                parameters.flag("ignore_case"),
+                RecordSearch.of(parameters, schemas));
+        RangeQuery query = queries.get();
         RecordJson form = RecordJson.of(parameters);
         int limit = parameters
                 .number("limit", 1, Integer.MAX_VALUE)
@@ -81,7 +85,7 @@ final class TimeRangeRoutes {
                 .orElse(Integer.MAX_VALUE);
         Optional<String> token = parameters.text("page_token");
         if (isStream) {
-            return new RangeEventStream(tidemark, query, limit, () -> new RangePageJson(form, schemas))
+            return new RangeEventStream(tidemark, queries, limit, () -> new RangePageJson(form, schemas))
                     .start(request.header("last-event-id")
                             .filter(id -> !id.isEmpty())
                             .or(() -> token));

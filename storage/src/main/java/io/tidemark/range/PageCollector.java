@@ -14,7 +14,7 @@ final class PageCollector {
     /** In time order, most partitions are needed soon. So this many begin their search in parallel. */
     private static final int START_TOGETHER = 16;
 
-    private final RangeQuery.Order order;
+    private final RangeQuery query;
     private final PageLimits limits;
     private final ReadBudget budget;
     private final Executor executor;
@@ -25,14 +25,14 @@ final class PageCollector {
     /** A page that neither has a record nor moves a cursor would be requested again for ever. */
     private boolean hasAdvanced;
 
-    PageCollector(RangeQuery.Order order, PageLimits limits, ReadBudget budget, Executor executor) {
-        this.order = order;
+    PageCollector(RangeQuery query, PageLimits limits, ReadBudget budget, Executor executor) {
+        this.query = query;
         this.limits = limits;
         this.budget = budget;
         this.executor = executor;
         Comparator<PartitionScanner> byNumber = Comparator.comparingInt(PartitionScanner::partition);
         this.waiting = new PriorityQueue<>(
-                order == RangeQuery.Order.TIME
+                query.order() == RangeQuery.Order.TIME
                         ? Comparator.comparingLong(PartitionScanner::timeMs).thenComparing(byNumber)
                         : byNumber);
     }
@@ -41,7 +41,7 @@ final class PageCollector {
         scanners.forEach(this::enqueue);
         while (!waiting.isEmpty() && records.size() < limits.maxRecords()) {
             Optional<PartitionScanner.Match> match = waiting.element().peek();
-            if (match.isPresent() ? !fits(match.get()) : hasAdvanced && budget.isUsedUp()) {
+            if (match.isPresent() ? !fits(match.get()) : hasAdvanced && (budget.isUsedUp() || query.isFilterSpent())) {
                 break;
             }
             match.ifPresentOrElse(this::take, this::search);
@@ -65,7 +65,7 @@ final class PageCollector {
     private void search() {
         PartitionScanner first = waiting.remove();
         List<PartitionScanner> scanners = new ArrayList<>(List.of(first));
-        if (order == RangeQuery.Order.TIME && !first.hasStarted()) {
+        if (query.order() == RangeQuery.Order.TIME && !first.hasStarted()) {
             while (scanners.size() < START_TOGETHER
                     && !waiting.isEmpty()
                     && !waiting.element().hasStarted()) {

@@ -92,7 +92,7 @@ final class PageToken {
     private static int hash(RangeQuery query) {
         RangeSelection selection = query.selection();
         // Tokens do not expire, so the hash of a query in which letter case counts must stay as it was released.
-        String fields = "%s %s %s %s %s %s%s "
+        String fields = "%s %s %s %s %s %s%s%s "
                 .formatted(
                         new TreeSet<>(selection.partitions()),
                         selection.times().fromMs().orElse(-1L),
@@ -100,7 +100,10 @@ final class PageToken {
                         selection.isolation(),
                         query.order(),
                         query.follows(),
-                        query.ignoresCase() ? ",caseless" : "");
+                        query.ignoresCase() ? ",caseless" : "",
+                        query.filter()
+                                .map(filter -> "," + filter.id().length() + "," + filter.id())
+                                .orElse(""));
         return Bytes.concat(List.of(Bytes.utf8(fields), query.contains().orElse(Bytes.EMPTY)))
                 .crc32c();
     }

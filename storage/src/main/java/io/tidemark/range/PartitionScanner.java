@@ -220,12 +220,13 @@ final class PartitionScanner {
 
     private void search(LogStretch current, List<StoredBatch> batches, boolean isFirst) {
         boolean hidesAborted = query.selection().isolation() == IsolationLevel.READ_COMMITTED;
+        long start = scanned;
         for (StoredBatch batch : batches) {
             boolean isAborted = current.isAborted(batch);
             if (batch.lastOffset() < scanned || (isAborted && hidesAborted)) {
                 continue;
             }
-            MatchCollector collector = new MatchCollector(current, batch.timestampType(), isAborted, isFirst);
+            MatchCollector collector = new MatchCollector(current, batch.timestampType(), isAborted, isFirst, start);
             batch.visit(limits.maxBytes(), collector);
             if (collector.isFull) {
                 candidates.removeIf(range -> range.lastOffset() < scanned);
@@ -249,15 +250,18 @@ final class PartitionScanner {
         return Math.max(SegmentOrPage.NO_TIMESTAMP, match.record().record().timestampMs());
     }
 
-    /** Adds the matches of one batch to {@link #found}, until the scanner's share is full. */
+    /** Adds the matches of one batch to {@link #found}, until the scanner's share is full or the filter is spent. */
     private final class MatchCollector implements StoredBatch.RecordVisitor {
         private final LogStretch current;
         private final TimestampType timestampType;
         private final boolean isAborted;
         private final boolean isFirst;
+        private final long stepStart;
         private boolean isFull;
 
-        MatchCollector(LogStretch current, TimestampType timestampType, boolean isAborted, boolean isFirst) {
+        MatchCollector(
+                LogStretch current, TimestampType timestampType, boolean isAborted, boolean isFirst, long stepStart) {
+            this.stepStart = stepStart;
             this.current = current;
             this.timestampType = timestampType;
             this.isAborted = isAborted;
@@ -266,9 +270,17 @@ final class PartitionScanner {
 
         @Override
         public boolean visit(StoredRecord record, boolean isTooLarge) {
+            if (record.offset() < scanned || !current.contains(record.offset())) {
+                return true;
+            }
+            if (scanned > stepStart && query.isFilterSpent()) {
+                isFull = true;
+                return false;
+            }
             boolean matches =
                     isTooLarge ? query.selection().times().contains(record.timestampMs()) : matcher.test(record);
-            if (!matches || record.offset() < scanned || !current.contains(record.offset())) {
+            if (!matches) {
+                scanned = record.offset() + 1;
                 return true;
             }
             long sizeBytes = limits.sizeOf().applyAsLong(record);

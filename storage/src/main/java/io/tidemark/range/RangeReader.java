@@ -76,8 +76,7 @@ final class RangeReader {
     }
 
     private RangePage page(List<PartitionScanner> scanners) {
-        List<RangeRecord> records =
-                new PageCollector(query.order(), limits, budget, snapshots.executor()).collect(scanners);
+        List<RangeRecord> records = new PageCollector(query, limits, budget, snapshots.executor()).collect(scanners);
         List<PartitionCursor> cursors = scanners.stream()
                 .map(PartitionScanner::cursor)
                 .filter(cursor -> query.follows() || !cursor.isFinished())

@@ -91,14 +91,12 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Returns whether {@code part} occurs somewhere in these bytes. */
     public boolean contains(Bytes part) {
-        for (int i = from; i <= from + size - part.size; i++) {
-            if (part.isEmpty()
-                    || (array[i] == part.array[part.from]
-                            && Arrays.equals(array, i, i + part.size, part.array, part.from, part.from + part.size))) {
-                return true;
-            }
-        }
-        return false;
+        return indexOf(part) >= 0;
+    }
+
+    /** Returns where {@code part} first occurs in these bytes, or -1. The time is linear in their size. */
+    public int indexOf(Bytes part) {
+        return TwoWaySearch.indexOf(this, part);
     }
 
     /** Returns a read-only buffer with these bytes. Its position is 0, and its byte order is big-endian. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.record.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,6 +25,14 @@ final class CaselessTextTest {
     void onlyLetterCaseIsIgnored(String text, String data, boolean occurs) {
         assertThat(new CaselessText(Bytes.utf8(text)).occursIn(Bytes.utf8(data)))
                 .isEqualTo(occurs);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void longTextThatNearlyMatchesEverywhereIsFoundInLinearTime() {
+        assertThat(new CaselessText(Bytes.utf8("a".repeat(500_000) + "b"))
+                        .occursIn(Bytes.utf8("A".repeat(4_000_000) + "B")))
+                .isTrue();
     }
 
     @Test

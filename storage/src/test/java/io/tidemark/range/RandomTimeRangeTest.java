@@ -9,6 +9,7 @@ import io.tidemark.range.RandomLog.Timestamps;
 import io.tidemark.range.RangeQuery.Order;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.StoredRecord;
 import io.tidemark.store.SeededTestRunner;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -177,6 +180,33 @@ class RandomTimeRangeTest {
                 .toList();
     }
 
+    /** Lets a filter do the search for keys. It is spent after a few records, or at once. */
+    private static RangeQuery withFilter(RangeQuery query, Random random) {
+        if (!query.contains().equals(Optional.of(Bytes.utf8("y-1")))) {
+            return query;
+        }
+        Predicate<StoredRecord> matcher = query.matcher();
+        AtomicInteger testsLeft = new AtomicInteger(random.nextInt(40));
+        RecordFilter filter = new RecordFilter() {
+            @Override
+            public String id() {
+                return "keys";
+            }
+
+            @Override
+            public boolean matches(StoredRecord record) {
+                assertThat(testsLeft.decrementAndGet()).as("the page ends soon").isGreaterThan(-20);
+                return matcher.test(record);
+            }
+
+            @Override
+            public boolean isSpent() {
+                return testsLeft.get() <= 0;
+            }
+        };
+        return new RangeQuery(query.selection(), Optional.empty(), query.order(), false, false, Optional.of(filter));
+    }
+
     /** Reads all pages. Some have no time at all, and must advance all the same. */
     private static List<Row> read(RandomLog log, RangeQuery query, Random random, Runnable betweenPages) {
         List<Row> rows = new ArrayList<>();
@@ -185,7 +215,7 @@ class RandomTimeRangeTest {
             int limit = 1 + random.nextInt(random.nextBoolean() ? 5 : 200);
             PageLimits limits = new PageLimits(
                     limit, 110_000, RangeTestTopic::sizeOf, random.nextInt(3) == 0 ? PASSED : RequestDeadline.NONE);
-            RangePage page = value(log.tidemark.readRange(query, token, limits));
+            RangePage page = value(log.tidemark.readRange(withFilter(query, random), token, limits));
             assertThat(page.records()).hasSizeLessThanOrEqualTo(limit);
             assertThat(page.records().stream()
                             .mapToLong(found -> RangeTestTopic.sizeOf(found.record()))

@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.ByteBuffer;
 import java.nio.ReadOnlyBufferException;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BytesTest {
     private static final Bytes HELLO = Bytes.utf8("hello");
@@ -21,6 +26,49 @@ class BytesTest {
 
         assertThat(copy.at(0)).isEqualTo((byte) 1);
         assertThat(wrapped.at(0)).isEqualTo((byte) 9);
+    }
+
+    @Test
+    void everyShortTextIsFoundWhereAStringFindsIt() {
+        List<String> parts = IntStream.range(1, 1 << 8)
+                .mapToObj(i -> Integer.toString(i, 2).substring(1))
+                .toList();
+        for (int i = 1; i < 1 << 12; i++) {
+            String data = Integer.toString(i, 2).substring(1);
+            parts.forEach(part -> assertFoundAsInAString(data, part));
+        }
+    }
+
+    @Test
+    void nearlyPeriodicTextIsFoundWhereAStringFindsIt() {
+        Random random = new Random(1);
+        for (int i = 0; i < 50_000; i++) {
+            StringBuilder data =
+                    new StringBuilder(Integer.toString(random.nextInt(2_000), 3).repeat(12));
+            int from = random.nextInt(data.length());
+            StringBuilder part =
+                    new StringBuilder(data.substring(from, from + 1 + random.nextInt(data.length() - from)));
+            for (StringBuilder text : List.of(data, part)) {
+                text.setCharAt(random.nextInt(text.length()), (char) ('0' + random.nextInt(3)));
+            }
+            assertFoundAsInAString(data.toString(), part.toString());
+        }
+    }
+
+    private static void assertFoundAsInAString(String data, String part) {
+        if (Bytes.utf8("x" + data).slice(1, data.length()).indexOf(Bytes.utf8(part)) != data.indexOf(part)) {
+            throw new AssertionError(part + " in " + data);
+        }
+    }
+
+    /** A search that compares the whole text at each place needs 10^13 steps here. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_000_000, 2_000_000})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void textThatNearlyMatchesEverywhereIsSearchedInLinearTime(int before) {
+        Bytes part = Bytes.utf8("a".repeat(before) + "b" + "a".repeat(2_000_000 - before));
+
+        assertThat(Bytes.utf8("a".repeat(12_000_000)).contains(part)).isFalse();
     }
 
     @Test

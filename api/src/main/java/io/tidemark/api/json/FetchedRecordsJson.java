@@ -6,6 +6,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.range.RangeRecord;
+import io.tidemark.range.RecordFilter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
@@ -33,8 +34,10 @@ public final class FetchedRecordsJson {
     private final RecordJson form;
     private final RecordDecoder decoder;
     private final long limit;
+    private final Optional<RecordFilter> search;
     private final List<Entry> entries = new ArrayList<>();
     private long carriedBytes;
+    private boolean hasSkipped;
 
     /** The offset of the first record that was left out. */
     private Optional<Long> cutAt = Optional.empty();
@@ -43,12 +46,18 @@ public final class FetchedRecordsJson {
     public record Entry(long offset, Bytes json) {}
 
     private FetchedRecordsJson(
-            FetchRequest request, FetchedBatches fetched, RecordJson form, RecordDecoder decoder, long limit) {
+            FetchRequest request,
+            FetchedBatches fetched,
+            RecordJson form,
+            RecordDecoder decoder,
+            long limit,
+            Optional<RecordFilter> search) {
         this.request = request;
         this.fetched = fetched;
         this.form = form;
         this.decoder = decoder;
         this.limit = limit;
+        this.search = search;
     }
 
     /**
@@ -59,7 +68,19 @@ public final class FetchedRecordsJson {
      */
     public static FetchedRecordsJson of(
             FetchRequest request, FetchedBatches fetched, RecordJson form, SchemaLookup schemas, long limit) {
-        FetchedRecordsJson records = new FetchedRecordsJson(request, fetched, form, new RecordDecoder(schemas), limit);
+        return of(request, fetched, form, schemas, limit, Optional.empty());
+    }
+
+    /** Converts only the records that a search selects. The response also ends when the search is spent. */
+    public static FetchedRecordsJson of(
+            FetchRequest request,
+            FetchedBatches fetched,
+            RecordJson form,
+            SchemaLookup schemas,
+            long limit,
+            Optional<RecordFilter> search) {
+        FetchedRecordsJson records =
+                new FetchedRecordsJson(request, fetched, form, new RecordDecoder(schemas), limit, search);
         for (StoredBatch batch : fetched.visibleBatches(request.isolation())) {
             batch.read(HttpLimits.MAX_CARRIED_BYTES, records.new RecordJsonWriter(batch));
             if (records.cutAt.isPresent()) {
@@ -80,7 +101,7 @@ public final class FetchedRecordsJson {
 
     /** Returns whether the record at {@link #nextOffset} is too large even for a response of its own. */
     public boolean isBlocked() {
-        return entries.isEmpty() && cutAt.isPresent();
+        return entries.isEmpty() && !hasSkipped && cutAt.isPresent();
     }
 
     /** Returns the JSON response to the fetch request. */
@@ -113,8 +134,12 @@ public final class FetchedRecordsJson {
             if (record.offset() < request.offset()) {
                 return true;
             }
-            if (entries.size() == limit) {
+            if (entries.size() == limit || search.filter(RecordFilter::isSpent).isPresent()) {
                 return cut(record.offset());
+            }
+            if (search.isPresent() && !search.get().matches(record)) {
+                hasSkipped = true;
+                return true;
             }
             RangeRecord found =
                     new RangeRecord(request.partition().partition(), record, batch.timestampType(), false, false);

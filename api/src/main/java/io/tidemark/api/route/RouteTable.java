@@ -69,6 +69,8 @@ public final class RouteTable {
             "to",
             "limit",
             "contains",
+            "search",
+            "search_in",
             "ignore_case",
             "order",
             "isolation_level",
@@ -94,6 +96,9 @@ public final class RouteTable {
                             "max_bytes",
                             "isolation_level",
                             "max_wait_ms",
+                            "search",
+                            "search_in",
+                            "ignore_case",
                             "key_format",
                             "value_format")
                     .answers(JSON, OCTETS, EVENTS)

@@ -1,6 +1,7 @@
 package io.tidemark.api.suite;
 
 import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,13 +18,16 @@ import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.subject.SchemaType;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -265,6 +269,116 @@ abstract class SchemaRecordsTest {
         api.send("PUT", path, Map.of("content-type", "application/json"), quoted("{'function':'arn:f','decode':true}"));
 
         assertThat(api.get(path).json().path("decode").booleanValue()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            4711        | search_in=all    | 0 2
+            4711        | search_in=auto   | 0 2
+            4711        | search_in=stored | 2
+            4711        | value_format=binary | 0 2
+            'id':47     | search_in=auto   | 0
+            'id': 4711} | search_in=auto   | 0
+            I           | search_in=all    | ``
+            I           | search_in=stored | 0
+            Ä 😀        | search_in=all    | 1
+            ä 😀        | search_in=all    | ``
+            ä 😀        | ignore_case=true | 1
+            say 'C:\\x' | search_in=all    | 1
+            trace       | search_in=all    | 0 2
+            web         | search_in=all    | 0 2
+            web         | search_in=auto   | 0
+            web         | search_in=stored | ``
+            broken      | search_in=all    | 3
+            base64:/wA  | search_in=all    | 2
+            /wA         | search_in=all    | ``
+            """)
+    void searchFindsTheTextThatIsShown(String text, String more, String offsets) {
+        register("orders-value", ORDER);
+        register("orders-key", "'string'");
+        String headers = "'headers':[{'name':'trace','text':'web'},{'name':'none'}]";
+        post("{'value':{'type':'AVRO','data':{'id':4711}}," + headers + "}");
+        post("{'key':{'type':'AVRO','data':'Ä 😀 say \\'C:\\\\x\\''}}");
+        post("{'key':{'type':'BINARY','data':'/wAB'},'value':{'type':'STRING','data':'no. 4711'}," + headers + "}");
+        append(Optional.empty(), Bytes.concat(List.of(tagged(2, "7e"), Bytes.utf8("broken"))));
+
+        assertThat(search(quoted(text), more)).isEqualTo(offsets);
+    }
+
+    @Test
+    void matchAfterMoreFailuresThanOneAnswerDecodesIsFound() {
+        register("wide", WIDE);
+        register("orders-value", ORDER);
+        for (int i = 0; i < 12; i++) {
+            append(Optional.empty(), tagged(1, "46" + "00".repeat(35)));
+        }
+        post("{'value':{'type':'AVRO','data':{'id':4711}}}");
+
+        assertThat(api.get(RECORDS + "?search=4711").json().path("data")).isEmpty();
+        assertThat(search("4711", "")).isEqualTo("12");
+    }
+
+    @Test
+    void matchAfterMoreUnknownSchemasThanOneAnswerAsksForIsFound() {
+        register("orders-value", ORDER);
+        for (int i = 0; i < 30; i++) {
+            append(Optional.empty(), Bytes.wrap(HexFormat.of().parseHex("01%032x00".formatted(i))));
+        }
+        append(Optional.empty(), tagged(1, "ce49"));
+
+        assertThat(search("4711", "")).isEqualTo("30");
+    }
+
+    @Test
+    void searchOfSmallRecordsWithMuchJsonEndsItsAnswer() {
+        register("wide", WIDE);
+        NewRecord large = new NewRecord(
+                env.clock().millis(), Optional.empty(), Optional.of(tagged(1, "46" + "00".repeat(36))), List.of());
+        TestEnvironment.value(TopicEnvironment.produce(
+                env.process(), 0, BatchWriter.plain(Collections.nCopies(1_000, large), Optional.empty())));
+
+        assertThat(api.get(RECORDS + "?search=x").json().has("next_page_token")).isTrue();
+        assertThat(api.get(FETCH + "&search=x").json().path("next_offset").intValue())
+                .isBetween(1, 40);
+    }
+
+    @Test
+    void tokenOfASearchFitsOnlyThatSearch() {
+        post("{'value':{'type':'STRING','data':'ab'}}".repeat(2));
+        String next = RECORDS + "?page_token="
+                + api.get(RECORDS + "?search=a&limit=1")
+                        .json()
+                        .path("next_page_token")
+                        .asText();
+
+        assertThat(api.get(next + "&search=a").json().path("data")).hasSize(1);
+        for (String other : List.of("", "&search=b", "&contains=a", "&search=a&search_in=auto")) {
+            assertThat(api.get(next + other).json().path("message").asText()).contains("for another query");
+        }
+    }
+
+    /** Returns the offsets of all matches, on which the routes of the topic and of the partition agree. */
+    private String search(String text, String more) {
+        String query = more + "&search=" + URLEncoder.encode(text, UTF_8).replace("+", "%20");
+        StringJoiner inRange = new StringJoiner(" ");
+        String token = "";
+        do {
+            JsonNode page =
+                    api.get(RECORDS + "?" + query + "&page_token=" + token).json();
+            page.required("data")
+                    .forEach(record -> inRange.add(record.path("offset").asText()));
+            token = page.path("next_page_token").asText();
+        } while (!token.isEmpty());
+        StringJoiner fetched = new StringJoiner(" ");
+        JsonNode page = json("{'next_offset':0}");
+        do {
+            page = api.get(FETCH.replace("=0", "=" + page.path("next_offset")) + "&limit=1&" + query)
+                    .json();
+            page.required("data")
+                    .forEach(record -> fetched.add(record.path("offset").asText()));
+        } while (!page.path("next_offset").equals(page.path("high_watermark")));
+        assertThat(fetched).hasToString(inRange.toString());
+        return inRange.toString();
     }
 
     private static boolean isForRegistry(StoreCall call) {

@@ -31,6 +31,11 @@ public final class RecordDecoder {
                 .flatMap(data -> schemas.find(part, data.tag()).map(schema -> decode(schema, data)));
     }
 
+    /** Returns whether a limit for the sum of all records may have left one undecoded, or may leave the next one. */
+    public boolean hasReachedLimit() {
+        return wastedBytes.get() > MAX_WASTED_BYTES || schemas.hasReachedLimit();
+    }
+
     /** Returns the record with the JSON of each part that can be decoded. */
     DeliveredRecord decode(DeliveredRecord delivered) {
         return delivered.withJson(json(RecordPart.KEY, delivered.record()), json(RecordPart.VALUE, delivered.record()));

@@ -27,6 +27,7 @@ final class SchemaFinder {
     private final SchemaLookup lookup;
     private final Set<SchemaTag> missing = ConcurrentHashMap.newKeySet();
     private final AtomicInteger parsed = new AtomicInteger();
+    private volatile boolean hasReachedLimit;
     private int vainRequests;
     private Optional<Integer> highestId = Optional.empty();
 
@@ -48,7 +49,11 @@ final class SchemaFinder {
     private Optional<RegisteredSchema> load(RecordPart part, SchemaTag tag) {
         Optional<RegisteredSchema> found = Optional.empty();
         try {
-            found = parsed.get() < MAX_PARSED ? read(part, tag).flatMap(lookup::byId) : found;
+            if (parsed.get() < MAX_PARSED) {
+                found = read(part, tag).flatMap(lookup::byId);
+            } else {
+                hasReachedLimit = true;
+            }
         } catch (UnreadableDataException | SchemaException e) {
             LOG.log(Level.WARNING, "The schema with the " + tag + " cannot be read: " + e.getMessage());
         }
@@ -64,6 +69,7 @@ final class SchemaFinder {
             return Optional.empty();
         }
         if (vainRequests >= maxVain) {
+            hasReachedLimit = true;
             return Optional.empty();
         }
         Optional<Integer> id = tag instanceof SchemaTag.Guid guid
@@ -87,6 +93,11 @@ final class SchemaFinder {
             vainRequests++;
         }
         return id <= highestId.orElse(id);
+    }
+
+    /** Returns whether it has given up on a schema that may exist. */
+    boolean hasReachedLimit() {
+        return hasReachedLimit;
     }
 
     Codec codecOf(RegisteredSchema schema) {

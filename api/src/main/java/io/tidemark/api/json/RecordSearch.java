@@ -1,0 +1,104 @@
+package io.tidemark.api.json;
+
+import io.tidemark.api.http.QueryParameters;
+import io.tidemark.range.RecordFilter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.schemas.record.Decoded;
+import io.tidemark.schemas.record.RecordDecoder;
+import io.tidemark.schemas.record.RecordPart;
+import io.tidemark.schemas.registry.SchemaLookup;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/** Selects the records of one answer by the parameter {@code search}: by the text that a user is shown. Thread-safe. */
+public final class RecordSearch implements RecordFilter {
+    private static final int MAX_TEXT_BYTES = 128 << 10;
+
+    /** An answer ends after so many stored and decoded bytes. A few compressed bytes can stand for all of them. */
+    private static final long MAX_SEARCHED_BYTES = 128 << 20;
+
+    /** The values of the parameter {@code search_in}. */
+    public enum Scope {
+        /** Key and value, decoded if they have a schema, and the headers. */
+        ALL,
+        /** {@link #ALL} for a record with a schema, and {@link #STORED} for any other. */
+        AUTO,
+        /** The stored key and value. */
+        STORED
+    }
+
+    private static final Map<String, Scope> SCOPES =
+            Map.of("all", Scope.ALL, "auto", Scope.AUTO, "stored", Scope.STORED);
+
+    private final String id;
+    private final SearchText text;
+    private final Scope scope;
+    private final SchemaLookup schemas;
+
+    /** Not the decoder of the answer: records that do not match must not use up its limits. */
+    private final RecordDecoder decoder;
+
+    private final AtomicLong searchedBytes = new AtomicLong();
+
+    private RecordSearch(String text, boolean ignoresCase, Scope scope, SchemaLookup schemas) {
+        this.id = scope + " " + text;
+        this.text = new SearchText(text, ignoresCase);
+        this.scope = scope;
+        this.schemas = schemas;
+        this.decoder = new RecordDecoder(schemas);
+    }
+
+    /** Reads the parameters {@code search}, {@code search_in} and {@code ignore_case}. Returns empty without a text. */
+    public static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
+        Scope scope = parameters.choice("search_in", SCOPES).orElse(Scope.ALL);
+        boolean ignoresCase = parameters.flag("ignore_case");
+        Optional<String> text = parameters.text("search").filter(typed -> !typed.isEmpty());
+        if (Bytes.utf8(text.orElse("")).size() > MAX_TEXT_BYTES) {
+            throw parameters.invalid("search", "can have " + MAX_TEXT_BYTES + " bytes: search for a part of it");
+        }
+        return text.map(typed -> new RecordSearch(typed, ignoresCase, scope, schemas));
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    @Override
+    public boolean matches(StoredRecord record) {
+        DecodedParts decoded = scope == Scope.STORED ? DecodedParts.NONE : decode(record);
+        Optional<Bytes> key = decoded.key().flatMap(Decoded::json).or(record::key);
+        Optional<Bytes> value = decoded.value().flatMap(Decoded::json).or(record::value);
+        long size = sizeOf(key) + sizeOf(value);
+        for (RecordHeader header : record.headers()) {
+            size += header.name().length() + sizeOf(header.value());
+        }
+        searchedBytes.addAndGet(size);
+        return (scope == Scope.ALL || !decoded.isEmpty())
+                ? text.isShownIn(record, key, value)
+                : Stream.concat(key.stream(), value.stream()).anyMatch(text::isIn);
+    }
+
+    @Override
+    public boolean isSpent() {
+        return decoder.hasReachedLimit() || searchedBytes.get() > MAX_SEARCHED_BYTES;
+    }
+
+    /** A decoder at its limit leaves records undecoded, which would hide a match. So the last ones get their own. */
+    private DecodedParts decode(StoredRecord record) {
+        DecodedParts decoded = decode(record, decoder);
+        return decoder.hasReachedLimit() ? decode(record, new RecordDecoder(schemas)) : decoded;
+    }
+
+    private static DecodedParts decode(StoredRecord record, RecordDecoder decoder) {
+        return new DecodedParts(decoder.decode(RecordPart.KEY, record), decoder.decode(RecordPart.VALUE, record));
+    }
+
+    private static long sizeOf(Optional<Bytes> data) {
+        return data.orElse(Bytes.EMPTY).size();
+    }
+}

@@ -1,0 +1,74 @@
+package io.tidemark.api.json;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.range.CaselessText;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.RecordHeader;
+import io.tidemark.record.StoredRecord;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** A text that a user searches for, in the spellings that records can have for it. Thread-safe. */
+public final class SearchText {
+    /** The commands show bytes that are not UTF-8 with this prefix. */
+    private static final String BASE64 = "base64:";
+
+    private final boolean isBase64;
+    private final Predicate<Bytes> plain;
+    private final Optional<Predicate<Bytes>> escaped;
+
+    /** Indented JSON has a space after the name of a field, which the JSON itself may lack. */
+    private final Optional<Predicate<Bytes>> unindented;
+
+    public SearchText(String text, boolean ignoresCase) {
+        this.isBase64 = text.startsWith(BASE64);
+        this.plain = finder(text, ignoresCase);
+        this.escaped = variant(text, new String(JsonStringEncoder.getInstance().quoteAsString(text)), ignoresCase);
+        this.unindented = variant(text, text.replace("\": ", "\":"), ignoresCase);
+    }
+
+    private static Optional<Predicate<Bytes>> variant(String text, String other, boolean ignoresCase) {
+        return other.equals(text) ? Optional.empty() : Optional.of(finder(other, ignoresCase));
+    }
+
+    private static Predicate<Bytes> finder(String text, boolean ignoresCase) {
+        Bytes bytes = Bytes.utf8(text);
+        return ignoresCase ? new CaselessText(bytes)::occursIn : data -> data.contains(bytes);
+    }
+
+    /** Returns whether a key or value has the text as it is, or as JSON escapes it. */
+    public boolean isIn(Bytes data) {
+        return plain.test(data) || isInJson(escaped, data) || (isBase64 && isInBase64(data));
+    }
+
+    /** Returns whether a record has the text in any form in which it is shown, headers included. */
+    boolean isShownIn(StoredRecord record, Optional<Bytes> shownKey, Optional<Bytes> shownValue) {
+        return Stream.concat(shownKey.stream(), shownValue.stream()).anyMatch(this::isShownIn)
+                || record.headers().stream().anyMatch(this::isShownIn);
+    }
+
+    private boolean isShownIn(RecordHeader header) {
+        return plain.test(Bytes.utf8(header.name()))
+                || header.value().filter(this::isShownIn).isPresent();
+    }
+
+    private boolean isShownIn(Bytes data) {
+        return isIn(data) || isInJson(unindented, data);
+    }
+
+    private static boolean isInJson(Optional<Predicate<Bytes>> spelling, Bytes data) {
+        return spelling.isPresent()
+                && !data.isEmpty()
+                && "{[\"".indexOf(data.at(0)) >= 0
+                && spelling.get().test(data);
+    }
+
+    private boolean isInBase64(Bytes data) {
+        byte[] bytes = data.toByteArray();
+        return StrictUtf8Codec.decode(bytes).isEmpty()
+                && plain.test(Bytes.utf8(BASE64 + Base64.getEncoder().encodeToString(bytes)));
+    }
+}
