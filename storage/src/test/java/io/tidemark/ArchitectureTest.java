@@ -68,8 +68,11 @@ class ArchitectureTest {
             .toList();
 
     /** Production classes that may read the clock, use random numbers or sleep. Maps each class name to the reason. */
-    private static final Map<String, String> UNPREDICTABLE_BY_DESIGN =
-            Map.of(ROOT + ".store.aws.ThreadSleeper", "AWS runs in real time, and no simulation uses its adapter");
+    private static final Map<String, String> UNPREDICTABLE_BY_DESIGN = Map.of(
+            ROOT + ".store.aws.ThreadSleeper",
+            "AWS runs in real time, and no simulation uses its adapter",
+            ROOT + ".concurrent.ThreadCpuClock",
+            "a test of a limit gives CpuLimit its own clock");
 
     /** Methods that read the clock, sleep or use random numbers. */
     private static final List<String> UNPREDICTABLE = Stream.concat(

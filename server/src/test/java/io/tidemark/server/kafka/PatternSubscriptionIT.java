@@ -40,14 +40,27 @@ final class PatternSubscriptionIT {
         }
     }
 
+    @Test
+    void patternThatWaitsForItsOwnThreadIsAssigned() throws IOException {
+        create("logs-1");
+        try (RawClient client = new RawClient(server.port())) {
+            ConditionWaiter.until(
+                    () -> assignedTopics(client, "(?:a?){1000}".repeat(3) + "logs-.*"), count -> count == 1);
+        }
+    }
+
     private void create(String topic) {
         value(server.process().topics().create(new NewTopic(topic, Optional.of(1), Map.of())));
     }
 
     /** A member that joins again keeps its place, and gets its whole assignment. */
     private static int assignedTopics(RawClient client) {
+        return assignedTopics(client, "logs-.*");
+    }
+
+    private static int assignedTopics(RawClient client, String pattern) {
         ConsumerGroupHeartbeatResponse response = (ConsumerGroupHeartbeatResponse)
-                new GroupRequests(client).call(GroupRequests.joining("shop").setSubscribedTopicRegex("logs-.*"));
+                new GroupRequests(client).call(GroupRequests.joining("shop").setSubscribedTopicRegex(pattern));
         return response.data().assignment().topicPartitions().size();
     }
 }

@@ -59,7 +59,7 @@ public final class GroupRequestForwarder {
         this.served = served;
         this.workers = workers;
         this.commitFilter = new UnchangedOffsetCommitFilter(environment.clock());
-        this.admission = new MemberAdmission(groups, environment);
+        this.admission = new MemberAdmission(groups, workers, environment);
     }
 
     /** Starts one request to the group coordinator. It may block, because it runs on a worker thread. */

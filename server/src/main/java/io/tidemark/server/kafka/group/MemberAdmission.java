@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
@@ -37,13 +38,15 @@ import org.apache.kafka.coordinator.group.streams.StreamsCoordinatorRecordHelper
 final class MemberAdmission {
     private final EmbeddedGroupCoordinator groups;
     private final ServerEnvironment environment;
+    private final PatternThread patterns;
 
     /** Ends the timer of each member id that is handed out and not yet used. */
     private final Map<String, CompletableFuture<Boolean>> promised = new ConcurrentHashMap<>();
 
-    MemberAdmission(EmbeddedGroupCoordinator groups, ServerEnvironment environment) {
+    MemberAdmission(EmbeddedGroupCoordinator groups, Executor workers, ServerEnvironment environment) {
         this.groups = groups;
         this.environment = environment;
+        this.patterns = new PatternThread(environment.threads("kafka-patterns"), workers);
     }
 
     <T> CompletableFuture<T> heartbeat(
@@ -227,18 +230,27 @@ final class MemberAdmission {
             Object replaced,
             GroupPart wanted,
             Supplier<CompletableFuture<T>> call) {
+        return patterns.call(() -> takeMemory(coordinator, groupId, replaced, wanted))
+                .thenCompose(admission -> callAndClose(admission, call));
+    }
+
+    private MemberMemory.Admission takeMemory(
+            RunningCoordinator coordinator, String groupId, Object replaced, GroupPart wanted) {
         CoordinatorPartitionState partition = groups.state(coordinator, groupId);
         // A request counts during a load too, because the load can end before the coordinator sees it.
         boolean isLoaded = partition.isLoaded();
-        MemberMemory.Admission admission;
         try {
-            admission = partition
+            return partition
                     .memberMemory()
                     .admit(groupId, replaced, wanted, coordinator.topicUpdater().partitionCounts());
         } catch (GroupMaxSizeReachedException e) {
             // The member may have its memory in records that are not loaded yet, or on another server.
             throw isLoaded ? e : Errors.NOT_COORDINATOR.exception();
         }
+    }
+
+    private static <T> CompletableFuture<T> callAndClose(
+            MemberMemory.Admission admission, Supplier<CompletableFuture<T>> call) {
         try {
             return call.get().whenComplete((response, failure) -> admission.close());
         } catch (RuntimeException | Error e) {

@@ -39,9 +39,6 @@ final class MemberMemory {
     private final MemoryBudget budget;
     private final Map<String, GroupSize> groups = new HashMap<>();
 
-    /** Lets one pattern at a time be compiled and matched, which limits their memory. */
-    private final Object matching = new Object();
-
     private boolean hasWarned;
 
     /** The key for a member of a classic group. The coordinator keeps it from its join on, long before it stores it. */
@@ -75,6 +72,7 @@ final class MemberMemory {
      *
      * @param replaced the key of the part that the request replaces, if the group has it
      * @throws GroupMaxSizeReachedException if the memory is not free
+     * @throws io.tidemark.concurrent.CpuLimitException if the patterns of the group take too long. Nothing has changed.
      */
     Admission admit(String groupId, Object replaced, GroupPart wanted, PartitionCounts topics) {
         Map<String, List<String>> matches = new HashMap<>();
@@ -87,11 +85,8 @@ final class MemberMemory {
                     return admit(groupId, replaced, wanted, topics, matches);
                 }
             }
-            // A pattern can need seconds for all topics. The coordinator's thread and other groups must not wait for
-            // it.
-            synchronized (matching) {
-                patterns.forEach(pattern -> matches.put(pattern, topics.matching(pattern)));
-            }
+            // A pattern can need seconds for all topics, so no lock is held.
+            patterns.forEach(pattern -> matches.put(pattern, topics.matching(pattern)));
         }
     }
 

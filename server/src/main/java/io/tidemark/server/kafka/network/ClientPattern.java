@@ -2,12 +2,16 @@ package io.tidemark.server.kafka.network;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.schemas.record.RegexSize;
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 
 /** A regular expression from a client, whose size is checked before it is compiled. */
 public final class ClientPattern {
+    /** A larger pattern is compiled only by a request that may be long. So few of them are in memory. */
+    private static final int SMALL_BYTES = 256 << 10;
+
     private final String text;
     private final RegexSize size;
 
@@ -34,8 +38,20 @@ public final class ClientPattern {
         return size.sizeBytes();
     }
 
-    /** Returns a test of whether a whole text matches. */
+    /** Returns a test of whether a whole text matches. Both keep to the {@link CpuBudget} of the request. */
     public Predicate<String> compile() {
-        return Pattern.compile(text)::matches;
+        checkBudget();
+        if (sizeBytes() > SMALL_BYTES) {
+            CpuBudget.requirePlace();
+        }
+        Pattern compiled = Pattern.compile(text);
+        return name -> {
+            checkBudget();
+            return compiled.matches(name);
+        };
+    }
+
+    private static void checkBudget() {
+        CpuBudget.check("Use a simpler regular expression.");
     }
 }

@@ -1,9 +1,11 @@
 package io.tidemark.server.kafka.network;
 
+import io.tidemark.concurrent.CpuLimitException;
 import io.tidemark.store.StoreUnavailableException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.requests.RequestContext;
@@ -30,6 +32,10 @@ public final class KafkaExceptionConverter {
         if (cause instanceof StoreUnavailableException unavailable) {
             LOG.warn("store unavailable, request={} reason={}", context.header.apiKey(), unavailable.toString());
             return retriable(context, unavailable.kind().advice());
+        }
+        if (cause instanceof CpuLimitException limit) {
+            String message = String.valueOf(limit.getMessage());
+            return limit.isBusy() ? retriable(context, message) : new InvalidRequestException(message);
         }
         if (cause instanceof RejectedExecutionException) {
             LOG.debug("the server stops during a request, request={}", context.header, cause);

@@ -1,6 +1,7 @@
 package io.tidemark.server.kafka.network;
 
 import io.tidemark.api.invocation.Permissions;
+import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.server.kafka.permission.PermissionRule;
 import io.tidemark.server.kafka.permission.RequestPermissions;
 import java.util.EnumMap;
@@ -27,7 +28,11 @@ import org.apache.kafka.common.requests.RequestContext;
  * API key without a rule in {@link RequestPermissions} cannot be registered.
  */
 public final class RequestHandlerRegistry {
+    /** A quarter of the workers. */
+    private static final int MAX_LONG_REQUESTS = 16;
+
     private final Executor workers;
+    private final CpuLimit cpu = new CpuLimit(MAX_LONG_REQUESTS);
     private final BooleanSupplier isHeartbeatOverdue;
     private final Function<RequestContext, Permissions> permissions;
     private final Map<ApiKeys, RegisteredHandler<?>> served = new EnumMap<>(ApiKeys.class);
@@ -81,8 +86,8 @@ public final class RequestHandlerRegistry {
         add(
                 api,
                 type,
-                (request, source) ->
-                        CompletableFuture.supplyAsync(() -> KafkaReply.of(handler.answer(request, source)), workers));
+                (request, source) -> CompletableFuture.supplyAsync(
+                        () -> KafkaReply.of(cpu.call(() -> handler.answer(request, source))), workers));
     }
 
     /**

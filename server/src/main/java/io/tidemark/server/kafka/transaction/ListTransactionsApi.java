@@ -9,7 +9,7 @@ import io.tidemark.transaction.TransactionDescription;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -50,13 +50,14 @@ public final class ListTransactionsApi {
         ListTransactionsRequestData asked = request.data();
         Predicate<String> ids =
                 filter(Optional.ofNullable(asked.transactionalIdPattern()).orElse(""), source);
+        Predicate<TransactionDescription> others = otherFilters(asked);
         ListTransactionsResponseData response = new ListTransactionsResponseData();
         response.setUnknownStateFilters(asked.stateFilters().stream()
                 .filter(state -> !STATES.contains(state))
                 .toList());
         tidemark.forEachTransaction(transaction -> {
             String id = transaction.transactionalId();
-            if (source.entries().allowsQuietly(TRANSACTIONAL_ID, id) && matches(asked, transaction) && ids.test(id)) {
+            if (source.entries().allowsQuietly(TRANSACTIONAL_ID, id) && others.test(transaction) && ids.test(id)) {
                 source.responseSize().add(ENTRY_BYTES + 3L * id.length());
                 response.transactionStates().add(state(transaction));
             }
@@ -75,19 +76,23 @@ public final class ListTransactionsApi {
         return pattern.compile();
     }
 
-    private boolean matches(ListTransactionsRequestData asked, TransactionDescription transaction) {
-        List<String> states = asked.stateFilters();
-        List<Long> producers = asked.producerIdFilters();
-        boolean isOldEnough = asked.durationFilter() < 0
-                || transaction
-                        .startedAt()
-                        .filter(start ->
-                                Duration.between(start, clock.instant()).toMillis() > asked.durationFilter())
-                        .isPresent();
-        return isOldEnough
+    /** The lists of a request can have 100,000 entries, so they become sets. */
+    private Predicate<TransactionDescription> otherFilters(ListTransactionsRequestData asked) {
+        Set<String> states = new HashSet<>(asked.stateFilters());
+        Set<Long> producers = new HashSet<>(asked.producerIdFilters());
+        return transaction -> isOlderThan(asked.durationFilter(), transaction)
                 && (states.isEmpty() || states.contains(transaction.state()))
                 && (producers.isEmpty()
                         || producers.contains(transaction.producer().producerId()));
+    }
+
+    private boolean isOlderThan(long ageMs, TransactionDescription transaction) {
+        return ageMs < 0
+                || transaction
+                        .startedAt()
+                        .filter(start ->
+                                Duration.between(start, clock.instant()).toMillis() > ageMs)
+                        .isPresent();
     }
 
     private static TransactionState state(TransactionDescription transaction) {
