@@ -3,6 +3,7 @@
 # their requests, and answer as slowly as AWS. docs/inner-costs.md explains the method.
 # usage: benchmarks/aws-bill.sh [OPTION…] [WORKLOAD…]
 #   --interval MS,…       the commit intervals (default 250,1000)
+#   --max-early-flushes N the ceiling of the servers (default: none)
 #   --servers N,…         the numbers of servers (default 1)
 #   --library NAME,…      for clients that wait: java (default), librdkafka, idempotent-librdkafka or kafkajs
 #   --capacity PERCENT    runs each workload again, with a table that has this share of the write units that it needed

@@ -2872,6 +2872,11 @@ components:
             on_demand_dollars_per_month: {type: number, description: the table's part of the bill}
             fixed_dollars_per_month: {type: number}
             saved_dollars_per_month: {type: number, description: negative if on demand is cheaper}
+        ceiling:
+          type: object
+          required: [saved_dollars_per_month]
+          properties:
+            saved_dollars_per_month: {type: number, description: "an estimate of what `--max-early-flushes 0` would save. Servers of earlier releases add nothing to it."}
         clients:
           type: array
           description: the Kafka clients with the most requests that did not wait for the commit interval
@@ -2883,6 +2888,7 @@ components:
               client_id: {type: string, maxLength: 100, description: the start of any text that the client has chosen. Escape it before you show it.}
               address: {type: string}
               cause: {type: string, description: "prompt, bulk, narrow, probe or immediate. Later releases can add names."}
+              slowed_by_ceiling: {type: string, description: "yes, no or maybe. A client with the cause probe is slowed if it waits for its answers."}
               requests: {type: integer, format: int64}
               last_request: {type: string, format: date-time}
     Rights:

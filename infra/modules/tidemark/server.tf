@@ -113,7 +113,11 @@ resource "aws_ecs_task_definition" "server" {
       user            = "10001:10001"
       linuxParameters = { capabilities = { add = [], drop = ["ALL"] } }
       entryPoint      = ["bash", "-c"]
-      command         = concat([file("${path.module}/scripts/start-server.sh"), "start-server"], var.server.options)
+      command = concat(
+        [file("${path.module}/scripts/start-server.sh"), "start-server"],
+        var.server.options,
+        var.server.max_early_flushes == null ? [] : ["--max-early-flushes=${var.server.max_early_flushes}"],
+      )
       environment = [for name, value in {
         AWS_REGION      = local.region
         TIDEMARK_TABLE  = local.table_name

@@ -460,6 +460,7 @@ variable "server" {
     memory_mb                 = optional(number, 2048)
     spot                      = optional(bool, false)
     commit_interval_ms        = optional(number, 250)
+    max_early_flushes         = optional(number)
     options                   = optional(list(string), [])
   })
   default = null
@@ -539,6 +540,14 @@ variable "server" {
       && floor(var.server.commit_interval_ms) == var.server.commit_interval_ms
     )
     error_message = "server.commit_interval_ms must be a whole number from 0 to 10000."
+  }
+
+  validation {
+    condition = try(var.server.max_early_flushes, null) == null ? true : (
+      contains(range(1001), var.server.max_early_flushes) && var.server.commit_interval_ms > 0
+      && !anytrue([for option in var.server.options : startswith(option, "--max-early-flushes")])
+    )
+    error_message = "server.max_early_flushes must be a whole number from 0 to 1000. It needs a commit interval above 0, and must not be in server.options too."
   }
 
   validation {

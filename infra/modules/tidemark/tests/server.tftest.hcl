@@ -142,6 +142,7 @@ run "other_settings" {
       spot                      = true
       cpu                       = 1024
       memory_mb                 = 5120
+      max_early_flushes         = 0
       options                   = ["--default-partitions=6"]
       key_parameter_kms_key_arn = "arn:aws:kms:eu-central-1:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab"
     })
@@ -158,6 +159,7 @@ run "other_settings" {
       && aws_ecs_task_definition.server[0].runtime_platform[0].cpu_architecture == "X86_64"
       && strcontains(aws_ecs_task_definition.server[0].container_definitions, "-Xmx3072m")
       && jsondecode(aws_ecs_task_definition.server[0].container_definitions)[1].command[2] == "--default-partitions=6"
+      && jsondecode(aws_ecs_task_definition.server[0].container_definitions)[1].command[3] == "--max-early-flushes=0"
     )
     error_message = "The tasks must follow the settings."
   }
@@ -272,6 +274,16 @@ run "rejects_a_size_that_fargate_lacks" {
 
   variables {
     server = merge(var.server, { cpu = 256, memory_mb = 4096 })
+  }
+
+  expect_failures = [var.server]
+}
+
+run "rejects_a_ceiling_without_an_interval" {
+  command = plan
+
+  variables {
+    server = merge(var.server, { max_early_flushes = 0, commit_interval_ms = 0 })
   }
 
   expect_failures = [var.server]

@@ -166,7 +166,7 @@ public final class Tidemark {
         this.intervalWriters = scheduler -> new IntervalWriter(
                 append,
                 transactions,
-                new Timing(settings.commitInterval(), settings.promptWindow()),
+                new Timing(settings.commitInterval(), settings.promptWindow(), settings.maxEarlyFlushes()),
                 scheduler,
                 environment.clock());
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);

@@ -4,6 +4,7 @@ import io.tidemark.maintenance.MaintenanceSettings;
 import io.tidemark.topic.TopicDefaults;
 import io.tidemark.transaction.TransactionCoordinator;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /**
  * Settings of a {@link Tidemark} instance.
@@ -18,6 +19,7 @@ import java.time.Duration;
  * @param commitInterval how long a server collects the requests of Kafka clients for one write. A longer interval lowers
  *     the bill, and delays the answers. Zero writes at once. {@link Tidemark#produce} never waits for it.
  * @param promptWindow a client that keeps sending within this time after each answer does not wait for the interval
+ * @param maxEarlyFlushes how often a server may write for Kafka clients between two regular writes; empty for no limit
  */
 public record TidemarkSettings(
         MaintenanceSettings maintenance,
@@ -26,7 +28,8 @@ public record TidemarkSettings(
         boolean sealsInBackground,
         TopicDefaults topicDefaults,
         Duration commitInterval,
-        Duration promptWindow) {
+        Duration promptWindow,
+        OptionalInt maxEarlyFlushes) {
     private static final Duration USUAL_PROMPT_WINDOW = Duration.ofMillis(20);
 
     /** Default settings, made for Lambda. New batches are not cached, because a short-lived process gains little. */
@@ -38,6 +41,30 @@ public record TidemarkSettings(
             throw new IllegalArgumentException("the commit interval " + commitInterval + " and the prompt window "
                     + promptWindow + " must not be negative");
         }
+        if (maxEarlyFlushes.orElse(0) < 0) {
+            throw new IllegalArgumentException(
+                    "the limit of early flushes, " + maxEarlyFlushes.getAsInt() + ", must not be negative");
+        }
+    }
+
+    /** Creates settings without a limit for early flushes. */
+    public TidemarkSettings(
+            MaintenanceSettings maintenance,
+            Duration maxTransactionTimeout,
+            long cacheBytes,
+            boolean sealsInBackground,
+            TopicDefaults topicDefaults,
+            Duration commitInterval,
+            Duration promptWindow) {
+        this(
+                maintenance,
+                maxTransactionTimeout,
+                cacheBytes,
+                sealsInBackground,
+                topicDefaults,
+                commitInterval,
+                promptWindow,
+                OptionalInt.empty());
     }
 
     /** Creates settings with the usual topic defaults, and without a commit interval. */
@@ -64,7 +91,8 @@ public record TidemarkSettings(
                 sealsInBackground,
                 newDefaults,
                 commitInterval,
-                promptWindow);
+                promptWindow,
+                maxEarlyFlushes);
     }
 
     public TidemarkSettings withMaintenance(MaintenanceSettings newMaintenance) {
@@ -75,7 +103,8 @@ public record TidemarkSettings(
                 sealsInBackground,
                 topicDefaults,
                 commitInterval,
-                promptWindow);
+                promptWindow,
+                maxEarlyFlushes);
     }
 
     public TidemarkSettings withCommitInterval(Duration interval) {
@@ -86,7 +115,8 @@ public record TidemarkSettings(
                 sealsInBackground,
                 topicDefaults,
                 interval,
-                promptWindow);
+                promptWindow,
+                maxEarlyFlushes);
     }
 
     public TidemarkSettings withPromptWindow(Duration window) {
@@ -97,6 +127,19 @@ public record TidemarkSettings(
                 sealsInBackground,
                 topicDefaults,
                 commitInterval,
-                window);
+                window,
+                maxEarlyFlushes);
+    }
+
+    public TidemarkSettings withMaxEarlyFlushes(OptionalInt limit) {
+        return new TidemarkSettings(
+                maintenance,
+                maxTransactionTimeout,
+                cacheBytes,
+                sealsInBackground,
+                topicDefaults,
+                commitInterval,
+                promptWindow,
+                limit);
     }
 }

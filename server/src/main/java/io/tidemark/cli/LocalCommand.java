@@ -126,6 +126,14 @@ final class LocalCommand implements Callable<Integer> {
     Optional<Duration> commitInterval = Optional.empty();
 
     @Option(
+            names = "--max-early-flushes",
+            paramLabel = "N",
+            description =
+                    "how many more writes Kafka clients may cause in a commit interval. 0 gives the lowest bill, and"
+                            + " slows the clients that wait for their answers (default: no limit)")
+    Optional<Integer> maxEarlyFlushes = Optional.empty();
+
+    @Option(
             names = "--max-transaction-timeout",
             paramLabel = "SECONDS",
             converter = TransactionTimeout.class,
@@ -205,6 +213,7 @@ final class LocalCommand implements Callable<Integer> {
         options = advertised.map(options::withAdvertised).orElse(options);
         options = bootstrapAddress.map(options::withBootstrapAddress).orElse(options);
         options = commitInterval.map(options::withCommitInterval).orElse(options);
+        options = maxEarlyFlushes.map(options::withMaxEarlyFlushes).orElse(options);
         options = logLevel.map(options::withLogLevel).orElse(options);
         options = maxTransactionTimeout.map(options::withMaxTransactionTimeout).orElse(options);
         // A deployment on AWS runs maintenance itself. So this server does it only if the user sets an interval.
@@ -216,6 +225,13 @@ final class LocalCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--advertise " + advertised.orElseThrow().getHostString()
                             + " is an address for other machines. Add --host 0.0.0.0, so that they can reach this server");
+        }
+        if (maxEarlyFlushes.orElse(0) < 0) {
+            throw new ParameterException(spec.commandLine(), "--max-early-flushes must be 0 or more");
+        }
+        if (maxEarlyFlushes.isPresent() && options.commitIntervalOrDefault().isZero()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--max-early-flushes needs a commit interval. Add --commit-interval 250ms");
         }
         if (bootstrapAddress.isPresent()
                 && (advertised.isEmpty() || options.brokerSettings().isAlone())) {

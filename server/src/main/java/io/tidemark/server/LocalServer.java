@@ -131,7 +131,8 @@ public final class LocalServer implements AutoCloseable {
                                 heap.bytes(ServerPool.RECENT_BATCHES),
                                 /* sealsInBackground= */ true)
                         .withTopicDefaults(options.topicDefaults())
-                        .withCommitInterval(options.commitIntervalOrDefault()));
+                        .withCommitInterval(options.commitIntervalOrDefault())
+                        .withMaxEarlyFlushes(options.maxEarlyFlushes()));
         try {
             return start(stores, system, options, tidemark, storeMetrics, security);
         } catch (StartupException e) {

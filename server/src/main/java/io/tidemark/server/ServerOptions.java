@@ -28,6 +28,7 @@ import java.util.function.Consumer;
  * @param maxTransactionTimeout longest timeout that a producer can request for its transactions
  * @param maintenanceInterval time between two maintenance runs; absent if maintenance never runs
  * @param commitInterval how long the requests of Kafka producers are collected for one write; absent for the default
+ * @param maxEarlyFlushes how many more writes Kafka clients may cause in a commit interval; absent for no limit
  * @param topicDefaults what a new topic gets on either port if its creator does not choose
  * @param createsTopics false if a topic is never created just because a Kafka client uses its name
  * @param security turns on TLS, logins and ACLs for both ports
@@ -43,6 +44,7 @@ public record ServerOptions(
         Duration maxTransactionTimeout,
         Optional<Duration> maintenanceInterval,
         Optional<Duration> commitInterval,
+        OptionalInt maxEarlyFlushes,
         LogLevel logLevel,
         HttpAccessSettings access,
         TopicDefaults topicDefaults,
@@ -61,6 +63,7 @@ public record ServerOptions(
             TidemarkSettings.DEFAULT.maxTransactionTimeout(),
             Optional.of(Duration.ofSeconds(30)),
             Optional.empty(),
+            OptionalInt.empty(),
             LogLevel.WARN,
             HttpAccessSettings.LOCAL,
             TopicDefaults.KAFKA,
@@ -170,6 +173,10 @@ public record ServerOptions(
         return with(copy -> copy.commitInterval = Optional.of(value));
     }
 
+    public ServerOptions withMaxEarlyFlushes(int value) {
+        return with(copy -> copy.maxEarlyFlushes = OptionalInt.of(value));
+    }
+
     public ServerOptions withLogLevel(LogLevel value) {
         return with(copy -> copy.logLevel = value);
     }
@@ -207,6 +214,7 @@ public record ServerOptions(
                 copy.maxTransactionTimeout,
                 copy.maintenanceInterval,
                 copy.commitInterval,
+                copy.maxEarlyFlushes,
                 copy.logLevel,
                 copy.access,
                 copy.topicDefaults,
@@ -226,6 +234,7 @@ public record ServerOptions(
         Duration maxTransactionTimeout = maxTransactionTimeout();
         Optional<Duration> maintenanceInterval = maintenanceInterval();
         Optional<Duration> commitInterval = commitInterval();
+        OptionalInt maxEarlyFlushes = maxEarlyFlushes();
         LogLevel logLevel = logLevel();
         HttpAccessSettings access = access();
         TopicDefaults topicDefaults = topicDefaults();

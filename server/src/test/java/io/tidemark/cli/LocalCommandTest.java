@@ -34,6 +34,7 @@ class LocalCommandTest {
                         Duration.ofMinutes(15),
                         Optional.of(Duration.ofSeconds(30)),
                         Optional.empty(),
+                        OptionalInt.empty(),
                         LogLevel.WARN,
                         HttpAccessSettings.LOCAL,
                         TopicDefaults.KAFKA,
@@ -111,6 +112,17 @@ class LocalCommandTest {
                     "--commit-interval",
                     wrong);
         }
+    }
+
+    @Test
+    void ceilingOfEarlyFlushesIsOffByDefaultAndNeedsAnInterval() {
+        assertThat(parse("--table", "t", "--bucket", "b").maxEarlyFlushes()).isEmpty();
+        assertThat(parse("--table", "t", "--bucket", "b", "--max-early-flushes", "0")
+                        .maxEarlyFlushes())
+                .hasValue(0);
+        assertRejected(
+                "--max-early-flushes needs a commit interval. Add --commit-interval 250ms", "--max-early-flushes=0");
+        assertRejected("--max-early-flushes must be 0 or more", "--max-early-flushes=-1", "--commit-interval=1s");
     }
 
     @Test

@@ -5,10 +5,11 @@ import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +17,8 @@ import java.util.Set;
 /**
  * Decides when the requests of Kafka connections are flushed, and whether a commit waits. All partitions are due at each
  * <i>tick</i>, which is a multiple of the commit interval on the wall clock. The partitions of a client that this would
- * slow are due earlier. Does no I/O, and has no thread. Not thread-safe.
+ * slow are due earlier. With a {@linkplain Timing#maxEarlyFlushes ceiling}, all clients share a few early flushes, which
+ * divide the interval evenly. Does no I/O, and has no thread. Not thread-safe.
  */
 public final class FlushSchedule {
     /** A shorter wait saves no flush, and a timer cannot keep it. */
@@ -42,8 +44,8 @@ public final class FlushSchedule {
     /** The next regular flush skips these partitions. It would split the requests that a bulk producer sends at once. */
     private final Set<PartitionId> flushedInBulk = new HashSet<>();
 
-    /** The clients that share each early flush, by its time in epoch milliseconds. */
-    private final Map<Long, Set<ClientPace>> earlyFlushes = new HashMap<>();
+    /** What makes the partitions of each early flush due, by its time in epoch milliseconds. */
+    private final Map<Long, List<Runnable>> earlyFlushes = new HashMap<>();
 
     // The keys are hash codes, because an id that is not validated yet can be large. A collision changes only when a
     // request is flushed.
@@ -51,6 +53,7 @@ public final class FlushSchedule {
 
     private final Map<EarlyFlushCause, Long> earlyRequests = new EnumMap<>(EarlyFlushCause.class);
     private boolean isIntervalRunning;
+    private long earlyFlushesInInterval;
     private Instant nextFlush = Instant.EPOCH;
     private boolean isStopping;
     private volatile double stretch = 1;
@@ -116,7 +119,7 @@ public final class FlushSchedule {
     public Request arrived(ClientPace client, Sender sender) {
         Optional<Instant> otherAnswer = sender.transactionalId().flatMap(id -> transaction(id).lastAnswer);
         ClientPace.Arrival arrival = client.arrived(clock.instant(), sender, otherAnswer, timing.promptWindow());
-        return new Request(client, sender, arrival, timing.hasInterval() && (!arrival.isExempt() || isStretched()));
+        return new Request(client, sender, arrival, timing.hasInterval() && (!arrival.isExempt() || isRationed()));
     }
 
     /** Returns false if the request will be flushed at once, whatever it contains. */
@@ -141,21 +144,36 @@ public final class FlushSchedule {
             transaction.hasWaited |= waits && !isPrompt && !client.probe().isReleased();
         });
         if (isPrompt) {
-            count(request, EarlyFlushCause.PROMPT);
+            countUnlessForbidden(request, EarlyFlushCause.PROMPT);
         }
         if (!waits) {
-            client.release().forEach(queue::makeDue);
+            makeDue(client);
         } else if (isPrompt) {
             planFlushes(client, Integer.MAX_VALUE);
         } else if (client.isBulk(batches)) {
-            count(request, EarlyFlushCause.BULK);
+            countUnlessForbidden(request, EarlyFlushCause.BULK);
             flushBulk(client);
         } else if (isIntervalRunning) {
             planEarlyFlush(request);
+        } else if (timing.hasCeiling()) {
+            planFlushes(client, Integer.MAX_VALUE);
         } else {
             queue.makeAllDueExcept(Set.of());
             beginInterval(untilTickAfter(0));
         }
+    }
+
+    /**
+     * Plans the next flush that the ceiling allows for a partition that the server itself writes to.
+     *
+     * @return false if the write need not wait
+     */
+    public boolean holdsOwnWrite(PartitionId partition) {
+        if (!timing.hasCeiling() || isStopping) {
+            return false;
+        }
+        planFlushes(() -> queue.makeDue(partition), Integer.MAX_VALUE);
+        return true;
     }
 
     /** Notes the answer to a request, and returns how long its client should then send nothing. */
@@ -179,7 +197,7 @@ public final class FlushSchedule {
     }
 
     private void flushBulk(ClientPace client) {
-        if (isStretched()) {
+        if (isRationed()) {
             planFlushes(client, Integer.MAX_VALUE);
             return;
         }
@@ -194,43 +212,69 @@ public final class FlushSchedule {
         int narrow = request.client.flushesOfNarrowWindow();
         int flushes = Math.max(narrow, request.client.probe().flushesPerInterval());
         if (flushes > 1) {
-            count(request, flushes == narrow ? EarlyFlushCause.NARROW : EarlyFlushCause.PROBE);
+            countUnlessForbidden(request, flushes == narrow ? EarlyFlushCause.NARROW : EarlyFlushCause.PROBE);
             planFlushes(request.client, flushes);
         }
     }
 
-    /** Divides the interval into so many parts, and makes the client's requests due at the end of the current one. */
+    private void makeDue(ClientPace client) {
+        client.release().forEach(queue::makeDue);
+    }
+
     private void planFlushes(ClientPace client, int wanted) {
+        planFlushes(() -> makeDue(client), wanted);
+    }
+
+    /** Divides the interval into so many parts, and makes batches due at the end of the current one. */
+    private void planFlushes(Runnable makeDue, int wanted) {
         int flushes = isStretched() ? Math.min(wanted, MAX_STRETCHED_FLUSHES) : wanted;
-        long intervalMs = stretchedMs();
-        if (intervalMs < MIN_WAIT_MS * flushes) {
-            client.release().forEach(queue::makeDue);
-            return;
-        }
         long nowMs = clock.millis();
-        long inTickMs = Math.floorMod(nowMs, intervalMs);
-        long part = inTickMs * flushes / intervalMs + 1;
-        long waitMs = (part * intervalMs + flushes - 1) / flushes - inTickMs;
-        long dueMs = nowMs + waitMs;
-        if (isIntervalRunning && flushedInBulk.isEmpty() && nextFlush.toEpochMilli() <= dueMs + MIN_WAIT_MS) {
-            // The regular flush comes in time.
+        long dueMs = endOfPart(nowMs, flushes);
+        if (timing.hasCeiling()) {
+            dueMs = endOfPart(dueMs - 1, timing.earlyFlushesAllowed() + 1L);
+            if (!isIntervalRunning) {
+                beginInterval(untilTickAfter(0));
+            }
+        } else if (stretchedMs() < MIN_WAIT_MS * flushes) {
+            makeDue.run();
             return;
         }
-        if (!earlyFlushes.containsKey(dueMs)) {
-            timer.after(Duration.ofMillis(waitMs), () -> flushEarly(dueMs));
+        boolean isRegularFlushInTime =
+                isIntervalRunning && flushedInBulk.isEmpty() && nextFlush.toEpochMilli() <= dueMs + MIN_WAIT_MS;
+        if (!isRegularFlushInTime) {
+            joinEarlyFlush(nowMs, dueMs, makeDue);
         }
-        earlyFlushes.computeIfAbsent(dueMs, time -> new LinkedHashSet<>()).add(client);
+    }
+
+    /** Divides each interval into equal parts, and returns when the part with this time ends. */
+    private long endOfPart(long timeMs, long wantedParts) {
+        long intervalMs = stretchedMs();
+        long parts = Math.min(wantedParts, intervalMs);
+        long inTickMs = Math.floorMod(timeMs, intervalMs);
+        long part = inTickMs * parts / intervalMs + 1;
+        return timeMs + (part * intervalMs + parts - 1) / parts - inTickMs;
+    }
+
+    private void joinEarlyFlush(long nowMs, long dueMs, Runnable makeDue) {
+        if (!earlyFlushes.containsKey(dueMs)) {
+            // The times alone do not keep the ceiling: a timer can run early, and a stretched interval begins at any
+            // time.
+            if (timing.hasCeiling() && earlyFlushesInInterval++ >= timing.earlyFlushesAllowed()) {
+                return;
+            }
+            timer.after(Duration.ofMillis(dueMs - nowMs), () -> flushEarly(dueMs));
+        }
+        earlyFlushes.computeIfAbsent(dueMs, time -> new ArrayList<>()).add(makeDue);
     }
 
     private void flushEarly(long dueMs) {
-        for (ClientPace client : earlyFlushes.getOrDefault(dueMs, Set.of())) {
-            client.release().forEach(queue::makeDue);
-        }
+        earlyFlushes.getOrDefault(dueMs, List.of()).forEach(Runnable::run);
         earlyFlushes.remove(dueMs);
     }
 
     private void beginInterval(Duration length) {
         isIntervalRunning = true;
+        earlyFlushesInInterval = 0;
         nextFlush = clock.instant().plus(length);
         timer.after(length, this::endInterval);
     }
@@ -279,6 +323,11 @@ public final class FlushSchedule {
         return stretch > 1;
     }
 
+    /** Returns whether even the clients that waiting slows most get only some flushes in an interval. */
+    private boolean isRationed() {
+        return isStretched() || timing.hasCeiling();
+    }
+
     private long stretchedMs() {
         return Math.round(stretch * (double) timing.interval().toMillis());
     }
@@ -294,7 +343,7 @@ public final class FlushSchedule {
         boolean waits = transaction.hasBatches ? transaction.hasWaited : !transaction.commits.isReleased();
         transaction.hasBatches = false;
         transaction.hasWaited = false;
-        return waits && timing.hasInterval();
+        return (waits || timing.earlyFlushesAllowed() == 0) && timing.hasInterval();
     }
 
     /** Notes an answer to this transactional id. Its next Produce may then be prompt. */
@@ -310,6 +359,12 @@ public final class FlushSchedule {
     public void stop() {
         isStopping = true;
         queue.makeAllDueExcept(Set.of());
+    }
+
+    private void countUnlessForbidden(Request request, EarlyFlushCause cause) {
+        if (timing.earlyFlushesAllowed() > 0) {
+            count(request, cause);
+        }
     }
 
     public void count(Request request, EarlyFlushCause cause) {

@@ -9,6 +9,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
@@ -65,6 +66,8 @@ final class FlushQueue implements FlushSchedule.Queue {
     private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer();
     private final AtomicBoolean isThrottled = new AtomicBoolean();
 
+    private volatile Optional<Server> server = Optional.empty();
+
     // All fields below are guarded by this.
     private final Map<PartitionId, Deque<Entry>> waiting = new LinkedHashMap<>();
     private final Set<PartitionId> due = new LinkedHashSet<>();
@@ -77,6 +80,15 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     /** Whether a thread was chosen for the next flush, but has not taken its batches yet. */
     private boolean isStarting;
+
+    /** The {@link IntervalWriter} of this process. */
+    interface Server {
+        /** Returns what a write to an internal topic must wait for, before it starts a flush of its own. */
+        CompletableFuture<?> hold(QueuedRequest request);
+
+        /** Notes a flush that neither memory nor an HTTP request has caused. Must not block. */
+        void flushed(List<PendingBatch> batches);
+    }
 
     private record Entry(PendingBatch batch, QueuedRequest request) {}
 
@@ -96,6 +108,10 @@ final class FlushQueue implements FlushSchedule.Queue {
         this.environment = environment;
     }
 
+    void serve(Server writer) {
+        server = Optional.of(writer);
+    }
+
     /**
      * Queues the batches of a request. They join this queue and the queues of their producers under one lock, so both
      * have the same order. Makes nothing due.
@@ -113,6 +129,7 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     /** Flushes the partitions of a queued request as soon as possible, and returns its results. */
     List<ResultOrError<BatchAppendResult>> await(QueuedRequest request) {
+        server.filter(any -> request.isInternal()).ifPresent(writer -> await(writer.hold(request)));
         while (awaitTurn(request)) {
             flush();
         }
@@ -250,7 +267,8 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     /** Removes the batches of the next flush from the queue. Returns them by partition, in the order of the object. */
     private synchronized List<List<Entry>> take() {
-        if (waitingBytes >= MAX_WAITING_BYTES) {
+        boolean lacksMemory = waitingBytes >= MAX_WAITING_BYTES;
+        if (lacksMemory) {
             makeAllDueExcept(Set.of());
             gathering.clear();
         }
@@ -285,7 +303,17 @@ final class FlushQueue implements FlushSchedule.Queue {
             }
         });
         isStarting = false;
+        server.filter(any -> !lacksMemory).ifPresent(writer -> report(taken.values(), writer));
         return List.copyOf(taken.values());
+    }
+
+    private static void report(Collection<List<Entry>> partitions, Server writer) {
+        List<Entry> entries = partitions.stream().flatMap(List::stream).toList();
+        if (entries.stream()
+                .map(Entry::request)
+                .allMatch(request -> request.threads().isPresent() || request.isInternal())) {
+            writer.flushed(entries.stream().map(Entry::batch).toList());
+        }
     }
 
     /**

@@ -35,6 +35,9 @@ public final class IntervalWriter {
     /** Without an interval, a client's requests wait at most this long for the others that it usually sends with them. */
     static final Duration GATHER_TIME = Duration.ofMillis(3);
 
+    /** A write of the group coordinator blocks the heartbeats of its groups. So a ceiling delays it only this long. */
+    private static final Duration MAX_OWN_WAIT = Duration.ofSeconds(1);
+
     private static final int MAX_IDLE_CONNECTIONS = 2_000;
 
     private final BatchProduceService append;
@@ -42,6 +45,7 @@ public final class IntervalWriter {
     private final CommitMarkerQueue markers;
     private final Timing timing;
     private final Scheduler scheduler;
+    private final AvoidableWrites avoidable;
 
     // All fields below, and the state of the connections, are guarded by this.
     private final FlushSchedule schedule;
@@ -82,6 +86,29 @@ public final class IntervalWriter {
         this.scheduler = scheduler;
         this.schedule = new FlushSchedule(timing, clock, queue, this::runStepLater);
         this.markers = coordinator.newMarkerQueue(schedule::nextInterval, scheduler);
+        this.avoidable = new AvoidableWrites(timing.interval(), clock);
+        queue.serve(new QueueHooks());
+    }
+
+    private final class QueueHooks implements FlushQueue.Server {
+        @Override
+        public CompletableFuture<?> hold(QueuedRequest request) {
+            synchronized (IntervalWriter.this) {
+                if (!schedule.holdsOwnWrite(request.batches().get(0).partition())) {
+                    return CompletableFuture.completedFuture(true);
+                }
+            }
+            CompletableFuture<Boolean> timeout = new CompletableFuture<>();
+            scheduler.schedule(MAX_OWN_WAIT, () -> timeout.complete(true));
+            return CompletableFuture.anyOf(request.results(), timeout);
+        }
+
+        @Override
+        public void flushed(List<PendingBatch> batches) {
+            if (!hasImmediateTopic(batches)) {
+                avoidable.flushed(batches);
+            }
+        }
     }
 
     private void runStepLater(Duration delay, Runnable step) {
@@ -205,7 +232,7 @@ public final class IntervalWriter {
         try {
             request = parts.next(scheduler);
             isUrgent = schedule.mayWait(received.scheduled())
-                    && (parts.hasSeveral() || hasImmediateTopic(request) || !binder.bind(request.batches()));
+                    && (parts.hasSeveral() || hasImmediateTopic(request.batches()) || !binder.bind(request.batches()));
         } catch (RuntimeException | Error e) {
             fail(connection, received, e);
             return true;
@@ -216,7 +243,7 @@ public final class IntervalWriter {
                 return false;
             }
             schedule.queued(received.scheduled(), sizes(request), isUrgent);
-            if (isUrgent && hasImmediateTopic(request)) {
+            if (isUrgent && hasImmediateTopic(request.batches())) {
                 schedule.count(received.scheduled(), EarlyFlushCause.IMMEDIATE);
             } else if (isUrgent && parts.hasSeveral()) {
                 schedule.count(received.scheduled(), EarlyFlushCause.BULK);
@@ -233,9 +260,8 @@ public final class IntervalWriter {
         return true;
     }
 
-    private static boolean hasImmediateTopic(QueuedRequest request) {
-        return request.batches().stream()
-                .anyMatch(batch -> batch.found().topic().config().isCommitImmediate());
+    private static boolean hasImmediateTopic(List<PendingBatch> batches) {
+        return batches.stream().anyMatch(batch -> batch.found().topic().config().isCommitImmediate());
     }
 
     private static ClientPace.Batches sizes(QueuedRequest request) {
@@ -297,6 +323,11 @@ public final class IntervalWriter {
     /** Returns how many requests were planned for an early flush, for this cause. */
     public synchronized long earlyRequests(EarlyFlushCause cause) {
         return schedule.earlyRequests(cause);
+    }
+
+    /** Returns the writes that a ceiling of 0 would have saved so far. */
+    public AvoidableWrites.Totals avoidableWrites() {
+        return avoidable.totals();
     }
 
     /** Returns how many times longer than its setting the interval is, because a store throttles appends. */

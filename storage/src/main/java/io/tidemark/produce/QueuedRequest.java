@@ -43,6 +43,11 @@ final class QueuedRequest {
         return batches;
     }
 
+    /** Returns whether the server itself writes the request, as it does with the offsets of groups. */
+    boolean isInternal() {
+        return !batches.isEmpty() && batches.get(0).name().topic().isInternal();
+    }
+
     /** Returns the results in the order of the request. Completes when no flush works on the request any more. */
     CompletableFuture<List<ResultOrError<BatchAppendResult>>> results() {
         return results;

@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
@@ -45,6 +46,7 @@ final class ModelledCluster {
     final List<Server> servers;
 
     private final int intervalMs;
+    private final OptionalInt maxEarlyFlushes;
     private final Random storeRandom;
     private final Queue<Event> events = new PriorityQueue<>();
     private double now;
@@ -62,6 +64,7 @@ final class ModelledCluster {
     /** What has happened in a part of a run. */
     static final class Counts {
         long records;
+        long flushes;
         double longestWaitMs;
         private final List<Double> waitsMs = new ArrayList<>();
 
@@ -82,6 +85,11 @@ final class ModelledCluster {
     record Batch(PartitionId partition, int records, int uncompressedBytes, int storedBytes) {}
 
     ModelledCluster(int intervalMs, int serverCount, long seed) {
+        this(intervalMs, serverCount, seed, OptionalInt.empty());
+    }
+
+    ModelledCluster(int intervalMs, int serverCount, long seed, OptionalInt maxEarlyFlushes) {
+        this.maxEarlyFlushes = maxEarlyFlushes;
         this.intervalMs = intervalMs;
         this.random = new Random(new Random(seed).nextLong());
         this.storeRandom = new Random(random.nextLong());
@@ -187,7 +195,7 @@ final class ModelledCluster {
         Server() {
             double clockErrorMs = storeRandom.nextDouble(-2, 2);
             this.schedule = new FlushSchedule(
-                    new Timing(Duration.ofMillis(intervalMs), Duration.ofMillis(20)),
+                    new Timing(Duration.ofMillis(intervalMs), Duration.ofMillis(20), maxEarlyFlushes),
                     () -> Instant.EPOCH.plusNanos((long) ((now + clockErrorMs) * 1e6)),
                     this,
                     (delay, step) -> after((double) delay.toMillis() + storeRandom.nextDouble(0.5), () -> {
@@ -252,6 +260,7 @@ final class ModelledCluster {
             counts.bill += isSmall ? SMALL_KILOBYTE_DOLLARS * Math.ceil(bytes / 1_000.0) : PUT_DOLLARS;
             counts.bill += HEAD_DOLLARS * due.size();
             due.clear();
+            counts.flushes++;
             uploads++;
             double meanMs = isSmall ? ITEM_MS : 60;
             after(meanMs * (0.8 + 0.2 * storeRandom.nextExponential()), () -> {

@@ -20,6 +20,7 @@ import io.tidemark.transaction.EndTransactionResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -39,6 +40,10 @@ final class SimulatedServer {
     final List<String> earlyFlushes = new CopyOnWriteArrayList<>();
 
     SimulatedServer(int partitions, Duration interval) {
+        this(partitions, interval, OptionalInt.empty());
+    }
+
+    SimulatedServer(int partitions, Duration interval, OptionalInt maxEarlyFlushes) {
         this.env = TopicEnvironment.inMemory(partitions);
         // Tests begin at a tick, so that their first interval is a whole one.
         env.passes(Duration.ofMillis(Math.floorMod(-TopicEnvironment.START_MS, Math.max(1, interval.toMillis()))));
@@ -52,7 +57,7 @@ final class SimulatedServer {
                 env.objects(calls),
                 env.items(calls),
                 new RuntimeEnvironment(env.clock(), new Random(3), time, Runnable::run),
-                TidemarkSettings.DEFAULT.withCommitInterval(interval));
+                TidemarkSettings.DEFAULT.withCommitInterval(interval).withMaxEarlyFlushes(maxEarlyFlushes));
         this.writer = tidemark.newIntervalWriter(time);
     }
 

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -37,6 +38,9 @@ public final class AwsBill implements Callable<Integer> {
 
     @Option(names = "--interval", paramLabel = "MS", split = ",", defaultValue = "250,1000")
     List<Integer> intervalsMs = new ArrayList<>();
+
+    @Option(names = "--max-early-flushes", paramLabel = "N")
+    Optional<Integer> maxEarlyFlushes = Optional.empty();
 
     @Option(names = "--servers", paramLabel = "N", split = ",", defaultValue = "1")
     List<Integer> serverCounts = new ArrayList<>();
@@ -71,10 +75,11 @@ public final class AwsBill implements Callable<Integer> {
     public Integer call() {
         if (slowMotion.orElse(1) < 1
                 || jobs < 1
+                || maxEarlyFlushes.orElse(0) < 0
                 || capacityPercent.orElse(1) < 1
                 || serverCounts.stream().anyMatch(count -> count < 1)
                 || intervalsMs.stream().anyMatch(interval -> interval < 0)) {
-            throw refusal("an interval must be at least 0, and each other number at least 1");
+            throw refusal("an interval and a ceiling must be at least 0, and each other number at least 1");
         }
         Executor threads = Executors.newFixedThreadPool(jobs);
         List<Runnable> reports = new ArrayList<>();
@@ -84,6 +89,7 @@ public final class AwsBill implements Callable<Integer> {
                     Setup setup = new Setup(
                             workload,
                             Duration.ofMillis(intervalMs),
+                            maxEarlyFlushes.map(OptionalInt::of).orElse(OptionalInt.empty()),
                             servers,
                             slowMotion.orElse(workload.slowMotion()),
                             OptionalDouble.empty(),
@@ -121,7 +127,7 @@ public final class AwsBill implements Callable<Integer> {
     private void plan(Setup setup, Executor threads, List<Runnable> reports) {
         CompletableFuture<Result> run = start(setup, threads);
         reports.add(() -> report(setup, run, AwsBill::printBill));
-        if (setup.workload().isUnpaced()) {
+        if (setup.workload().isUnpaced() && maxEarlyFlushes.isEmpty()) {
             Setup free = setup.withInterval(Duration.ZERO);
             CompletableFuture<Result> base = start(free, threads);
             reports.add(() -> report(free, base, result -> compareRates(run, result)));

@@ -2,6 +2,7 @@ package io.tidemark.benchmarks.bill;
 
 import java.time.Duration;
 import java.util.OptionalDouble;
+import java.util.OptionalInt;
 
 /**
  * All that decides a run.
@@ -12,6 +13,7 @@ import java.util.OptionalDouble;
 record Setup(
         Workload workload,
         Duration interval,
+        OptionalInt maxEarlyFlushes,
         int servers,
         int slowMotion,
         OptionalDouble writeUnits,
@@ -20,19 +22,20 @@ record Setup(
     private static final int EARLIER_INTERVALS = 40;
 
     Setup withInterval(Duration other) {
-        return new Setup(workload, other, servers, slowMotion, writeUnits, wantsAnswers);
+        return new Setup(workload, other, maxEarlyFlushes, servers, slowMotion, writeUnits, wantsAnswers);
     }
 
     Setup withWriteUnits(double units) {
-        return new Setup(workload, interval, servers, slowMotion, OptionalDouble.of(units), wantsAnswers);
+        return new Setup(
+                workload, interval, maxEarlyFlushes, servers, slowMotion, OptionalDouble.of(units), wantsAnswers);
     }
 
     Setup withoutAnswers() {
-        return new Setup(workload, interval, servers, slowMotion, writeUnits, false);
+        return new Setup(workload, interval, maxEarlyFlushes, servers, slowMotion, writeUnits, false);
     }
 
     Setup slower() {
-        return new Setup(workload, interval, servers, 2 * slowMotion, writeUnits, wantsAnswers);
+        return new Setup(workload, interval, maxEarlyFlushes, servers, 2 * slowMotion, writeUnits, wantsAnswers);
     }
 
     /** Returns how long the producers stream before their habit begins. */

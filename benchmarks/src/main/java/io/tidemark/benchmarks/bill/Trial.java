@@ -212,7 +212,8 @@ final class Trial implements AutoCloseable {
         TidemarkSettings usual = TidemarkSettings.DEFAULT;
         TidemarkSettings settings = new TidemarkSettings(
                         usual.maintenance(), usual.maxTransactionTimeout(), CACHE_BYTES, /* sealsInBackground= */ true)
-                .withCommitInterval(interval);
+                .withCommitInterval(interval)
+                .withMaxEarlyFlushes(setup.maxEarlyFlushes());
         RuntimeEnvironment environment =
                 new RuntimeEnvironment(time.withZone(ZoneOffset.UTC), new SecureRandom(), time::sleep, threads);
         return new Tidemark(stores.objects(), stores.items(), environment, settings);

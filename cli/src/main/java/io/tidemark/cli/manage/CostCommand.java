@@ -22,7 +22,8 @@ import picocli.CommandLine.Mixin;
         name = "cost",
         description = "show what the servers' requests cost on AWS, and how to pay less",
         footer = {
-            "It shows the bill by cause, the fixed capacity to buy, and the clients that cause early flushes. Any"
+            "It shows the bill by cause, the fixed capacity to buy, the clients that cause early flushes, and"
+                    + " what a ceiling for these would save. Any"
                     + " server answers for all. In a pipe, the answer is one JSON object.",
             "",
             "  tidemark cost --url https://kafka.orders.internal:8080 --user admin --ca ca.pem",
@@ -66,6 +67,7 @@ public final class CostCommand implements Runnable {
             printCapacity(cost);
         }
         printClients(entries(cost, "clients"));
+        printCeiling(cost);
     }
 
     private JsonNode ask() {
@@ -154,12 +156,22 @@ public final class CostCommand implements Runnable {
             return;
         }
         listing.note("These clients cause the most early flushes. Each early flush adds writes.");
-        listing.print(clients, "client_id", "address", "cause", "requests", "last_request");
+        listing.print(clients, "client_id", "address", "cause", "requests", "last_request", "slowed_by_ceiling");
         clients.stream()
                 .map(client -> client.path("cause").asText())
                 .distinct()
                 .filter(EARLY_CAUSES::containsKey)
                 .forEach(cause -> listing.note(cause + ": " + EARLY_CAUSES.get(cause) + "."));
+    }
+
+    private void printCeiling(JsonNode cost) {
+        JsonNode ceiling = cost.path("ceiling");
+        if (ceiling.path("saved_dollars_per_month").asDouble() > 0) {
+            listing.note("");
+            listing.note("A ceiling would save about $" + dollars(ceiling, "saved_dollars_per_month")
+                    + " a month: --max-early-flushes 0, or server.max_early_flushes in the module.");
+            listing.note("The slowed clients would then get their answers only once in each commit interval.");
+        }
     }
 
     /** Returns a row with the two prices, each as wide as the heading of its column. */

@@ -31,6 +31,7 @@ record CostReport(boolean isBilled, List<ServerUsage> servers, List<String> miss
         missing.forEach(json.putArray("missing_servers")::add);
         json.putNull("capacity");
         peak().ifPresent(peak -> putCapacity(json.putObject("capacity"), peak, mean));
+        json.putObject("ceiling").put("saved_dollars_per_month", cents(savedByCeiling()));
         addClients(json.putArray("clients"));
         return json;
     }
@@ -44,6 +45,15 @@ record CostReport(boolean isBilled, List<ServerUsage> servers, List<String> miss
                 servers.stream().flatMap(server -> server.peak().stream()).toList();
         boolean isKnown = isBilled && missing.isEmpty() && peaks.size() == servers.size();
         return isKnown ? peaks.stream().reduce(Requests::plus) : Optional.empty();
+    }
+
+    /** A few small uploads cost less than the one large upload that a ceiling would make of them. */
+    private double savedByCeiling() {
+        return Math.max(
+                0,
+                servers.stream()
+                        .mapToDouble(server -> server.avoidable().dollarsPerMonth())
+                        .sum());
     }
 
     private static void addCauses(ArrayNode json, RequestsByCause mean, RequestsByCause recent) {
@@ -86,6 +96,7 @@ record CostReport(boolean isBilled, List<ServerUsage> servers, List<String> miss
                         .put("client_id", client.key().clientId())
                         .put("address", client.key().address())
                         .put("cause", client.key().cause())
+                        .put("slowed_by_ceiling", client.slowedByCeiling())
                         .put("requests", client.requests())
                         .put(
                                 "last_request",

@@ -4,6 +4,7 @@ import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.cost.SharedUsage;
+import io.tidemark.produce.AvoidableWrites;
 import io.tidemark.server.runtime.ServerEnvironment;
 import io.tidemark.server.runtime.ServerScheduler;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ public final class CostRoute implements AutoCloseable {
     private final Cluster cluster;
     private final Optional<SharedUsage> shared;
     private final UsageHistory history;
+    private final UsageHistory avoidable;
     private final ServerScheduler timer;
 
     // Guarded by this.
@@ -36,6 +38,8 @@ public final class CostRoute implements AutoCloseable {
         List<String> addresses();
 
         EarlyClients earlyClients();
+
+        AvoidableWrites.Totals avoidableWrites();
     }
 
     /**
@@ -47,9 +51,11 @@ public final class CostRoute implements AutoCloseable {
         this.cluster = cluster;
         this.shared = shared;
         this.history = new UsageHistory(meter::byCause, environment::nanoTime);
+        this.avoidable = new UsageHistory(() -> RequestsByCause.of(cluster.avoidableWrites()), environment::nanoTime);
         this.timer = environment.newScheduler("cost", 1);
         timer.repeat(UsageHistory.SAMPLE_INTERVAL, () -> {
             history.sample();
+            avoidable.sample();
             shared.ifPresent(this::publish);
         });
     }
@@ -70,7 +76,10 @@ public final class CostRoute implements AutoCloseable {
     }
 
     private ServerUsage ownUsage() {
-        return history.usage(cluster.bootstrapServers(), cluster.earlyClients().top());
+        return history.usage(
+                cluster.bootstrapServers(),
+                cluster.earlyClients().top(),
+                avoidable.mean().sum());
     }
 
     private synchronized void publish(SharedUsage table) {

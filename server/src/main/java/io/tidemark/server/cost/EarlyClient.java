@@ -33,6 +33,15 @@ record EarlyClient(Key key, long requests, Instant last) {
                 .toList();
     }
 
+    /** Returns whether a ceiling would slow the client. Each stream is probed now and then, and waiting does not slow it. */
+    String slowedByCeiling() {
+        return switch (key.cause()) {
+            case "immediate" -> "no";
+            case "probe" -> "maybe";
+            default -> "yes";
+        };
+    }
+
     EarlyClient plus(EarlyClient other) {
         return new EarlyClient(key, requests + other.requests, last.isAfter(other.last) ? last : other.last);
     }

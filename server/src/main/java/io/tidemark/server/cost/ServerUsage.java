@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param seconds the time that {@code mean} and {@code peak} cover
  * @param recent the rates of the last whole minute
  * @param peak the highest rates of a minute; empty in the server's first minute
+ * @param avoidable the part of {@code mean} that a ceiling of 0 early flushes would save
  */
 record ServerUsage(
         String address,
@@ -27,7 +28,8 @@ record ServerUsage(
         RequestsByCause mean,
         RequestsByCause recent,
         Optional<Requests> peak,
-        List<EarlyClient> clients) {
+        List<EarlyClient> clients,
+        Requests avoidable) {
     /** With so many decimals of a rate, the price of a month is right to the cent. */
     private static final int DECIMALS = 4;
 
@@ -36,6 +38,9 @@ record ServerUsage(
         encode(mean, json.putObject("mean"));
         encode(recent, json.putObject("recent"));
         peak.ifPresent(rates -> encode(rates, json.putArray("peak")));
+        if (!avoidable.equals(Requests.NONE)) {
+            encode(avoidable, json.putArray("avoidable"));
+        }
         ArrayNode entries = json.putArray("clients");
         clients.forEach(client -> entries.addArray()
                 .add(client.key().clientId())
@@ -86,7 +91,8 @@ record ServerUsage(
                 RequestsByCause.from(cause -> rates(json.path("mean").path(cause.name()))),
                 RequestsByCause.from(cause -> rates(json.path("recent").path(cause.name()))),
                 Optional.ofNullable(json.get("peak")).map(ServerUsage::rates),
-                clients);
+                clients,
+                rates(json.path("avoidable")));
     }
 
     private static Requests rates(JsonNode json) {

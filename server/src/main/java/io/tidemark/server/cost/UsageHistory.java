@@ -63,7 +63,11 @@ final class UsageHistory {
         lastMinute = Optional.of(rates);
     }
 
-    synchronized ServerUsage usage(String address, List<EarlyClient> clients) {
+    synchronized RequestsByCause mean() {
+        return now().ratesSince(hours.getFirst().begin());
+    }
+
+    synchronized ServerUsage usage(String address, List<EarlyClient> clients, Requests avoidable) {
         Sample now = now();
         Sample begin = hours.getFirst().begin();
         RequestsByCause mean = now.ratesSince(begin);
@@ -73,7 +77,8 @@ final class UsageHistory {
                 mean,
                 lastMinute.orElse(mean),
                 lastMinute.map(known -> hours.stream().map(Hour::peak).reduce(Requests.NONE, Requests::max)),
-                clients);
+                clients,
+                avoidable);
     }
 
     private Sample now() {

@@ -7,6 +7,7 @@ import io.tidemark.Tidemark;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.pacing.EarlyFlushCause;
+import io.tidemark.produce.AvoidableWrites;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.server.access.AccessRules;
 import io.tidemark.server.access.Security;
@@ -294,6 +295,11 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     /** Returns how many Produce requests did not wait for the commit interval, because their client was prompt. */
     public long promptRequests() {
         return writer.promptRequests();
+    }
+
+    @Override
+    public AvoidableWrites.Totals avoidableWrites() {
+        return writer.avoidableWrites();
     }
 
     long earlyRequests(EarlyFlushCause cause) {

@@ -82,9 +82,12 @@ final class CostCommandIT {
                 A server has measured for less than a day, so it may have missed your peak.
 
                 These clients cause the most early flushes. Each early flush adds writes.
-                CLIENT   ADDRESS    CAUSE   REQUESTS  LAST REQUEST
-                billing  127.0.0.1  prompt  2         2026-05-20T12:01:00Z
+                CLIENT   ADDRESS    CAUSE   REQUESTS  LAST REQUEST          SLOWED BY CEILING
+                billing  127.0.0.1  prompt  2         2026-05-20T12:01:00Z  yes
                 prompt: the client waits for each answer before it sends again.
+
+                A ceiling would save about $20.94 a month: --max-early-flushes 0, or server.max_early_flushes in the module.
+                The slowed clients would then get their answers only once in each commit interval.
                 """);
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.suite.OpenApiChecker;
 import io.tidemark.cost.SharedUsage;
 import io.tidemark.pacing.EarlyFlushCause;
+import io.tidemark.produce.AvoidableWrites;
 import io.tidemark.record.Bytes;
 import io.tidemark.server.runtime.VirtualEnvironment;
 import io.tidemark.simulation.FaultInjector;
@@ -58,6 +59,8 @@ final class CostRouteTest {
             a.put("P#topic#0", pages);
             b.put("P#topic#1", 900);
             b.poll(480);
+            a.avoidable = new AvoidableWrites.Totals(a.avoidable.uploads() + 60, 0, 0);
+            b.avoidable = new AvoidableWrites.Totals(0, 0, b.avoidable.headUpdates() + 240);
             (pages == 720 ? a : b).clients.add("billing", InetAddress.getLoopbackAddress(), EarlyFlushCause.PROMPT);
             time.advance(MINUTE);
         }
@@ -203,6 +206,7 @@ final class CostRouteTest {
         final FaultInjector table = new FaultInjector();
         final String address;
         final CostRoute route;
+        AvoidableWrites.Totals avoidable = new AvoidableWrites.Totals(0, 0, 0);
 
         Server(String host, boolean isOnAws) {
             this.address = host + ":9092";
@@ -252,6 +256,11 @@ final class CostRouteTest {
         @Override
         public EarlyClients earlyClients() {
             return clients;
+        }
+
+        @Override
+        public AvoidableWrites.Totals avoidableWrites() {
+            return avoidable;
         }
     }
 }

@@ -23,7 +23,8 @@ final class ServerUsageTest {
             List.of(new EarlyClient(
                     new EarlyClient.Key("a \"b\"\n", "10.0.0.7", "prompt"),
                     9,
-                    Instant.ofEpochMilli(1_700_000_000_789L))));
+                    Instant.ofEpochMilli(1_700_000_000_789L))),
+            Requests.NONE);
 
     @Test
     void encodingMatchesGoldenText() {
@@ -34,6 +35,14 @@ final class ServerUsageTest {
     @Test
     void fieldOfALaterReleaseIsIgnored() {
         assertThat(ServerUsage.decode("{\"zone\":\"a\"," + GOLDEN.substring(1))).isEqualTo(USAGE);
+    }
+
+    @Test
+    void avoidableRequestsAreAFieldOfTheirOwn() {
+        String text = GOLDEN.replace("\"clients\"", "\"avoidable\":[19,0,2,0],\"clients\"");
+
+        assertThat(ServerUsage.decode(text).avoidable()).isEqualTo(new Requests(19, 0, 2, 0));
+        assertThat(ServerUsage.decode(text).encode()).isEqualTo(text);
     }
 
     private static RequestsByCause only(CostCause cause, Requests rates) {
