@@ -3,7 +3,11 @@ package io.tidemark.server.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.concurrent.HeapShare;
+import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.server.runtime.ServerHeap.Stores;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +27,18 @@ final class ServerHeapTest {
 
             assertThat((double) sum / heap.heapBytes()).isBetween(0.85, 0.95);
         }
+    }
+
+    /** The start script chooses these heaps. Release 0.3.0 had the limits. */
+    @ParameterizedTest
+    @CsvSource({"DIRECTORY,2048", "AWS,2048", "MEMORY,4608"})
+    void defaultHeapHolds2000ConnectionsAnd128MibOfOffsetsAlsoWithTls(Stores stores, long megabytes)
+            throws IOException {
+        ServerHeap heap = new ServerHeap(megabytes << 20, stores, true);
+
+        assertThat(Files.readString(Path.of("../tidemark"))).contains("wanted=" + megabytes);
+        assertThat(NetworkLimits.of(heap).maxConnections()).isEqualTo(2_000);
+        assertThat(heap.bytes(ServerPool.COMMITTED_OFFSETS)).isGreaterThanOrEqualTo(128L << 20);
     }
 
     /** Counts each part of the log unless it is named here. So a new part cannot be forgotten. */

@@ -22,6 +22,8 @@ import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xml.sax.InputSource;
 
 /**
@@ -98,6 +100,24 @@ class StartScriptIT {
                 .startsWith("in " + directory.toRealPath())
                 .endsWith("[io.tidemark.cli.Main]", "[local]", "[--data]", "[my data]")
                 .contains("[" + built.toRealPath() + "/server.jar:" + built.toRealPath() + "/lib/*]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1024, server, 768", "2048, server, 1024", "2048, local, 1024", "2048, audit, 768"})
+    void serverGetsHalfOfASmallMachineButNeverLessThanACommand(long machineMb, String command, int heapMb)
+            throws Exception {
+        executable(directory.resolve("sysctl"), "echo " + (machineMb << 20));
+        Path java = java("17.0.1", "echo \"$@\"");
+        String path = "PATH=" + directory + ":" + System.getenv("PATH");
+
+        assertThat(run(List.of("env", path, fakeArchive().toString(), command), java.toString())
+                        .out())
+                .contains("-Xmx" + heapMb + "m ");
+    }
+
+    private Path fakeArchive() throws IOException {
+        Path home = Files.createDirectories(directory.resolve("archive/lib")).getParent();
+        return Files.copy(builtScript, home.resolve("tidemark"), StandardCopyOption.COPY_ATTRIBUTES);
     }
 
     @Test
