@@ -22,6 +22,20 @@ import org.junit.jupiter.api.Test;
 /** Reads consumer groups over HTTP, and moves their offsets. */
 final class ConsumerGroupHttpIT {
     @Test
+    void routeForConsumerGroupsDoesNotDeleteQueues() throws Exception {
+        ServerOptions options =
+                ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory());
+        try (LocalServer server = LocalServer.start(options)) {
+            HttpApiClient api = new HttpApiClient(server.url());
+            api.post("/topics", "{\"topic_name\":\"orders\"}");
+            api.put("/topics/orders/queues/billing", "{}");
+
+            assertThat(api.delete("/consumer-groups/billing").status()).isEqualTo(404);
+            assertThat(api.get("/topics/orders/queues/billing").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
     void resettingGroupOffsetsToTimestampUpdatesLag() throws Exception {
         ServerOptions options =
                 ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory());

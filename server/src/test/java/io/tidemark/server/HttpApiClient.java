@@ -65,6 +65,10 @@ final class HttpApiClient {
                 .build());
     }
 
+    StatusAndBody delete(String path) throws IOException, InterruptedException {
+        return send(request(path).DELETE().build());
+    }
+
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create(cluster + path)).timeout(TIMEOUT);
     }

@@ -20,9 +20,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
@@ -103,6 +105,23 @@ public final class GroupStore {
         ItemIterator entries = new ItemIterator(items, GroupItem.range(first, GROUPS_PER_QUERY));
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(entries, Spliterator.ORDERED), false)
                 .flatMap(entry -> decodeOrLog(entry).stream())
+                .filter(group -> !group.isUnused());
+    }
+
+    /**
+     * Works like {@link #all}, but returns only these groups, in no order. It makes one request, or for many ids those
+     * of {@link #all}.
+     */
+    public Stream<Group> among(Set<GroupId> ids) {
+        if (ids.isEmpty()) {
+            return Stream.empty();
+        }
+        if (ids.size() > ItemStore.MAX_KEYS) {
+            return all().filter(group -> ids.contains(group.id()));
+        }
+        return items.getAll(ids.stream().map(GroupItem::key).collect(Collectors.toSet())).entrySet().stream()
+                .flatMap(entry ->
+                        decodeOrLog(new ItemQueryResult.ItemWithKey(entry.getKey(), entry.getValue())).stream())
                 .filter(group -> !group.isUnused());
     }
 

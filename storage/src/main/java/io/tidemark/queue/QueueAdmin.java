@@ -17,9 +17,12 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -113,7 +116,7 @@ public final class QueueAdmin {
                         stored.head().offsets(),
                         stored.shared().map(SharedPartition::share).orElse(ofAddedPartition)))
                 .toList();
-        return new QueueStatus(queue.name(), queue.deadLetterTopic(), partitions);
+        return new QueueStatus(queue.name(), queue.topic().id(), queue.deadLetterTopic(), partitions);
     }
 
     /**
@@ -130,16 +133,33 @@ public final class QueueAdmin {
 
     /** Moves one partition to an offset from its log start to its end. Ends the locks of that partition. */
     public ResultOrError<QueueStatus> seek(QueueName name, int partition, long offset) {
-        return queues.withFresh(name, List.of(partition), queue -> {
-            PartitionHead.Offsets log =
-                    shares.read(queue, List.of(partition)).get(0).head().offsets();
-            if (offset < log.low() || offset > log.high()) {
-                return ResultOrError.failure(
-                        KafkaError.OFFSET_OUT_OF_RANGE,
-                        "Offset " + offset + " is out of range: the log start offset is " + log.low()
-                                + " and the end offset is " + log.high() + ".");
+        return seek(name, Map.of(partition, offset), /* allowsDeleted= */ false);
+    }
+
+    /**
+     * Works like {@link #seek(QueueName, int, long)} for several partitions, and creates the queue if it is missing. An
+     * offset that is already deleted stands for the log start.
+     */
+    public ResultOrError<QueueStatus> startAt(QueueName name, Map<Integer, Long> offsets) {
+        return create(name, Optional.empty(), List.of())
+                .then(created -> seek(name, offsets, /* allowsDeleted= */ true));
+    }
+
+    private ResultOrError<QueueStatus> seek(QueueName name, Map<Integer, Long> offsets, boolean allowsDeleted) {
+        return queues.withFresh(name, offsets.keySet(), queue -> {
+            Map<Integer, Long> starts = new HashMap<>();
+            for (ShareStore.Stored stored : shares.read(queue, List.copyOf(offsets.keySet()))) {
+                PartitionHead.Offsets log = stored.head().offsets();
+                long offset = Objects.requireNonNull(offsets.get(stored.number()));
+                if ((offset < log.low() && !allowsDeleted) || offset > log.high()) {
+                    return ResultOrError.failure(
+                            KafkaError.OFFSET_OUT_OF_RANGE,
+                            "Offset " + offset + " is out of range: the log start offset is " + log.low()
+                                    + " and the end offset is " + log.high() + ".");
+                }
+                starts.put(stored.number(), Math.max(offset, log.low()));
             }
-            return ResultOrError.of(restart(queue, Map.of(partition, offset)));
+            return ResultOrError.of(restart(queue, starts));
         });
     }
 
@@ -157,26 +177,42 @@ public final class QueueAdmin {
         return PartitionErrorConverter.guard(
                 name.topic(),
                 () -> queues.fresh(name, List.of())
-                        .then(queue -> groups.change(name.group(), group -> ResultOrError.of(without(group, queue)))
+                        .then(queue -> groups.change(
+                                        name.group(), group -> ResultOrError.of(without(group, queue.entry())))
                                 .map(removed -> deleteItems(queue))));
     }
 
-    /** Deletes all queues of a group, and returns their names. The group keeps its configs. Throws like {@link #list}. */
+    /**
+     * Deletes all queues of a group, and returns their names. Also removes the entries of deleted topics. The group keeps
+     * its configs. Throws like {@link #list}.
+     */
     public ResultOrError<List<QueueName>> deleteAll(GroupId group) {
-        List<QueueName> names = list(group);
-        for (QueueName name : names) {
-            // Somebody else may have deleted the queue or its topic meanwhile.
-            if (delete(name) instanceof ResultOrError.Failure<QueueName> failure
+        List<QueueName> names = new ArrayList<>();
+        List<QueueEntry> entries = groups.fresh(group).queues().values().stream()
+                .sorted(Comparator.comparing(QueueEntry::topic))
+                .toList();
+        for (QueueEntry entry : entries) {
+            ResultOrError<QueueName> deleted = delete(new QueueName(entry.topic(), group));
+            if (deleted instanceof ResultOrError.Failure<QueueName> failure
                     && !GONE.contains(failure.details().error())) {
                 return ResultOrError.failure(failure.details());
             }
+            deleted.map(names::add);
         }
-        return ResultOrError.of(names);
+        // The entries of deleted topics are left.
+        return groups.change(group, stored -> {
+                    Group left = stored;
+                    for (QueueEntry entry : entries) {
+                        left = without(left, entry);
+                    }
+                    return ResultOrError.of(left);
+                })
+                .map(left -> names);
     }
 
-    private static Group without(Group group, OpenQueue queue) {
-        return group.queue(queue.topic().id())
-                .filter(entry -> entry.queueId() == queue.entry().queueId())
+    private static Group without(Group group, QueueEntry queue) {
+        return group.queue(queue.topicId())
+                .filter(entry -> entry.queueId() == queue.queueId())
                 .map(entry -> group.withoutQueue(entry.topicId()))
                 .orElse(group);
     }

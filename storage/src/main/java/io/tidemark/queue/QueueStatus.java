@@ -4,12 +4,14 @@ import io.tidemark.layout.Lease;
 import io.tidemark.layout.Mark;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ShareItem;
+import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
 
 /** How far a queue has come. */
-public record QueueStatus(QueueName name, Optional<TopicName> deadLetterTopic, List<Partition> partitions) {
+public record QueueStatus(
+        QueueName name, TopicId topicId, Optional<TopicName> deadLetterTopic, List<Partition> partitions) {
     /**
      * How far a queue has come in one partition. The numbers count offsets, so they include markers and compacted records
      * that no worker has passed yet.

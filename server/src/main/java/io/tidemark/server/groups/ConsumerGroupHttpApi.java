@@ -164,6 +164,11 @@ public final class ConsumerGroupHttpApi {
     }
 
     private ApiReply delete(ApiRequest request) throws ExecutionException, InterruptedException {
+        if (groups.isShareGroup(id(request))) {
+            // Kafka's request deletes a group of any type, and so would delete the queues.
+            throw new HttpErrorException(
+                    new HttpError(40400, "This is no consumer group. It has queues, which have their own routes."));
+        }
         admin.deleteConsumerGroups(List.of(id(request))).all().get();
         return ApiReply.noContent();
     }

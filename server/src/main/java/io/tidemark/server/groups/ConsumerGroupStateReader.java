@@ -10,6 +10,7 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /** Reads consumer groups and their members. Thread-safe. */
 final class ConsumerGroupStateReader {
@@ -38,5 +39,16 @@ final class ConsumerGroupStateReader {
                 .forEach(member ->
                         member.assignment().topicPartitions().forEach(partition -> members.put(partition, member)));
         return members;
+    }
+
+    boolean isShareGroup(String id) throws ExecutionException, InterruptedException {
+        try {
+            return admin.describeShareGroups(List.of(id)).all().get().containsKey(id);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof GroupIdNotFoundException) {
+                return false;
+            }
+            throw e;
+        }
     }
 }

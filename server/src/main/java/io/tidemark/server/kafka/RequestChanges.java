@@ -25,6 +25,8 @@ import org.apache.kafka.common.requests.AlterConfigsRequest;
 import org.apache.kafka.common.requests.AlterConfigsResponse;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsResponse;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsResponse;
 import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.AlterUserScramCredentialsResponse;
 import org.apache.kafka.common.requests.CreateAclsRequest;
@@ -39,6 +41,8 @@ import org.apache.kafka.common.requests.DeleteGroupsRequest;
 import org.apache.kafka.common.requests.DeleteGroupsResponse;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
 import org.apache.kafka.common.requests.DeleteRecordsResponse;
+import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
+import org.apache.kafka.common.requests.DeleteShareGroupOffsetsResponse;
 import org.apache.kafka.common.requests.DeleteTopicsRequest;
 import org.apache.kafka.common.requests.DeleteTopicsResponse;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
@@ -78,6 +82,8 @@ final class RequestChanges {
             reader(ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, RequestChanges::alterUserScramCredentials),
             reader(ApiKeys.DELETE_GROUPS, RequestChanges::deleteGroups),
             reader(ApiKeys.OFFSET_DELETE, RequestChanges::offsetDelete),
+            reader(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, RequestChanges::alterShareGroupOffsets),
+            reader(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, RequestChanges::deleteShareGroupOffsets),
             reader(ApiKeys.OFFSET_COMMIT, RequestChanges::offsetCommit),
             reader(ApiKeys.LEAVE_GROUP, RequestChanges::leaveGroup),
             reader(ApiKeys.WRITE_TXN_MARKERS, RequestChanges::writeTxnMarkers));
@@ -263,6 +269,41 @@ final class RequestChanges {
                         each -> each.errorCode(),
                         partitions -> group.with("topic", topic.name())
                                 .withPairs("offsets", partitions, each -> each.partitionIndex(), each -> "DELETE")));
+    }
+
+    private static Stream<Change> alterShareGroupOffsets(
+            AlterShareGroupOffsetsRequest request, AlterShareGroupOffsetsResponse response) {
+        Change group = Change.of("group", request.data().groupId());
+        if (response.data().errorCode() != Errors.NONE.code()) {
+            return unlessRefused(response.data().errorCode(), () -> group);
+        }
+        Map<List<?>, Long> offsets = new HashMap<>();
+        request.data()
+                .topics()
+                .forEach(topic -> topic.partitions()
+                        .forEach(each ->
+                                offsets.put(List.of(topic.topicName(), each.partitionIndex()), each.startOffset())));
+        return response.data().responses().stream()
+                .flatMap(topic -> ofPartitions(
+                        topic.partitions(),
+                        each -> each.errorCode(),
+                        partitions -> group.with("topic", topic.topicName())
+                                .withPairs(
+                                        "offsets",
+                                        partitions,
+                                        each -> each.partitionIndex(),
+                                        each -> offsets.getOrDefault(
+                                                List.of(topic.topicName(), each.partitionIndex()), -1L))));
+    }
+
+    private static Stream<Change> deleteShareGroupOffsets(
+            DeleteShareGroupOffsetsRequest request, DeleteShareGroupOffsetsResponse response) {
+        Change group = Change.of("group", request.data().groupId());
+        if (response.data().errorCode() != Errors.NONE.code()) {
+            return unlessRefused(response.data().errorCode(), () -> group);
+        }
+        return response.data().responses().stream()
+                .flatMap(topic -> unlessRefused(topic.errorCode(), () -> group.with("topic", topic.topicName())));
     }
 
     /** Leaves out the commits of members, which are their daily work. */

@@ -16,7 +16,7 @@ final class Answers {
     /** The fields that tell what was allowed. Ids, addresses, times and messages differ between two clusters. */
     private static final Pattern COMPARED = Pattern.compile(
             "(.*E|e)rrorCode|(.*A|a)uthorizedOperations|name|topic|topicName|resourceName|groupId|transactionalId|key|user|principal"
-                    + "|operation|permissionType|mechanism|iterations|numPartitions|offset|committedOffset|baseOffset|lastStableOffset|lowWatermark");
+                    + "|operation|permissionType|mechanism|iterations|numPartitions|offset|startOffset|lag|committedOffset|baseOffset|lastStableOffset|lowWatermark");
 
     /** These lists differ for reasons other than permissions. */
     private static final Set<String> IGNORED =
@@ -48,9 +48,10 @@ final class Answers {
 
     /** Returns the names, errors, offsets and authorized operations of a response, with sorted lists. */
     static String outline(AbstractResponse response, int version) {
-        // Tidemark keeps transactions in no topic.
+        // Tidemark keeps transactions and queues in no topic.
         return text(json(response, version), /* isComplete= */ false)
-                .replace("(resourceName=__transaction_state) ", "");
+                .replace("(resourceName=__transaction_state) ", "")
+                .replace("(resourceName=__share_group_state) ", "");
     }
 
     /** Returns all fields of a response, with sorted lists. */

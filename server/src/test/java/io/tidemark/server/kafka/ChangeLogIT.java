@@ -92,6 +92,8 @@ final class ChangeLogIT {
                             "OffsetCommit group=offsets topic=orders offsets=0:1",
                             "OffsetDelete group=offsets topic=orders offsets=0:DELETE",
                             "DeleteGroups group=doomed",
+                            "AlterShareGroupOffsets group=queues topic=orders offsets=0:1",
+                            "DeleteShareGroupOffsets group=queues topic=orders",
                             "WriteTxnMarkers topic=doomed aborted_producer=" + data.producerId(),
                             "WriteTxnMarkers topic=doomed aborted_producer=" + data.producerId(),
                             "DeleteRecords topic=orders partition=0 before_offset=1",

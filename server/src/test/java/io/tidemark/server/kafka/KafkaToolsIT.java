@@ -125,7 +125,7 @@ final class KafkaToolsIT {
             consumer.group.ConsumerGroupCommand | @ --describe --group shop | orders
             consumer.group.ConsumerGroupCommand | @ --reset-offsets --group shop --all-topics --to-earliest --execute | orders
             consumer.group.ShareGroupCommand | @ --list |
-            consumer.group.ShareGroupCommand | @ --describe --group shop | does not support
+            consumer.group.ShareGroupCommand | @ --describe --group shop | Group shop is not a share group
             reassign.ReassignPartitionsCommand | @ --list | No partition reassignments found
             reassign.ReassignPartitionsCommand | @ --generate --topics-to-move-json-file FILES/topics.json --broker-list 1 | Proposed partition
             reassign.ReassignPartitionsCommand | @ --execute --reassignment-json-file FILES/move.json | Successfully started

@@ -49,6 +49,8 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -59,6 +61,9 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
@@ -94,6 +99,7 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -175,12 +181,14 @@ final class PermissionCases {
         cases.clear();
         addTopicReads();
         addGroupReads();
+        addQueueReads();
         addClusterReads();
         return List.copyOf(cases);
     }
 
     List<Case> all() {
         List<Case> unused = reads();
+        addQueueChanges();
         addGroupChanges();
         addTransactionChanges();
         addTopicChanges();
@@ -366,6 +374,44 @@ final class PermissionCases {
                 DescribeQuorumRequest.singletonRequest(
                         org.apache.kafka.common.internals.Topic.CLUSTER_METADATA_TOPIC_PARTITION),
                 cluster(DESCRIBE));
+    }
+
+    private void addQueueReads() {
+        String queues = data.name("queues");
+        Need describe = new Need(DESCRIBE, GROUP, queues);
+        add(
+                "",
+                new ShareGroupDescribeRequestData()
+                        .setGroupIds(List.of(queues, group))
+                        .setIncludeAuthorizedOperations(true),
+                describe);
+        add("of all topics", data.allQueues(), describe, topic(DESCRIBE));
+        List<DescribeShareGroupOffsetsRequestTopic> topics = both(name ->
+                new DescribeShareGroupOffsetsRequestTopic().setTopicName(name).setPartitions(List.of(0)));
+        add(
+                "by name",
+                new DescribeShareGroupOffsetsRequestData()
+                        .setGroups(List.of(
+                                new DescribeShareGroupOffsetsRequestGroup()
+                                        .setGroupId(queues)
+                                        .setTopics(topics),
+                                new DescribeShareGroupOffsetsRequestGroup()
+                                        .setGroupId(group)
+                                        .setTopics(topics))),
+                describe,
+                topic(DESCRIBE));
+    }
+
+    private void addQueueChanges() {
+        String queues = data.name("queues");
+        add("", data.startQueues(1), new Need(READ, GROUP, queues), topic(READ));
+        add(
+                "",
+                new DeleteShareGroupOffsetsRequestData()
+                        .setGroupId(queues)
+                        .setTopics(both(name -> new DeleteShareGroupOffsetsRequestTopic().setTopicName(name))),
+                new Need(DELETE, GROUP, queues),
+                topic(READ));
     }
 
     private void addGroupChanges() {

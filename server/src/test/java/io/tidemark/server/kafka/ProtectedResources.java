@@ -25,6 +25,9 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -32,6 +35,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -127,6 +132,7 @@ final class ProtectedResources {
         succeed(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(name("offsets"))));
         succeed(commit(name("offsets"), 0));
         succeed(commit(name("doomed"), 0));
+        createQueues();
 
         succeed(joinStreams(name("streams"), List.of()));
         succeed(new StreamsGroupHeartbeatRequestData()
@@ -143,6 +149,32 @@ final class ProtectedResources {
             pause(end, member);
             member = keepMemberAlive();
         }
+    }
+
+    private void createQueues() throws IOException {
+        succeed(startQueues(0));
+        long end = System.nanoTime() + MAX_WAIT.toNanos();
+        while (Answers.json(succeed(allQueues()), 0).findValues("topicName").size() < 2) {
+            pause(end, "the queues");
+        }
+    }
+
+    AlterShareGroupOffsetsRequestData startQueues(long offset) {
+        AlterShareGroupOffsetsRequestData request = new AlterShareGroupOffsetsRequestData().setGroupId(name("queues"));
+        Stream.of(name("orders"), name("other"))
+                .forEach(name -> request.topics()
+                        .add(new AlterShareGroupOffsetsRequestTopic()
+                                .setTopicName(name)
+                                .setPartitions(
+                                        List.of(new AlterShareGroupOffsetsRequestPartition().setStartOffset(offset)))));
+        return request;
+    }
+
+    DescribeShareGroupOffsetsRequestData allQueues() {
+        return new DescribeShareGroupOffsetsRequestData()
+                .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(name("queues"))
+                        .setTopics(null)));
     }
 
     /** Sends a heartbeat for the only member of the group "members". */

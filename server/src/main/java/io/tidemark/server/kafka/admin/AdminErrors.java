@@ -18,13 +18,13 @@ import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Helps to answer admin requests, which have one error for each topic or other resource. */
-final class AdminErrors {
+public final class AdminErrors {
     static final String REPEATED = "The request contains this entry several times.";
 
     private AdminErrors() {}
 
     /** Returns the error of a result; {@link ApiError#NONE} for a success. */
-    static ApiError of(ResultOrError<?> result) {
+    public static ApiError of(ResultOrError<?> result) {
         return result instanceof ResultOrError.Failure<?> refused
                 ? new ApiError(
                         refused.details().error().code(),

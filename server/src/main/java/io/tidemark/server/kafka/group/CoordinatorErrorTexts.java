@@ -5,6 +5,7 @@ import static io.tidemark.server.kafka.network.ErrorTexts.shortened;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
@@ -22,6 +23,8 @@ final class CoordinatorErrorTexts {
             classic.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
         } else if (response instanceof ConsumerGroupDescribeResponseData consumer) {
             consumer.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
+        } else if (response instanceof ShareGroupDescribeResponseData share) {
+            share.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
         } else if (response instanceof StreamsGroupDescribeResponseData streams) {
             streams.groups().forEach(group -> group.setErrorMessage(shortened(group.errorMessage())));
         } else if (response instanceof ConsumerGroupHeartbeatResponseData heartbeat) {

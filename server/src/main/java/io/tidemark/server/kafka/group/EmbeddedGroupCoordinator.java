@@ -212,6 +212,11 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
                 CoordinatorPartitionState.TOPIC, current.service().partitionFor(groupId));
     }
 
+    /** Returns whether this server coordinates a group, or is loading it. */
+    boolean coordinates(String groupId) {
+        return leaderElection.isElected(state(partition(groupId)));
+    }
+
     private void createTopic() {
         NewTopic wanted = new NewTopic(
                 CoordinatorPartitionState.TOPIC.value(),

@@ -15,6 +15,7 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TopicInfo;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,16 +29,19 @@ import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.ListGroupsResponse;
+import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
+import org.apache.kafka.common.requests.ShareGroupDescribeResponse;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeResponse;
-import org.apache.kafka.common.utils.BufferSupplier;
 
 /** Answers the requests that list, describe and delete groups. Kafka's group coordinator checks no permissions. */
 final class GroupAdminRequestHandlers {
     private final EmbeddedGroupCoordinator embedded;
+    private final ShareGroups shareGroups;
 
-    GroupAdminRequestHandlers(EmbeddedGroupCoordinator embedded) {
+    GroupAdminRequestHandlers(EmbeddedGroupCoordinator embedded, ShareGroups shareGroups) {
         this.embedded = embedded;
+        this.shareGroups = shareGroups;
     }
 
     /** The groups of a request. Each id appears once, or a small request could ask for a huge response. */
@@ -58,27 +62,23 @@ final class GroupAdminRequestHandlers {
                 .add((embedded.budgets().members().usedBytes()
                                 + embedded.budgets().offsets().usedBytes())
                         / 10);
-        return coordinator
-                .service()
-                .listGroups(source.context(), request.data())
+        return shareGroups
+                .list(coordinator, request.data(), source)
                 .thenApply(listed -> new ListGroupsResponse(listed.setGroups(listed.groups().stream()
                         .filter(group -> source.entries().allowsQuietly(GROUP, group.groupId()))
                         .toList())));
     }
 
-    static CompletableFuture<AbstractResponse> delete(
+    CompletableFuture<AbstractResponse> delete(
             RunningCoordinator coordinator, DeleteGroupsRequest request, ClientRequestContext source) {
         CheckedGroups groups = CheckedGroups.of(request.data().groupsNames(), source.entries());
-        return coordinator
-                .service()
-                .deleteGroups(source.context(), groups.allowed(), BufferSupplier.NO_CACHING)
-                .thenApply(results -> {
-                    groups.denied()
-                            .forEach(id -> results.add(new DeletableGroupResult()
-                                    .setGroupId(id)
-                                    .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code())));
-                    return new DeleteGroupsResponse(new DeleteGroupsResponseData().setResults(results));
-                });
+        return shareGroups.delete(coordinator, groups.allowed(), source).thenApply(results -> {
+            groups.denied()
+                    .forEach(id -> results.add(new DeletableGroupResult()
+                            .setGroupId(id)
+                            .setErrorCode(Errors.GROUP_AUTHORIZATION_FAILED.code())));
+            return new DeleteGroupsResponse(new DeleteGroupsResponseData().setResults(results));
+        });
     }
 
     CompletableFuture<AbstractResponse> describeClassic(
@@ -195,6 +195,46 @@ final class GroupAdminRequestHandlers {
                         subtopology.repartitionSourceTopics().stream().map(TopicInfo::name),
                         subtopology.stateChangelogTopics().stream().map(TopicInfo::name)))
                 .flatMap(names -> names);
+    }
+
+    CompletableFuture<AbstractResponse> describeShare(
+            RunningCoordinator coordinator, ShareGroupDescribeRequest request, ClientRequestContext source) {
+        CheckedGroups groups = CheckedGroups.of(request.data().groupIds(), source.entries());
+        countDescriptions(coordinator, groups.allowed(), source);
+        AuthorizedOperations operations =
+                new AuthorizedOperations(source.permissions(), request.data().includeAuthorizedOperations());
+        return shareGroups.describe(coordinator, groups.allowed(), source).thenApply(described -> {
+            ShareGroupDescribeResponseData response = new ShareGroupDescribeResponseData();
+            groups.denied()
+                    .forEach(id -> response.groups()
+                            .add(deniedShareGroup(id, source.entries().denial(GROUP))));
+            for (ShareGroupDescribeResponseData.DescribedGroup group : described) {
+                if (group.errorCode() == Errors.NONE.code()) {
+                    group.setAuthorizedOperations(operations.ofGroup(group.groupId()));
+                }
+                response.groups()
+                        .add(
+                                allowsAll(topics(group), source)
+                                        ? group
+                                        : deniedShareGroup(
+                                                group.groupId(),
+                                                source.entries().denial(TOPIC)));
+            }
+            return new ShareGroupDescribeResponse(response);
+        });
+    }
+
+    private static ShareGroupDescribeResponseData.DescribedGroup deniedShareGroup(String id, ApiError error) {
+        return new ShareGroupDescribeResponseData.DescribedGroup()
+                .setGroupId(id)
+                .setErrorCode(error.error().code())
+                .setErrorMessage(error.message());
+    }
+
+    private static Stream<String> topics(ShareGroupDescribeResponseData.DescribedGroup group) {
+        return group.members().stream()
+                .flatMap(member -> member.assignment().topicPartitions().stream())
+                .map(ShareGroupDescribeResponseData.TopicPartitions::topicName);
     }
 
     /** A description shares some objects with its group. */

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.group;
 
 import io.tidemark.Tidemark;
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.queue.QueueAdmin;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
@@ -19,11 +20,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
 import org.apache.kafka.common.requests.DeleteGroupsRequest;
+import org.apache.kafka.common.requests.DeleteShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.HeartbeatRequest;
 import org.apache.kafka.common.requests.HeartbeatResponse;
 import org.apache.kafka.common.requests.JoinGroupRequest;
@@ -34,6 +38,7 @@ import org.apache.kafka.common.requests.ListGroupsRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.apache.kafka.common.requests.OffsetDeleteRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.apache.kafka.common.requests.ShareGroupDescribeRequest;
 import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.StreamsGroupDescribeRequest;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatRequest;
@@ -94,7 +99,7 @@ public final class GroupRequestForwarder {
     /** Registers the handlers of all requests that concern groups, except for FindCoordinator. */
     public void addAll(Tidemark tidemark) {
         addMembership(tidemark.topics());
-        addAdministration();
+        addAdministration(tidemark);
         GroupOffsetRequestHandlers offsets = new GroupOffsetRequestHandlers(tidemark.topics(), groups, commitFilter);
         add(ApiKeys.OFFSET_COMMIT, OffsetCommitRequest.class, offsets::commit);
         add(ApiKeys.OFFSET_FETCH, OffsetFetchRequest.class, offsets::fetch);
@@ -180,12 +185,23 @@ public final class GroupRequestForwarder {
         return request;
     }
 
-    private void addAdministration() {
-        GroupAdminRequestHandlers admin = new GroupAdminRequestHandlers(groups);
+    private void addAdministration(Tidemark tidemark) {
+        QueueAdmin queues = tidemark.queues().admin();
+        ShareGroups shareGroups = new ShareGroups(groups, tidemark.groups(), queues, workers);
+        GroupAdminRequestHandlers admin = new GroupAdminRequestHandlers(groups, shareGroups);
         add(ApiKeys.LIST_GROUPS, ListGroupsRequest.class, admin::list);
         add(ApiKeys.DESCRIBE_GROUPS, DescribeGroupsRequest.class, admin::describeClassic);
         add(ApiKeys.CONSUMER_GROUP_DESCRIBE, ConsumerGroupDescribeRequest.class, admin::describeConsumer);
         add(ApiKeys.STREAMS_GROUP_DESCRIBE, StreamsGroupDescribeRequest.class, admin::describeStreams);
-        add(ApiKeys.DELETE_GROUPS, DeleteGroupsRequest.class, GroupAdminRequestHandlers::delete);
+        add(ApiKeys.SHARE_GROUP_DESCRIBE, ShareGroupDescribeRequest.class, admin::describeShare);
+        add(ApiKeys.DELETE_GROUPS, DeleteGroupsRequest.class, admin::delete);
+
+        ShareOffsetChangeHandlers changes = new ShareOffsetChangeHandlers(tidemark, shareGroups, workers);
+        add(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, AlterShareGroupOffsetsRequest.class, changes::alter);
+        add(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, DeleteShareGroupOffsetsRequest.class, changes::delete);
+        served.addBlocking(
+                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+                DescribeShareGroupOffsetsRequest.class,
+                new DescribeShareGroupOffsetsApi(shareGroups, queues)::answer);
     }
 }

@@ -22,7 +22,9 @@ import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -93,6 +95,13 @@ public final class RequestPermissions {
             case DESCRIBE_GROUPS -> each(DESCRIBE, GROUP);
             case LIST_GROUPS -> each(DESCRIBE, GROUP).orCluster(DESCRIBE);
             case DELETE_GROUPS -> each(DELETE, GROUP);
+            case SHARE_GROUP_DESCRIBE, DESCRIBE_SHARE_GROUP_OFFSETS -> each(DESCRIBE, GROUP, TOPIC);
+            case ALTER_SHARE_GROUP_OFFSETS ->
+                group(READ, AlterShareGroupOffsetsRequestData.class, AlterShareGroupOffsetsRequestData::groupId)
+                        .andEach(READ, TOPIC);
+            case DELETE_SHARE_GROUP_OFFSETS ->
+                group(DELETE, DeleteShareGroupOffsetsRequestData.class, DeleteShareGroupOffsetsRequestData::groupId)
+                        .andEach(READ, TOPIC);
 
             // Transactions
             case INIT_PRODUCER_ID -> whole(RequestPermissions::checkInitProducerId);
