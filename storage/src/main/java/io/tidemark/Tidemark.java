@@ -193,7 +193,13 @@ public final class Tidemark {
         this.queues = new QueueService(
                 items,
                 new QueueService.LogAccess(
-                        partitions, groups, fetch, listOffsets, new DeadLetterTopics(topics, this::produce)),
+                        partitions,
+                        groups,
+                        fetch,
+                        heads,
+                        newRecords,
+                        listOffsets,
+                        new DeadLetterTopics(topics, this::produce)),
                 environment);
         this.internalTopicWriter = new InternalTopicWriter(partitions, heads, append, transactions);
         this.subscriptions = new SubscriptionService(

@@ -34,10 +34,10 @@ public enum HeapShare {
     /** Schemas of the registry, with their decoders. */
     SCHEMAS(96),
     /** Each of the {@link #SMALL_CACHES} caches of small entries, such as topics or transactions. */
-    SMALL_CACHE(460);
+    SMALL_CACHE(480);
 
     /** How many caches of a server have the size {@link #SMALL_CACHE}. */
-    public static final int SMALL_CACHES = 24;
+    public static final int SMALL_CACHES = 25;
 
     /** The largest request, batch or record that this process builds in one piece. */
     public static final int LARGEST_PIECE_BYTES =

@@ -104,6 +104,12 @@ public final class PartitionFetcher {
         return fetch(request, found, new FetchScope(reader, (id, fetch) -> Optional.of(head)), ByteBuffer::allocate);
     }
 
+    /** Works like {@link #fetch(FetchRequest, ResolvedPartition)}, but tries a recent head, and reads into the caller's buffers. */
+    public FetchResult fetch(
+            FetchRequest request, ResolvedPartition found, RecentHeads recent, IntFunction<ByteBuffer> buffers) {
+        return fetch(request, found, new FetchScope(reader, recent), buffers);
+    }
+
     /** Returns a scope for a fetch that reads current heads. */
     FetchScope newScope() {
         return new FetchScope(reader, RecentHeads.NONE);

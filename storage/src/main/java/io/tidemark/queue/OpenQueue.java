@@ -6,12 +6,14 @@ import io.tidemark.group.QueueEntry;
 import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.log.PartitionOffsets;
 import io.tidemark.store.ItemKey;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /** A queue with its topic and its group's configs, as a request has found them. They may be 30 seconds old. */
@@ -43,6 +45,11 @@ record OpenQueue(Topic topic, GroupId group, QueueEntry entry, GroupConfig confi
     /** A queue on the dead-letter topic itself has none. It would get its own letters for ever. */
     Optional<TopicName> deadLetterTopic() {
         return config.deadLetterTopic().filter(name -> !name.equals(topic.name()));
+    }
+
+    SharePlan plan(ShareItem share, PartitionOffsets offsets, long nowMs, RandomGenerator random) {
+        OffsetRange log = new OffsetRange(offsets.logStartOffset(), offsets.end(isolation()));
+        return new SharePlan(share, log, rules(), nowMs, random);
     }
 
     ShareRules rules() {

@@ -156,7 +156,13 @@ final class QueueFinder {
 
     /** Reads a partition of a ready queue. One without a share item was added later, and starts at its beginning. */
     SharedPartition partition(OpenQueue queue, int number) {
-        Stored stored = shares.read(queue, List.of(number)).get(0);
+        return partition(shares.read(queue, List.of(number)).get(0));
+    }
+
+    /** Works like {@link #partition(OpenQueue, int)}, with items that the caller has just read. */
+    SharedPartition partition(Stored stored) {
+        OpenQueue queue = stored.queue();
+        int number = stored.number();
         return stored.shared().orElseGet(() -> {
             currentEntry(queue);
             shares.replace(stored, 0);

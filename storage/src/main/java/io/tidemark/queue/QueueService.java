@@ -4,8 +4,10 @@ import io.tidemark.admin.GroupStore;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.log.ListOffsetsService;
+import io.tidemark.log.NewRecordsWatcher;
 import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.queue.Acknowledgement.Result;
 import io.tidemark.queue.PartitionReceiver.Outcome;
@@ -48,6 +50,7 @@ public final class QueueService {
     private final WorkFinder work;
     private final PartitionReceiver receiver;
     private final QueueAdmin admin;
+    private final BatchService batches;
     private final RuntimeEnvironment environment;
 
     /** The parts of the log that queues use. */
@@ -55,6 +58,8 @@ public final class QueueService {
             TopicAndPartitionFinder topics,
             GroupStore groups,
             PartitionFetcher fetcher,
+            PartitionHeadStore heads,
+            NewRecordsWatcher watcher,
             ListOffsetsService listOffsets,
             DeadLetterTopics deadLetterTopics) {}
 
@@ -63,14 +68,19 @@ public final class QueueService {
         ShareStore shares = new ShareStore(items, clock, environment);
         this.queues = new QueueFinder(log.topics(), log.groups(), shares, log.listOffsets(), environment.executor());
         this.work = new WorkFinder(items, shares, clock, environment.random());
-        this.receiver = new PartitionReceiver(
-                shares, log.fetcher(), new DeadLetterWriter(log.fetcher(), log.deadLetterTopics(), clock));
+        DeadLetterWriter deadLetters = new DeadLetterWriter(log.fetcher(), log.deadLetterTopics(), clock);
+        this.receiver = new PartitionReceiver(shares, log.fetcher(), deadLetters);
         this.admin = new QueueAdmin(log, queues, shares, work, environment);
+        this.batches = new BatchService(log, queues, admin, shares, deadLetters, environment);
         this.environment = environment;
     }
 
     public QueueAdmin admin() {
         return admin;
+    }
+
+    public BatchService batches() {
+        return batches;
     }
 
     /** Returns one result for each acknowledgement. */

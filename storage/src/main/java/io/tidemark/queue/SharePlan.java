@@ -9,9 +9,11 @@ import io.tidemark.layout.ShareUpdate;
 import io.tidemark.queue.Acknowledgement.Result;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -41,6 +43,13 @@ final class SharePlan {
     private final List<ShareUpdate.Claim> claims = new ArrayList<>();
     private long start;
 
+    /** Decides how many offsets a claim should have. The limits of the item and the end of the log can cut it. */
+    @FunctionalInterface
+    interface ClaimSize {
+        /** @param from where the claim begins, unless another process claims first */
+        int of(long from, int wanted);
+    }
+
     /** @param log from the log start to the end that this queue may read */
     SharePlan(ShareItem item, OffsetRange log, ShareRules rules, long nowMs, RandomGenerator random) {
         this.item = item;
@@ -64,19 +73,12 @@ final class SharePlan {
      * @param lockTime how long a renewed lock lasts
      */
     Result acknowledge(Acknowledgement acknowledgement, Duration lockTime) {
+        List<Long> held = heldOffsets(acknowledgement);
+        Result result = resultOf(acknowledgement, held);
+        if (result != Result.APPLIED) {
+            return result;
+        }
         RecordLock lock = acknowledgement.lock();
-        if (lock.epoch() != item.epoch() || lock.last() >= item.next()) {
-            return Result.LOCK_LOST;
-        }
-        List<Long> held = offsets(lock.token(), State.HELD).stream()
-                .filter(acknowledgement::names)
-                .toList();
-        if ((held.isEmpty() || acknowledgement.offsets().isPresent()) && namesLostOffset(acknowledgement)) {
-            return Result.LOCK_LOST;
-        }
-        if (held.isEmpty()) {
-            return Result.FINISHED;
-        }
         Lease lease = lease(lock.token());
         switch (acknowledgement.type()) {
             case ACCEPT -> change(lock.token(), held, mark -> Mark.DONE);
@@ -85,6 +87,32 @@ final class SharePlan {
             case RENEW -> store(lock.token(), lease.first(), nowMs + lockTime.toMillis(), lease.marks());
         }
         return Result.APPLIED;
+    }
+
+    /** Returns what {@link #acknowledge} would return, and changes nothing. */
+    Result resultOf(Acknowledgement acknowledgement) {
+        return resultOf(acknowledgement, heldOffsets(acknowledgement));
+    }
+
+    private Result resultOf(Acknowledgement acknowledgement, List<Long> held) {
+        RecordLock lock = acknowledgement.lock();
+        if (lock.epoch() != item.epoch() || lock.last() >= item.next()) {
+            return Result.LOCK_LOST;
+        }
+        if ((held.isEmpty() || acknowledgement.offsets().isPresent()) && namesLostOffset(acknowledgement)) {
+            return Result.LOCK_LOST;
+        }
+        return held.isEmpty() ? Result.FINISHED : Result.APPLIED;
+    }
+
+    private List<Long> heldOffsets(Acknowledgement acknowledgement) {
+        return offsets(acknowledgement.lock().token(), State.HELD).stream()
+                .filter(acknowledgement::names)
+                .toList();
+    }
+
+    boolean hasLease(LeaseToken token) {
+        return leases.containsKey(token);
     }
 
     /** Returns whether a named offset waits for another delivery, or has got one. */
@@ -130,16 +158,29 @@ final class SharePlan {
      * @param prefersClaim takes no lease if it can claim. Claims do not conflict with each other, but takers do.
      */
     List<LeaseToken> acquire(int wanted, Duration lockTime, boolean prefersClaim) {
+        List<LeaseToken> due = prefersClaim && claimable() > 0 ? List.of() : due();
+        Optional<LeaseToken> taken =
+                due.isEmpty() ? Optional.empty() : Optional.of(due.get(random.nextInt(due.size())));
+        return acquire(taken, wanted, lockTime, (from, left) -> left);
+    }
+
+    /** Works like {@link #acquire(int, Duration, boolean)}, but takes the oldest lease. That suits a process that is alone. */
+    List<LeaseToken> acquireInOrder(int wanted, Duration lockTime, ClaimSize size) {
+        Optional<LeaseToken> oldest = due().stream()
+                .min(Comparator.comparingLong(token -> lease(token).first()));
+        return acquire(oldest, wanted, lockTime, size);
+    }
+
+    private List<LeaseToken> acquire(Optional<LeaseToken> taken, int wanted, Duration lockTime, ClaimSize size) {
         long deadlineMs = nowMs + lockTime.toMillis();
         List<LeaseToken> tokens = new ArrayList<>();
-        List<LeaseToken> due = prefersClaim && claimable() > 0 ? List.of() : due();
         int left = wanted;
-        if (!due.isEmpty()) {
+        if (taken.isPresent()) {
             LeaseToken token = LeaseToken.random(random);
-            left = take(due.get(random.nextInt(due.size())), token, wanted, deadlineMs);
+            left = take(taken.get(), token, wanted, deadlineMs);
             tokens.add(token);
         }
-        int claimed = Math.min(left, claimable());
+        int claimed = left == 0 ? 0 : Math.min(size.of(start + claimed(), left), claimable());
         if (claimed > 0) {
             LeaseToken token = LeaseToken.random(random);
             claims.add(new ShareUpdate.Claim(token, claimed, deadlineMs));
@@ -151,6 +192,12 @@ final class SharePlan {
     /** Returns whether {@link #jumpOver} or {@link #acquire} would change something. */
     boolean hasWork() {
         return start < log.from() || claimable() > 0 || !due().isEmpty();
+    }
+
+    /** Returns at most how many offsets could be acquired, after a jump over deleted ones. */
+    int acquirable() {
+        return claimableFrom(Math.max(start, log.from()))
+                + ShareItem.spanOf(due().stream().map(this::lease).toList());
     }
 
     private List<LeaseToken> due() {
@@ -166,9 +213,16 @@ final class SharePlan {
     }
 
     private int claimable() {
-        int claimed = claims.stream().mapToInt(ShareUpdate.Claim::offsets).sum();
+        return claimableFrom(start);
+    }
+
+    private int claimableFrom(long from) {
         int room = hasRoomForLeases(1) ? rules.maxSpan() - ShareItem.spanOf(leases.values()) : 0;
-        return (int) Math.max(0, Math.min(room, log.to() - start) - claimed);
+        return (int) Math.max(0, Math.min(room, log.to() - from) - claimed());
+    }
+
+    private int claimed() {
+        return claims.stream().mapToInt(ShareUpdate.Claim::offsets).sum();
     }
 
     private boolean hasRoomForLeases(int more) {

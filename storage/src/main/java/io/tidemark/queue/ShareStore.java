@@ -4,6 +4,7 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.layout.ShareUpdate;
+import io.tidemark.log.PartitionOffsets;
 import io.tidemark.store.Backoff;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
@@ -105,6 +106,11 @@ final class ShareStore {
                     Optional.ofNullable(found.get(queue.shareKey(number))))));
         }
         return stored;
+    }
+
+    /** Returns a plan that only answers questions. It is never written. */
+    SharePlan plan(OpenQueue queue, ShareItem share, PartitionOffsets offsets) {
+        return queue.plan(share, offsets, clock.millis(), environment.random());
     }
 
     /**

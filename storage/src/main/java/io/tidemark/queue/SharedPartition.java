@@ -12,9 +12,11 @@ record SharedPartition(OpenQueue queue, int number, PartitionHead head, ShareIte
     }
 
     SharePlan plan(long nowMs, RandomGenerator random) {
-        PartitionOffsets offsets = new PartitionOffsets(
+        return queue.plan(share, offsetsOf(head), nowMs, random);
+    }
+
+    static PartitionOffsets offsetsOf(PartitionHead head) {
+        return new PartitionOffsets(
                 head.offsets().low(), head.lastStableOffset(), head.offsets().high());
-        OffsetRange log = new OffsetRange(offsets.logStartOffset(), offsets.end(queue.isolation()));
-        return new SharePlan(share, log, queue.rules(), nowMs, random);
     }
 }

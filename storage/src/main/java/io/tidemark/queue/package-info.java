@@ -10,6 +10,7 @@
  *   <li>{@link io.tidemark.queue.PartitionReceiver} is one request in one partition: write, read, correct.
  *   <li>{@link io.tidemark.queue.QueueService} chooses the partitions, with {@link io.tidemark.queue.WorkFinder}.
  *   <li>{@link io.tidemark.queue.QueueAdmin} creates, describes, moves and deletes queues.
+ *   <li>{@link io.tidemark.queue.BatchService} serves Kafka's share consumers, with {@link io.tidemark.queue.JoinedUpdates}.
  * </ol>
  */
 @NullMarked

@@ -119,7 +119,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
                 tidemark, servers, settings, workers, timer, groupMemory, rules.map(AccessRules::plugin), environment);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(
                         tidemark, servers, settings, limits, groups, rules, workers, environment)
-                .served(timer, writer, earlyClients, fetchMemory, traffic);
+                .served(timer, writer, earlyClients, fetchMemory, groupMemory.members(), traffic);
         this.connections = new NetworkThread(
                 served,
                 limits,
@@ -375,11 +375,12 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         timer.stopNow();
         groups.close();
         servers.close();
-        workers.shutdown();
         try {
             for (Thread thread : threads) {
                 thread.join(MAX_STOP.toMillis());
             }
+            // Only now, because the workers release the records of share consumers whose connections were closed.
+            workers.shutdown();
             flush();
             appenders.shutdown();
             if (!appenders.awaitTermination(MAX_STOP.toMillis(), TimeUnit.MILLISECONDS)
@@ -387,6 +388,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
                 LOG.warn("shutdown timed out while waiting for Kafka requests");
             }
         } catch (InterruptedException e) {
+            workers.shutdown();
             Thread.currentThread().interrupt();
         }
     }

@@ -38,6 +38,7 @@ import io.tidemark.server.kafka.records.FetchApi;
 import io.tidemark.server.kafka.records.ListOffsetsApi;
 import io.tidemark.server.kafka.records.OffsetForLeaderEpochApi;
 import io.tidemark.server.kafka.records.ProduceApi;
+import io.tidemark.server.kafka.records.ShareApi;
 import io.tidemark.server.kafka.transaction.AddOffsetsToTxnApi;
 import io.tidemark.server.kafka.transaction.AddPartitionsToTxnApi;
 import io.tidemark.server.kafka.transaction.DescribeTransactionsApi;
@@ -90,6 +91,8 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.ShareAcknowledgeRequest;
+import org.apache.kafka.common.requests.ShareFetchRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
@@ -118,6 +121,7 @@ record RequestHandlerRegistryFactory(
             IntervalWriter writer,
             EarlyClients earlyClients,
             MemoryBudget fetchMemory,
+            MemoryBudget memberMemory,
             TrafficMetrics traffic) {
         RequestHandlerRegistry served =
                 new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue, this::permissionsOf);
@@ -128,6 +132,10 @@ record RequestHandlerRegistryFactory(
                 ProduceRequest.class,
                 new ProduceApi(tidemark, writer, earlyClients, traffic, servers::self, environment)::handle);
         served.add(ApiKeys.FETCH, FetchRequest.class, fetch::handle);
+        ShareApi share = new ShareApi(tidemark, workers, fetchMemory, memberMemory, traffic, environment);
+        served.add(ApiKeys.SHARE_FETCH, ShareFetchRequest.class, share::fetch);
+        served.add(ApiKeys.SHARE_ACKNOWLEDGE, ShareAcknowledgeRequest.class, share::acknowledge);
+        served.onDisconnect(share::disconnected);
         addRecords(served);
         addTopics(served);
         addConfigs(served);

@@ -51,7 +51,9 @@ final class Answers {
         // Tidemark keeps transactions and queues in no topic.
         return text(json(response, version), /* isComplete= */ false)
                 .replace("(resourceName=__transaction_state) ", "")
-                .replace("(resourceName=__share_group_state) ", "");
+                .replace("(resourceName=__share_group_state) ", "")
+                // A broker leaves a partition out of a ShareFetch while it loads its state.
+                .replace("(((acknowledgeErrorCode=0 errorCode=0))) ", "");
     }
 
     /** Returns all fields of a response, with sorted lists. */

@@ -49,6 +49,8 @@ final class ChangeLogIT {
             ApiKeys.CONSUMER_GROUP_HEARTBEAT,
             ApiKeys.STREAMS_GROUP_HEARTBEAT,
             ApiKeys.SHARE_GROUP_HEARTBEAT,
+            ApiKeys.SHARE_FETCH,
+            ApiKeys.SHARE_ACKNOWLEDGE,
             // These never change anything.
             ApiKeys.ALTER_CLIENT_QUOTAS,
             ApiKeys.ELECT_LEADERS);

@@ -21,6 +21,7 @@ import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -69,9 +70,10 @@ public final class ChangedKafkaRequests implements AutoCloseable {
             ApiMessage request = valid.request(header.apiVersion()).data();
             LongLists.forEach(
                     request,
-                    list -> findings.check(
-                            valid.api().name + " with many " + list,
-                            () -> exchange(header, bytes(request, header.apiVersion()), Optional.of(request))));
+                    list -> findings.check(valid.api().name + " with many " + list, () -> {
+                        valid.prepare(client);
+                        return exchange(header, bytes(request, header.apiVersion()), Optional.of(request));
+                    }));
         }
     }
 
@@ -88,7 +90,10 @@ public final class ChangedKafkaRequests implements AutoCloseable {
             JsonNode changed = mutator.json(fields);
             Optional<byte[]> body = encode(valid.api(), changed, version);
             if (body.isPresent()) {
-                findings.check(name + changed, () -> exchange(header, body.get()));
+                findings.check(name + changed, () -> {
+                    valid.prepare(client);
+                    return exchange(header, body.get());
+                });
                 return;
             }
         }
@@ -125,6 +130,9 @@ public final class ChangedKafkaRequests implements AutoCloseable {
     }
 
     private static boolean mayWait(ApiMessage request) {
+        if (request instanceof ShareFetchRequestData fetch) {
+            return fetch.maxWaitMs() > 100;
+        }
         return request instanceof FetchRequestData fetch
                 ? fetch.maxWaitMs() > 100 && fetch.minBytes() > 0
                 : request.apiKey() == ApiKeys.JOIN_GROUP.id || request.apiKey() == ApiKeys.SYNC_GROUP.id;

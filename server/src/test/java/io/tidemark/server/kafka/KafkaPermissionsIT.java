@@ -231,6 +231,32 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    void waitingShareFetchGetsNoRecordThatIsAppendedAfterItsAclWasRemoved() throws IOException {
+        String user = user("sharer", READ, TOPIC, orders);
+        server.allow(user, READ, GROUP, user);
+
+        try (RawClient client = RawClient.loggedIn(server, user)) {
+            RawShareConsumer consumer = new RawShareConsumer(client, user, data.id(orders));
+            assertThat(consumer.fetch(consumer.fetching(1))).isEmpty();
+            RequestHeader waiting =
+                    client.send(RawClient.request(consumer.fetching(1).setMaxWaitMs(2_000)));
+            // This gives the fetch the time to arrive. If it is later, it must be denied too.
+            data.succeed(fetch(0).setMinBytes(1 << 20)
+                    .setMaxWaitMs(200)
+                    .setTopics(List.of(data.fetchTopic(data.name("other")))));
+            server.security()
+                    .rules()
+                    .removeAcls(
+                            "127.0.0.1",
+                            List.of(SecureServer.allowing(user, READ, TOPIC, orders)
+                                    .toFilter()));
+            data.succeed(data.produce(List.of(orders), ProtectedResources.oneRecord()));
+
+            assertThat(RawShareConsumer.outline(client.receive(waiting))).isSubsetOf("0: TOPIC_AUTHORIZATION_FAILED");
+        }
+    }
+
+    @Test
     void fetchThatTheServerHasPredictedForAnotherUserIsDenied() throws IOException {
         for (int i = 0; i < 4; i++) {
             data.succeed(data.produce(List.of(orders), ProtectedResources.oneRecord()));

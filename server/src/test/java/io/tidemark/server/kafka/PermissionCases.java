@@ -16,12 +16,14 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
 import io.tidemark.server.kafka.transaction.AddPartitionsToTxnApi;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -99,6 +101,11 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgePartition;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgeTopic;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgementBatch;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
@@ -159,6 +166,16 @@ final class PermissionCases {
 
         AbstractRequest request(int version) {
             return RawClient.request(body.apply(version), version);
+        }
+
+        /** Sends what this request needs before it on the same connection. */
+        void prepare(RawClient client) throws IOException {
+            if (body.apply(firstVersion) instanceof ShareAcknowledgeRequestData acknowledge) {
+                List<Uuid> topics = acknowledge.topics().stream()
+                        .map(AcknowledgeTopic::topicId)
+                        .toList();
+                client.call(RawClient.request(opening(acknowledge.groupId(), topics)));
+            }
         }
 
         @Override
@@ -458,6 +475,41 @@ final class PermissionCases {
         add("", data.joinStreams(streams, List.of()), new Need(READ, GROUP, streams), topic(DESCRIBE));
         String sharers = data.name("new-sharers");
         add("", GroupRequests.sharing(sharers, orders), new Need(READ, GROUP, sharers), topic(DESCRIBE));
+        addShareRequests(sharers);
+    }
+
+    /** The group starts at the end of the topics, so it gets no records. */
+    private void addShareRequests(String sharers) {
+        add("", 1, version -> opening(sharers, both(data::id)), new Need(READ, GROUP, sharers), topic(READ));
+        ShareAcknowledgeRequestData acknowledge = new ShareAcknowledgeRequestData()
+                .setGroupId(sharers)
+                .setMemberId("member")
+                .setShareSessionEpoch(1);
+        acknowledge.topics().addAll(both(name -> {
+            AcknowledgeTopic topic = new AcknowledgeTopic().setTopicId(data.id(name));
+            topic.partitions()
+                    .add(new AcknowledgePartition()
+                            .setAcknowledgementBatches(List.of(new AcknowledgementBatch()
+                                    .setFirstOffset(7)
+                                    .setLastOffset(8)
+                                    .setAcknowledgeTypes(List.of((byte) 1, (byte) 2)))));
+            return topic;
+        }));
+        add("", 1, version -> acknowledge, new Need(READ, GROUP, sharers), topic(READ));
+    }
+
+    private static ShareFetchRequestData opening(String sharers, List<Uuid> topics) {
+        ShareFetchRequestData fetch = new ShareFetchRequestData()
+                .setGroupId(sharers)
+                .setMemberId("member")
+                .setMaxRecords(10)
+                .setBatchSize(10);
+        for (Uuid id : topics) {
+            ShareFetchRequestData.FetchTopic topic = new ShareFetchRequestData.FetchTopic().setTopicId(id);
+            topic.partitions().add(new ShareFetchRequestData.FetchPartition());
+            fetch.topics().add(topic);
+        }
+        return fetch;
     }
 
     private void addTransactionChanges() {

@@ -103,6 +103,7 @@ final class PermissionsMatchKafkaIT {
                 clients.put(user, client);
                 CONNECTIONS.add(client);
             }
+            cases.get(index).prepare(client);
             return client.call(cases.get(index).request(version));
         }
     }

@@ -23,10 +23,18 @@ public final class ApiVersionsApi {
      *   <li>{@code transaction.version}: an epoch bump after each transaction (KIP-890)
      *   <li>{@code group.version}: server-side assignment for consumer groups (KIP-848)
      *   <li>{@code streams.version}: server-side assignment for Kafka Streams (KIP-1071)
+     *   <li>{@code share.version}: share groups (KIP-932)
      * </ul>
      */
-    private static final Map<String, Short> FEATURES =
-            Map.of("transaction.version", (short) 2, "group.version", (short) 1, "streams.version", (short) 1);
+    private static final Map<String, Short> FEATURES = Map.of(
+            "transaction.version",
+            (short) 2,
+            "group.version",
+            (short) 1,
+            "streams.version",
+            (short) 1,
+            "share.version",
+            (short) 1);
 
     /**
      * First version of ApiVersions whose response may list a feature with minimum level 0. Clients that use an earlier

@@ -159,8 +159,10 @@ final class ConnectionRequestQueue {
      *
      * <p>A consumer disconnects right after it sends LeaveGroup. If that request were dropped, the consumer would stay
      * in its group until its session times out.
+     *
+     * @param afterRequests runs on any thread when the last request has finished
      */
-    void closed() {
+    void closed(Runnable afterRequests) {
         started.forEach(PendingRequest::release);
         waiting.forEach(PendingRequest::release);
         CompletableFuture<Void> previous = CompletableFuture.allOf(
@@ -171,6 +173,7 @@ final class ConnectionRequestQueue {
                 return next.done();
             });
         }
+        CompletableFuture<Void> unused = previous.thenRun(afterRequests);
         started.clear();
         waiting.clear();
     }

@@ -110,7 +110,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         long endMs = time.milliseconds() + MAX_LAST_ANSWERS_MS;
         runWhile(() -> time.milliseconds() < endMs
                 && connections.values().stream().anyMatch(ConnectionRequestQueue::hasUnansweredProduce));
-        connections.values().forEach(ConnectionRequestQueue::closed);
+        List.copyOf(connections.keySet()).forEach(this::forget);
         selector.close();
         metrics.close();
     }
@@ -342,7 +342,8 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     private void forget(String id) {
         muted.remove(id);
         withoutRequest.remove(id);
-        Optional.ofNullable(connections.remove(id)).ifPresent(ConnectionRequestQueue::closed);
+        Optional.ofNullable(connections.remove(id))
+                .ifPresent(requests -> requests.closed(() -> served.disconnected(id)));
     }
 
     /** Closes all connections, but does not wait until they are closed. */

@@ -118,12 +118,14 @@ final class PendingRequest {
     }
 
     /**
-     * Counts a large response until it is sent. Fetch has its own limit.
+     * Counts a large response until it is sent. Fetches have their own limit.
      *
      * @throws TimeoutException if the response does not fit. Clients retry after this error.
      */
     private KafkaReply reserveMemory(KafkaReply reply) {
-        if (request.apiKey() == ApiKeys.FETCH || reply.response().isEmpty()) {
+        if (request.apiKey() == ApiKeys.FETCH
+                || request.apiKey() == ApiKeys.SHARE_FETCH
+                || reply.response().isEmpty()) {
             return reply;
         }
         int bytes = reply.response().get().data().size(new ObjectSerializationCache(), context.apiVersion());

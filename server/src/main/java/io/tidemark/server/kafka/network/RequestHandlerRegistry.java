@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -36,6 +37,7 @@ public final class RequestHandlerRegistry {
     private final BooleanSupplier isHeartbeatOverdue;
     private final Function<RequestContext, Permissions> permissions;
     private final Map<ApiKeys, RegisteredHandler<?>> served = new EnumMap<>(ApiKeys.class);
+    private Consumer<String> onDisconnect = connectionId -> {};
 
     private record RegisteredHandler<R extends AbstractRequest>(
             ApiVersion versions, PermissionRule rule, Class<R> type, RequestHandler<R> handler) {
@@ -107,6 +109,15 @@ public final class RequestHandlerRegistry {
     /** Replaces the handler of an API key, if it has one. The permissions are checked before the new handler runs. */
     public void decorate(ApiKeys api, UnaryOperator<RequestHandler<AbstractRequest>> decorator) {
         served.computeIfPresent(api, (key, registered) -> registered.decorated(decorator));
+    }
+
+    /** Sets what gets the id of each closed connection, after its last request has finished. It must not block. */
+    public void onDisconnect(Consumer<String> listener) {
+        onDisconnect = listener;
+    }
+
+    void disconnected(String connectionId) {
+        onDisconnect.accept(connectionId);
     }
 
     /** Sets the highest supported version of an API key. The key must already have a handler. */

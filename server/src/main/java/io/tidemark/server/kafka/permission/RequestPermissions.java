@@ -18,6 +18,7 @@ import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
 import io.tidemark.api.invocation.Permissions;
+import java.util.Objects;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -31,6 +32,8 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
@@ -85,6 +88,12 @@ public final class RequestPermissions {
             case SHARE_GROUP_HEARTBEAT ->
                 group(READ, ShareGroupHeartbeatRequestData.class, ShareGroupHeartbeatRequestData::groupId)
                         .andEach(DESCRIBE, TOPIC);
+            case SHARE_FETCH ->
+                group(READ, ShareFetchRequestData.class, fetch -> Objects.toString(fetch.groupId(), ""))
+                        .andEach(READ, TOPIC);
+            case SHARE_ACKNOWLEDGE ->
+                group(READ, ShareAcknowledgeRequestData.class, request -> Objects.toString(request.groupId(), ""))
+                        .andEach(READ, TOPIC);
             case OFFSET_COMMIT ->
                 group(READ, OffsetCommitRequestData.class, OffsetCommitRequestData::groupId)
                         .andEach(READ, TOPIC);

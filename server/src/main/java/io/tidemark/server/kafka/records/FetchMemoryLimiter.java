@@ -97,14 +97,26 @@ final class FetchMemoryLimiter {
          * memory until {@link #release}. The garbage collector can free heap buffers earlier.
          */
         synchronized ByteBuffer allocateForRead(int sizeBytes) {
+            if (!growTo(sizeBytes)) {
+                return ByteBuffer.allocate(0);
+            }
+            return allocatedBytes < reservedBytes ? allocate(sizeBytes) : ByteBuffer.allocate(sizeBytes);
+        }
+
+        /** Works like {@link #allocateForRead}, but the buffer stays valid after {@link #release}. */
+        synchronized ByteBuffer allocateOnHeap(int sizeBytes) {
+            return ByteBuffer.allocate(growTo(sizeBytes) ? sizeBytes : 0);
+        }
+
+        private boolean growTo(int sizeBytes) {
             if (sizeBytes > reservedBytes) {
                 if (!tryAdd(sizeBytes - reservedBytes)) {
                     lacksRoom = true;
-                    return ByteBuffer.allocate(0);
+                    return false;
                 }
                 reservedBytes = sizeBytes;
             }
-            return allocatedBytes < reservedBytes ? allocate(sizeBytes) : ByteBuffer.allocate(sizeBytes);
+            return true;
         }
 
         /** Returns a pooled buffer for records. Do not use the buffer after {@link #release}. */

@@ -116,7 +116,7 @@ final class ConnectionRequestQueueTest {
             ConnectionRequestQueue other = new ConnectionRequestQueue(transactional, () -> {}, 0);
             other.received(pending(new MetadataRequest(new MetadataRequestData(), VERSION)));
             if (closes) {
-                other.closed();
+                other.closed(() -> {});
             }
         }
 
@@ -231,7 +231,7 @@ final class ConnectionRequestQueueTest {
         connection.sent();
         assertThat(released).containsExactly("sent");
 
-        connection.closed();
+        connection.closed(() -> {});
         assertThat(released).containsExactly("sent", "closed");
         complete(2, new KafkaReply(PRODUCED.response(), () -> released.add("late")));
         assertThat(released).containsExactly("sent", "closed", "late");
@@ -242,7 +242,7 @@ final class ConnectionRequestQueueTest {
         receiveProduce();
         receiveMetadata();
         receiveMetadata();
-        connection.closed();
+        connection.closed(() -> {});
         assertThat(started).hasSize(1);
 
         complete(0, PRODUCED);

@@ -1,0 +1,244 @@
+package io.tidemark.queue;
+
+import io.tidemark.layout.LeaseToken;
+import io.tidemark.layout.ShareItem;
+import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.log.NewRecordsWatcher;
+import io.tidemark.log.PartitionOffsets;
+import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.partition.PartitionErrorConverter;
+import io.tidemark.queue.JoinedUpdates.Change;
+import io.tidemark.queue.JoinedUpdates.Changed;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands out the records of queues as whole batches, for Kafka's share consumers. Only a server uses it, because it
+ * relies on caches. Other processes may work on the same queues at any time. Thread-safe.
+ */
+public final class BatchService {
+    private static final Logger LOG = LoggerFactory.getLogger(BatchService.class);
+
+    private final QueueFinder queues;
+    private final QueueAdmin admin;
+    private final ShareStore shares;
+    private final DeadLetterWriter deadLetters;
+    private final NewRecordsWatcher watcher;
+    private final RuntimeEnvironment environment;
+    private final ShareCache cache;
+    private final BatchReader reader;
+    private final JoinedUpdates updates;
+
+    /**
+     * An estimate of the work in a partition.
+     *
+     * @param ready the offsets that a consumer could acquire now
+     * @param unclaimed those that were never handed out. If the leases are at their limit, none of them is ready.
+     */
+    public record Backlog(long ready, long unclaimed) {}
+
+    /** What a consumer wants in one partition. It may name any number of locks. */
+    public record Exchange(
+            QueuePartition partition, List<Acknowledgement> acknowledgements, Optional<BatchDemand> demand) {}
+
+    BatchService(
+            QueueService.LogAccess log,
+            QueueFinder queues,
+            QueueAdmin admin,
+            ShareStore shares,
+            DeadLetterWriter deadLetters,
+            RuntimeEnvironment environment) {
+        this.queues = queues;
+        this.admin = admin;
+        this.shares = shares;
+        this.deadLetters = deadLetters;
+        this.watcher = log.watcher();
+        this.environment = environment;
+        this.cache = new ShareCache(environment.clock());
+        this.reader = new BatchReader(log.fetcher(), log.heads(), watcher);
+        this.updates = new JoinedUpdates(queues, shares, cache, reader, environment);
+    }
+
+    /** Makes the next request read the partition's item. Call it for a new consumer, which may follow a seek. */
+    public void forget(QueuePartition partition) {
+        cache.forget(partition);
+    }
+
+    /** Looks for work, usually without a request to the stores. Creates the queues that do not exist. */
+    public Map<QueuePartition, ResultOrError<Backlog>> look(Collection<QueuePartition> partitions) {
+        Map<QueuePartition, ResultOrError<Backlog>> all = new HashMap<>();
+        for (List<QueuePartition> ofTopic : partitions.stream()
+                .collect(Collectors.groupingBy(
+                        each -> List.of(each.queue(), each.id().topic())))
+                .values()) {
+            var found = withCreated(ofTopic, queue -> look(queue, ofTopic));
+            ofTopic.forEach(partition ->
+                    all.put(partition, found.then(backlogs -> Objects.requireNonNull(backlogs.get(partition)))));
+        }
+        return all;
+    }
+
+    private Map<QueuePartition, ResultOrError<Backlog>> look(OpenQueue queue, List<QueuePartition> partitions) {
+        reader.prepare(partitions);
+        Map<Integer, ShareItem> recent = new HashMap<>();
+        partitions.forEach(each -> cache.recent(queue, each).ifPresent(item -> recent.put(each.number(), item)));
+        List<Integer> old = partitions.stream()
+                .map(QueuePartition::number)
+                .filter(number -> !recent.containsKey(number))
+                .toList();
+        Map<Integer, ShareStore.Stored> read = new HashMap<>();
+        shares.read(queue, old).forEach(stored -> read.put(stored.number(), stored));
+
+        Map<QueuePartition, ResultOrError<Backlog>> backlogs = new HashMap<>();
+        for (QueuePartition partition : partitions) {
+            try {
+                ShareItem item = Optional.ofNullable(recent.get(partition.number()))
+                        .orElseGet(() -> cache.remember(
+                                partition,
+                                queues.partition(Objects.requireNonNull(read.get(partition.number())))
+                                        .share()));
+                PartitionOffsets offsets = reader.offsets(partition);
+                long unclaimed = offsets.end(queue.isolation()) - Math.max(item.next(), offsets.logStartOffset());
+                Backlog backlog = new Backlog(shares.plan(queue, item, offsets).acquirable(), Math.max(0, unclaimed));
+                backlogs.put(partition, ResultOrError.of(backlog));
+            } catch (UnreadableItemException e) {
+                backlogs.put(
+                        partition,
+                        ResultOrError.failure(PartitionErrorConverter.errorOf(partition.topicPartition(), e)));
+            }
+        }
+        return backlogs;
+    }
+
+    /**
+     * Returns a future that completes when one of the partitions may have work. It follows the rules of
+     * {@link NewRecordsWatcher#nextChange}. A lock that expires does not complete it, nor does a release by another process.
+     * So {@link #look} again after a second.
+     */
+    public CompletableFuture<Boolean> nextWork(Collection<QueuePartition> partitions) {
+        Map<TopicPartition, PartitionOffsets> seen = new HashMap<>();
+        partitions.stream()
+                .map(QueuePartition::topicPartition)
+                .forEach(each -> watcher.recentOffsets(each).ifPresent(offsets -> seen.put(each, offsets)));
+        CompletableFuture<Boolean> work = watcher.nextChange(seen);
+        cache.await(partitions, work);
+        // Work that has come since the consumer's last look wakes nobody.
+        if (look(partitions).values().stream()
+                .anyMatch(found -> found instanceof ResultOrError.Success<Backlog> backlog
+                        && backlog.value().ready() > 0)) {
+            work.complete(true);
+        }
+        return work;
+    }
+
+    /**
+     * Acknowledges and acquires in several partitions at once, usually with one write for each. Does not wait for records.
+     *
+     * @return one result for each exchange. After an error, its acknowledgements may have applied.
+     */
+    public List<ResultOrError<BatchDelivery>> exchange(List<Exchange> exchanges, Duration lockTime) {
+        return ParallelTaskRunner.map(
+                environment.executor(),
+                QueueFinder.WRITES_AT_ONCE,
+                exchanges,
+                each -> with(List.of(each.partition()), queue -> exchange(queue, each, lockTime)));
+    }
+
+    /** If the locks are too many for one update, the first updates stay even if a later one finds a lost lock. */
+    private BatchDelivery exchange(OpenQueue queue, Exchange exchange, Duration lockTime) {
+        List<List<Acknowledgement>> byLock = List.copyOf(exchange.acknowledgements().stream()
+                .collect(Collectors.groupingBy(Acknowledgement::lock))
+                .values());
+        for (int from = 0; ; from += Acknowledgements.MAX_LOCKS) {
+            int to = Math.min(from + Acknowledgements.MAX_LOCKS, byLock.size());
+            List<Acknowledgement> some =
+                    byLock.subList(from, to).stream().flatMap(List::stream).toList();
+            Optional<BatchDemand> demand = to == byLock.size() ? exchange.demand() : Optional.empty();
+            BatchDelivery delivery = apply(exchange.partition(), new Change(queue, some, List.of(), demand, lockTime));
+            if (to == byLock.size() || !delivery.isAcknowledged()) {
+                return delivery;
+            }
+        }
+    }
+
+    private BatchDelivery apply(QueuePartition partition, Change change) {
+        Changed changed = updates.apply(partition, change);
+        BatchCollector collector = new BatchCollector(reader, changed);
+        change.demand().ifPresent(collector::collect);
+        List<Correction> corrections = new ArrayList<>(collector.corrections());
+        List<LeaseToken> tokens = Stream.concat(
+                        change.acknowledgements().stream()
+                                .map(each -> each.lock().token()),
+                        changed.acquired().stream())
+                .distinct()
+                .toList();
+        for (LeaseToken token : tokens) {
+            changed.partition()
+                    .share()
+                    .lease(token)
+                    .map(lease -> deadLetters.write(changed.partition(), lease))
+                    .filter(copied -> !copied.isEmpty())
+                    .ifPresent(copied -> corrections.add(new Correction(token, Correction.Reason.COPIED, copied)));
+        }
+        if (!corrections.isEmpty()) {
+            correct(partition, Change.correcting(change.queue(), corrections));
+        }
+        return collector.delivery();
+    }
+
+    /** The consumer gets its records even if this fails. */
+    private void correct(QueuePartition partition, Change corrections) {
+        try {
+            updates.apply(partition, corrections);
+        } catch (StoreUnavailableException | StaleQueueException e) {
+            LOG.warn("cannot correct a lease of the {}, reason={}", partition.queue(), e.toString());
+        }
+    }
+
+    private <T> ResultOrError<T> withCreated(List<QueuePartition> partitions, Function<OpenQueue, T> request) {
+        ResultOrError<T> result = with(partitions, request);
+        return hasError(result, KafkaError.RESOURCE_NOT_FOUND)
+                ? admin.create(partitions.get(0).queue(), Optional.empty(), List.of())
+                        .then(created -> with(partitions, request))
+                : result;
+    }
+
+    /** Returns RESOURCE_NOT_FOUND without a queue, and UNKNOWN_TOPIC_ID if its topic was deleted. */
+    private <T> ResultOrError<T> with(List<QueuePartition> ofOneTopic, Function<OpenQueue, T> request) {
+        QueuePartition first = ofOneTopic.get(0);
+        ResultOrError<T> result = queues.withRecent(
+                first.queue(),
+                ofOneTopic.stream().map(QueuePartition::number).toList(),
+                queue -> queue.topic().id().equals(first.id().topic())
+                        ? ResultOrError.of(request.apply(queue))
+                        : deleted(first));
+        return hasError(result, KafkaError.UNKNOWN_TOPIC_OR_PARTITION) ? deleted(first) : result;
+    }
+
+    private static <T> ResultOrError<T> deleted(QueuePartition partition) {
+        return ResultOrError.failure(
+                KafkaError.UNKNOWN_TOPIC_ID, "The topic " + partition.queue().topic() + " was deleted.");
+    }
+
+    private static boolean hasError(ResultOrError<?> result, KafkaError error) {
+        return result instanceof ResultOrError.Failure<?> failure
+                && failure.details().error() == error;
+    }
+}

@@ -1,0 +1,79 @@
+package io.tidemark.queue;
+
+import io.tidemark.log.FetchResult;
+import io.tidemark.log.FetchedBatches;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.record.KafkaErrorDetails;
+import io.tidemark.record.StoredBatch;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What one read has found for share consumers. They skip markers themselves, but not aborted records.
+ *
+ * @param passed the offsets that the read has seen. Those outside {@code batches} have nothing to deliver.
+ */
+record BatchWindow(OffsetRange passed, List<Batch> batches, Optional<KafkaErrorDetails> failure) {
+    static final BatchWindow NONE = new BatchWindow(OffsetRange.NONE, List.of(), Optional.empty());
+
+    record Batch(OffsetRange offsets, ByteBuffer bytes) {}
+
+    static BatchWindow of(long from, FetchResult result, IsolationLevel isolation) {
+        if (result instanceof FetchResult.FailedFetch failed) {
+            return new BatchWindow(new OffsetRange(from, from), List.of(), Optional.of(failed.details()));
+        }
+        if (result instanceof FetchResult.OutOfRange outside) {
+            return new BatchWindow(
+                    new OffsetRange(from, Math.max(from, outside.logStartOffset())), List.of(), Optional.empty());
+        }
+        FetchedBatches fetched = (FetchedBatches) result;
+        Set<StoredBatch> visible = Set.copyOf(fetched.visibleBatches(isolation));
+        List<Batch> batches = new ArrayList<>();
+        int position = fetched.bytes().position();
+        for (StoredBatch batch : fetched.batches()) {
+            if (batch.recordCount() > 0 && (batch.isControl() || visible.contains(batch))) {
+                batches.add(new Batch(
+                        new OffsetRange(batch.baseOffset(), batch.lastOffset() + 1),
+                        fetched.bytes().slice(position, batch.sizeBytes())));
+            }
+            position += batch.sizeBytes();
+        }
+        return new BatchWindow(new OffsetRange(from, fetched.nextOffset()), batches, Optional.empty());
+    }
+
+    boolean hasPassed(long offset) {
+        return passed.from() <= offset && offset < passed.to();
+    }
+
+    /** Returns the passed offsets before the first batch. */
+    OffsetRange emptyStart() {
+        return new OffsetRange(
+                passed.from(),
+                batches.isEmpty() ? passed.to() : batches.get(0).offsets().from());
+    }
+
+    /**
+     * Returns how many offsets from this one on a consumer should claim, so that it gets all of them from this window.
+     *
+     * @param hasRead whether the consumer's own memory has admitted the window. Only then may a batch exceed its limit.
+     */
+    int claimSize(long from, int wanted, BatchDemand demand, boolean hasRead) {
+        long to = from;
+        long sizeBytes = 0;
+        for (Batch batch : hasPassed(from) ? batches : List.<Batch>of()) {
+            if (batch.offsets().to() > from) {
+                boolean isFirst = to == from;
+                sizeBytes += batch.bytes().remaining();
+                boolean isTooLarge = sizeBytes > demand.maxBytes() && !(isFirst && hasRead);
+                if (isTooLarge || (!isFirst && batch.offsets().from() >= from + wanted)) {
+                    break;
+                }
+                to = batch.offsets().to();
+            }
+        }
+        return (int) Math.min(to - from, demand.roundsUp() ? Integer.MAX_VALUE : wanted);
+    }
+}
