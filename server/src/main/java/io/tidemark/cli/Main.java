@@ -1,5 +1,9 @@
 package io.tidemark.cli;
 
+import java.util.Map;
+import java.util.Set;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import io.tidemark.cli.access.AclsCommand;
 import io.tidemark.cli.access.UsersCommand;
 import io.tidemark.cli.client.CommandFailure;
@@ -45,7 +49,7 @@ import picocli.CommandLine.TypeConversionException;
  * The command {@code tidemark}. It runs the command that the first argument names.
  *
  * <p>A command is a {@code Callable} that returns its exit status. It throws {@link ParameterException} for wrong
- * arguments (status 2, with the usage), and {@link StartupException} or {@link CommandFailure} for other problems that the user can fix (status
+ * arguments (status 2, two lines), and {@link StartupException} or {@link CommandFailure} for other problems that the user can fix (status
  * 1, one line).
  */
 @Command(
@@ -163,7 +167,7 @@ public final class Main {
                 .setOverwrittenOptionsAllowed(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionStrategy(Main::execute)
-                .setParameterExceptionHandler((problem, arguments) -> UsageErrors.report(problem))
+                .setParameterExceptionHandler(UsageErrors::report)
                 .setExecutionExceptionHandler(Main::reportFailure);
     }
 
@@ -233,7 +237,26 @@ public final class Main {
                     parsed.commandSpec().commandLine(),
                     "an argument is not text in the encoding of your locale. Set LC_ALL=C.UTF-8");
         }
+        parsed.asCommandLineList().forEach(Main::warnOfDroppedValues);
         return new RunLast().execute(parsed);
+    }
+
+    /** A script can override its own options, so a repeated one is no error. */
+    private static void warnOfDroppedValues(CommandLine command) {
+        Map<String, Set<String>> values = new LinkedHashMap<>();
+        for (ArgSpec argument : command.getParseResult().matchedArgs()) {
+            for (String value : argument.originalStringValues()) {
+                if (argument.typeInfo().isMap() || !argument.isMultiValue()) {
+                    String name = argument.typeInfo().isMap() ? value.split("=", 2)[0] : UsageErrors.nameOf(argument);
+                    values.computeIfAbsent(name, any -> new HashSet<>()).add(value);
+                }
+            }
+        }
+        values.forEach((name, given) -> {
+            if (given.size() > 1) {
+                command.getErr().println("tidemark: " + Terminal.safe(name) + " is given more than once. Only the last one counts.");
+            }
+        });
     }
 
     private static int reportFailure(Exception failure, CommandLine command, ParseResult parsed) throws Exception {
@@ -245,8 +268,8 @@ public final class Main {
         }
         command.getErr()
                 .println("tidemark: "
-                        + (failure instanceof CommandFailure
-                                ? Terminal.safe(String.valueOf(failure.getMessage()))
+                        + (failure instanceof CommandFailure refusal
+                                ? Terminal.safe(refusal.getMessage() + refusal.hint())
                                 : failure.getMessage()));
         return ExitCode.SOFTWARE;
     }

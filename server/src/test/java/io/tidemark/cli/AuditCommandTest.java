@@ -52,7 +52,7 @@ class AuditCommandTest {
 
     @Test
     void invalidArgumentIsRejectedWithTheReason() {
-        assertRejected("unknown option orders", "orders");
+        assertRejected("unexpected argument orders", "orders");
         assertRejected("--data needs a value", "--data");
         assertRejected("--topic needs a value", "--topic", " ");
         assertRejected("--garbage-days 0 is not a time from 1d to 365d", "--garbage-days", "0");

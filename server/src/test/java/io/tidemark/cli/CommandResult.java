@@ -50,7 +50,7 @@ public record CommandResult(int status, String out, String err) {
                 .isEqualTo(new CommandResult(
                         2,
                         "",
-                        "tidemark: " + reason + "\n" + of(command, "--help").out()));
+                        "tidemark: " + reason + "\nSee \"tidemark " + command + " --help\".\n"));
     }
 
     private static String[] words(String command, String... arguments) {

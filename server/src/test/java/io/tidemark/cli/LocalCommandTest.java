@@ -218,8 +218,8 @@ class LocalCommandTest {
 
     @Test
     void invalidArgumentIsRejectedWithTheReason() {
-        assertRejected("unknown option --endpoints", "--endpoints", "http://x");
-        assertRejected("unknown option 8080", "8080");
+        assertRejected("unknown option --endpoints. Did you mean --endpoint?", "--endpoints", "http://x");
+        assertRejected("unexpected argument 8080", "8080");
         assertRejected("--port needs a value", "--port");
         assertRejected("--port needs a value", "--port=");
         assertRejected("--data needs a value", "--data", "");

@@ -38,12 +38,12 @@ class MainIT {
     }
 
     @Test
-    void unknownCommandIsRejectedWithTheListOfCommands() {
+    void unknownCommandIsRejectedWithTheWayToTheListOfCommands() {
         String usage = CommandResult.of("help").out();
 
         assertThat(usage).startsWith("usage: tidemark COMMAND").contains("local, server", "audit", "completion");
         assertThat(CommandResult.of("remote", "--port", "1"))
-                .isEqualTo(new CommandResult(2, "", "tidemark: unknown command remote\n" + usage));
+                .isEqualTo(new CommandResult(2, "", "tidemark: unknown command remote\nSee \"tidemark --help\".\n"));
     }
 
     @ParameterizedTest

@@ -109,7 +109,8 @@ class AuditCommandIT {
 
         assertThat(audit("--data", data.toString(), "--topic", "returns"))
                 .isEqualTo(new CommandResult(2, "", "tidemark: not audited: there is no topic returns\n"));
-        assertThat(audit("--depth").err()).startsWith("tidemark: unknown option --depth\nusage: tidemark audit");
+        assertThat(audit("--data", data.toString(), "--topic", "ordres").err()).endsWith("Did you mean orders?\n");
+        assertThat(audit("--depth").err()).startsWith("tidemark: unknown option --depth");
         assertThat(audit("--depth").status()).isEqualTo(2);
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.audit;
 
+import io.tidemark.topic.NearestName;
+import java.util.ArrayList;
 import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.AclItem;
 import io.tidemark.layout.GroupItem;
@@ -89,8 +91,13 @@ public final class DataIntegrityAudit {
         });
     }
 
-    private static IllegalArgumentException missing(TopicName name) {
-        return new IllegalArgumentException("there is no topic " + name);
+    private IllegalArgumentException missing(TopicName name) {
+        List<String> names = new ArrayList<>();
+        new ItemIterator(items, TopicItem.range(Optional.empty(), ITEMS_PER_QUERY))
+                .forEachRemaining(entry -> decodeTopic(entry, new AuditReportBuilder())
+                        .ifPresent(topic -> names.add(topic.name().value())));
+        String hint = NearestName.hint(name.value(), names);
+        return new IllegalArgumentException("there is no topic " + name + (hint.isEmpty() ? "" : "." + hint));
     }
 
     private void checkEverything(AuditScope scope, AuditReportBuilder findings) {

@@ -1,5 +1,6 @@
 package io.tidemark.group;
 
+import io.tidemark.topic.NearestName;
 import static java.util.stream.Collectors.joining;
 
 import io.tidemark.record.KafkaError;
@@ -190,12 +191,12 @@ public final class GroupConfig {
     }
 
     private static ResultOrError<GroupConfig> unknown(String name) {
-        String known = Arrays.stream(GroupConfigKey.values())
+        List<String> known = Arrays.stream(GroupConfigKey.values())
                 .map(GroupConfigKey::configName)
-                .collect(joining(", "));
+                .toList();
         return ResultOrError.failure(
                 KafkaError.INVALID_CONFIG,
-                "Unknown group config '" + ConfigType.shown(name) + "'. Known configs are: " + known + ".");
+                "Unknown group config '" + ConfigType.shown(name) + "'." + NearestName.hint(name, known) + " Known configs are: " + String.join(", ", known) + ".");
     }
 
     @Override

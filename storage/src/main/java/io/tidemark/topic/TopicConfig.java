@@ -406,7 +406,7 @@ public final class TopicConfig {
     private static <T> ResultOrError<T> unknown(String name) {
         List<String> known =
                 TopicConfigKeys.all().stream().map(TopicConfigKey::name).toList();
-        return invalid("Unknown topic config '" + ConfigType.shown(name) + "'. Known configs are: "
+        return invalid("Unknown topic config '" + ConfigType.shown(name) + "'." + NearestName.hint(name, known) + " Known configs are: "
                 + String.join(", ", known) + ".");
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.cli.client;
 
+import java.util.Objects;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -76,6 +77,10 @@ public final class ApiClient {
     /** Returns a client for the schema registry of the same server. */
     public RegistryClient registry() {
         return new RegistryClient(new ApiClient(base, credentials, trust, Peer.REGISTRY));
+    }
+
+    public NameHints hints() {
+        return new NameHints(this);
     }
 
     private String findCluster() {
@@ -179,10 +184,10 @@ public final class ApiClient {
                     return answer.body();
                 }
                 if (!(TRY_AGAIN.contains(status) || (call.isRepeatable() && OUTCOME_UNKNOWN.contains(status)))) {
-                    throw refusal(answer);
+                    throw refusal(call, answer);
                 }
                 if (isLast) {
-                    throw new ApiOutage(String.valueOf(refusal(answer).getMessage()));
+                    throw new ApiOutage(String.valueOf(refusal(call, answer).getMessage()));
                 }
             } catch (IOException e) {
                 if (isLast || !hasAnswered || !call.isRepeatable()) {
@@ -203,7 +208,7 @@ public final class ApiClient {
         return http.send(call.method(), uri, headers, body);
     }
 
-    private ApiRefusal refusal(Answer answer) {
+    private ApiRefusal refusal(ApiCall call, Answer answer) {
         int status = answer.status();
         JsonNode error = errorIn(answer.body());
         String message = error.path("message").asText("");
@@ -221,7 +226,8 @@ public final class ApiClient {
                 status,
                 error.path("error_code").asInt(),
                 error.path("kafka_error").asText(""),
-                message);
+                message,
+                () -> peer == Peer.OTHER_REGISTRY ? "" : hints().path(call.path()));
     }
 
     private JsonNode errorIn(byte[] body) {
@@ -249,7 +255,7 @@ public final class ApiClient {
                             : trust.explain(base, handshake));
         }
         return hasAnswered
-                ? new ApiOutage("The connection to " + base + " broke (" + problem
+                ? new ApiOutage("The connection to " + base + " broke (" + Objects.requireNonNullElse(problem.getMessage(), "it ended early")
                         + "). The last request may have taken effect.")
                 : strangeAnswer();
     }

@@ -1,5 +1,6 @@
 package io.tidemark.cli.client;
 
+import java.util.function.Supplier;
 import io.tidemark.schemas.format.SchemaError;
 
 /** The API has answered with an error. */
@@ -9,12 +10,20 @@ public final class ApiRefusal extends CommandFailure {
     private final int status;
     private final int errorCode;
     private final String kafkaError;
+    private final transient Supplier<String> nearestName;
 
-    ApiRefusal(int status, int errorCode, String kafkaError, String message) {
+    ApiRefusal(int status, int errorCode, String kafkaError, String message, Supplier<String> nearestName) {
         super(message);
+        this.nearestName = nearestName;
         this.status = status;
         this.errorCode = errorCode;
         this.kafkaError = kafkaError;
+    }
+
+    /** A user with rights for some names is denied a mistyped one, whether it exists or not. */
+    @Override
+    public String hint() {
+        return (status == 403 || status == 404) ? nearestName.get() : "";
     }
 
     public int status() {

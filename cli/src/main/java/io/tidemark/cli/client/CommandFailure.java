@@ -11,6 +11,11 @@ public class CommandFailure extends RuntimeException {
         super(message);
     }
 
+    /** Returns what to print after the message. It can ask the API, so call it only when the command ends. */
+    public String hint() {
+        return "";
+    }
+
     /** Waits for work in another thread, and throws its exception as it is. */
     public static <T> T await(CompletableFuture<T> work) {
         try {

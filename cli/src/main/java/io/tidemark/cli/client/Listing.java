@@ -22,12 +22,14 @@ public final class Listing {
             names = "--format",
             paramLabel = "FORMAT",
             scope = ScopeType.INHERIT,
-            description = "table or jsonl (default: table on a terminal, else jsonl)")
+            description = "table, or jsonl or json for one object on each line (default: table on a terminal, else jsonl)")
     Optional<Format> format = Optional.empty();
 
     enum Format {
         TABLE,
-        JSONL
+        JSONL,
+        /** The same as JSONL. */
+        JSON
     }
 
     public static String padded(String text, int width) {

@@ -69,7 +69,7 @@ public final class LoadCommand implements Callable<Integer> {
             description = "encode each JSON object with the latest schema of this subject")
     Optional<String> subject = Optional.empty();
 
-    @Option(names = "--partitions", paramLabel = "N", description = "the number of partitions, if the topic is new")
+    @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "the number of partitions, if the topic is new")
     Optional<Integer> partitions = Optional.empty();
 
     @Option(
@@ -339,8 +339,12 @@ public final class LoadCommand implements Callable<Integer> {
     private TargetTopic create(ApiClient api, List<CheckedFile> checked, Report report) {
         List<InputSummary> summaries =
                 checked.stream().map(CheckedFile::summary).toList();
+        String hint = api.hints().newTopic(topicName);
         if (api.createTopic(topicName, partitions, TargetTopic.configsFor(summaries, follow, pace.now()))) {
             report.print("Created the topic " + topicName + ". It keeps records of any age.");
+            if (!hint.isEmpty()) {
+                spec.commandLine().getErr().println("tidemark: the topic " + topicName + " is new." + hint);
+            }
         }
         return TargetTopic.find(api, topicName)
                 .orElseThrow(() ->

@@ -1,5 +1,6 @@
 package io.tidemark.cli.manage;
 
+import io.tidemark.cli.input.TypedOffset;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -51,10 +52,11 @@ final class GroupSeekCommand implements Runnable {
     Optional<String> to = Optional.empty();
 
     @Option(
-            names = {"--offset", "--to-offset"},
+            names = {"-o", "--offset", "--to-offset"},
             paramLabel = "N",
-            description = "the offset of the next record to read")
-    Optional<Long> offset = Optional.empty();
+            converter = TypedOffset.Converter.class,
+            description = "the offset of the next record to read; or in each partition start, end, or -5 for five before the end")
+    Optional<TypedOffset> offset = Optional.empty();
 
     @Option(
             names = {"--by", "--shift-by"},
@@ -62,7 +64,7 @@ final class GroupSeekCommand implements Runnable {
             description = "skip so many records in each partition; with a minus, read them again")
     Optional<Long> by = Optional.empty();
 
-    @Option(names = "--partition", paramLabel = "N", description = "only this partition")
+    @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "only this partition")
     Optional<Integer> partition = Optional.empty();
 
     @Option(names = "--dry-run", description = "only print where the group would be")
@@ -105,8 +107,14 @@ final class GroupSeekCommand implements Runnable {
         Optional<Instant> time = to.map(text -> Instant.parse(SeekTarget.of(text, times)));
         ApiClient api = groups.connection.connect();
         List<PartitionRange> ranges = PartitionRange.of(api, topic, partition);
-        offset.ifPresent(any -> PartitionRange.requireOne(ranges, "--offset"));
-        GroupOffsets before = committedOffsets(api);
+        offset.filter(TypedOffset::isAbsolute).ifPresent(any -> PartitionRange.requireOne(ranges, "--offset"));
+        Optional<JsonNode> lags = api.find(GroupOffsets.path(group) + "/lags");
+        String hint = lags.isEmpty() ? api.hints().group(group) : "";
+        if (lags.isEmpty() && by.isPresent()) {
+            throw new CommandFailure("There is no group " + group + ". Create it with --to or --offset." + hint);
+        }
+        GroupOffsets before = new GroupOffsets(
+                group, lags.<Iterable<JsonNode>>map(list -> list.path("data")).orElse(List.of()));
         Map<Integer, Long> targets = dryRun ? preview(api, ranges, before, time) : commit(api, ranges, before, time);
         List<Move> moves = ranges.stream()
                 .map(range -> new Move(range, before.committed(range), targets.getOrDefault(range.partition(), 0L)))
@@ -127,15 +135,9 @@ final class GroupSeekCommand implements Runnable {
                 dryRun
                         ? "The group would skip " + skipped + " and read " + again + " again. Nothing was changed."
                         : "The group skips " + skipped + " and reads " + again + " again.");
-    }
-
-    private GroupOffsets committedOffsets(ApiClient api) {
-        Optional<JsonNode> lags = api.find(GroupOffsets.path(group) + "/lags");
-        if (lags.isEmpty() && by.isPresent()) {
-            throw new CommandFailure("There is no group " + group + ". Create it with --to or --offset.");
+        if (lags.isEmpty()) {
+            groups.listing.summarize((dryRun ? "This would create" : "Created") + " the new group " + group + "." + hint);
         }
-        return new GroupOffsets(
-                group, lags.<Iterable<JsonNode>>map(list -> list.path("data")).orElse(List.of()));
     }
 
     private Map<Integer, Long> preview(
@@ -176,7 +178,7 @@ final class GroupSeekCommand implements Runnable {
 
     private long targetOffset(PartitionRange range, GroupOffsets before) {
         if (offset.isPresent()) {
-            return range.require(offset.get());
+            return range.require(offset.get().between(range.start(), range.end()));
         }
         long position = Move.position(range, before.committed(range));
         return range.nearest(position + Math.min(range.size(), by.orElseThrow()));

@@ -89,6 +89,10 @@ public final class GroupsCommand implements Runnable {
             api.bytes(changes.callFor(path));
             listing.say("Changed the configs of " + group + ".");
         }
+        String hint = api.hints().group(group);
+        if (!hint.isEmpty()) {
+            listing.summarize("There is no consumer group " + group + " yet." + hint);
+        }
     }
 
     @Command(description = "delete a group without members, and its offsets; its configs and ACLs stay")

@@ -1,5 +1,6 @@
 package io.tidemark.cli.manage;
 
+import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -124,7 +125,7 @@ public final class QueuesCommand implements Runnable {
     void receive(
             @Mixin Name name,
             @Option(
-                            names = "--limit",
+                            names = {"-n", "--limit"},
                             paramLabel = "N",
                             defaultValue = "10",
                             description = "at most so many records (default: 10)")
@@ -133,8 +134,9 @@ public final class QueuesCommand implements Runnable {
                             names = "--max-wait-ms",
                             paramLabel = "N",
                             defaultValue = "0",
-                            description = "how long to wait for records")
-                    int maxWaitMs,
+                            converter = Milliseconds.class,
+                            description = "how long to wait for records, such as 500 or 5s")
+                    Duration maxWait,
             @Option(
                             names = "--then",
                             paramLabel = "accept|release|reject",
@@ -143,7 +145,7 @@ public final class QueuesCommand implements Runnable {
                     Optional<Outcome> then) {
         ApiClient api = connection.connect();
         ObjectNode body =
-                JsonNodeFactory.instance.objectNode().put("limit", limit).put("max_wait_ms", maxWaitMs);
+                JsonNodeFactory.instance.objectNode().put("limit", limit).put("max_wait_ms", maxWait.toMillis());
         JsonNode records = api.json(ApiCall.json("POST", name.path() + "/deliveries:receive", body))
                 .path("data");
         listing.print(

@@ -1,9 +1,9 @@
 package io.tidemark.cli.manage;
 
+import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedTimes;
 import java.time.Instant;
-import java.util.Locale;
 
 /** Where a reader is moved to. */
 final class SeekTarget {
@@ -13,17 +13,17 @@ final class SeekTarget {
 
     /** Returns the start of a new reader for the API. */
     static String start(String typed, ZoneOption times) {
-        return typed.matches("(?i)earliest|latest")
-                ? typed.toLowerCase(Locale.ROOT)
-                : times.parse("--start", typed).toString();
+        if (typed.matches(TypedOffset.START_WORDS)) {
+            return "earliest";
+        }
+        return typed.matches(TypedOffset.END_WORDS) ? "latest" : times.parse("--start", typed).toString();
     }
 
     /** Returns the time for the API. A reader that is moved to a time after all records goes to the end. */
     static String of(String typed, ZoneOption times) {
-        return switch (typed.toLowerCase(Locale.ROOT)) {
-            case "earliest" -> Instant.EPOCH.toString();
-            case "latest" -> "9999-12-31T23:59:59Z";
-            default -> times.parse("--to", typed).toString();
-        };
+        if (typed.matches(TypedOffset.START_WORDS)) {
+            return Instant.EPOCH.toString();
+        }
+        return typed.matches(TypedOffset.END_WORDS) ? "9999-12-31T23:59:59Z" : times.parse("--to", typed).toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.cli.manage;
 
+import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -84,12 +85,12 @@ public final class SubscriptionsCommand implements Runnable {
                         "send only records that match one of these patterns of Lambda's event filters; [] for all")
         Optional<String> filters = Optional.empty();
 
-        @Option(names = "--batch-window-ms", paramLabel = "N", description = "how long to wait for a full batch")
-        Optional<Integer> batchWindowMs = Optional.empty();
+        @Option(names = "--batch-window-ms", paramLabel = "N", converter = Milliseconds.class, description = "how long to wait for a full batch, such as 500 or 5s")
+        Optional<Duration> batchWindow = Optional.empty();
 
         ObjectNode putInto(ObjectNode body) {
             filters.ifPresent(value -> body.set("filters", patterns(value)));
-            batchWindowMs.ifPresent(value -> body.put("batch_window_ms", value));
+            batchWindow.ifPresent(value -> body.put("batch_window_ms", value.toMillis()));
             function.ifPresent(value -> body.put("function", value));
             batchSize.ifPresent(value -> body.put("batch_size", value));
             tries.ifPresent(value -> body.put("tries", value));

@@ -10,7 +10,6 @@ import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "topics",
         description = "list, describe, create, configure, trim and delete topics",
         subcommands = TrimCommand.class,
-        footer = {"  tidemark topics create orders --partitions 6 retention.ms=-1", "  tidemark topics describe orders"
+        footer = {"  tidemark topics create orders --partitions 6 retention.ms=30d", "  tidemark topics describe orders"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TopicsCommand implements Runnable {
@@ -65,9 +64,10 @@ public final class TopicsCommand implements Runnable {
             @Parameters(index = "0", paramLabel = "TOPIC") String topic,
             @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config") @Nullable
                     Map<String, String> configs,
-            @Option(names = "--partitions", paramLabel = "N", description = "the number of partitions")
+            @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "the number of partitions")
                     Optional<Integer> partitions) {
-        if (!connection.connect().createTopic(topic, partitions, Objects.requireNonNullElse(configs, Map.of()))) {
+        Map<String, String> values = ConfigChanges.of(configs, List.of()).values();
+        if (!connection.connect().createTopic(topic, partitions, values)) {
             throw new CommandFailure("The topic " + topic + " exists. Change it with tidemark topics configure.");
         }
         listing.say("Created the topic " + topic + ".");
@@ -80,7 +80,7 @@ public final class TopicsCommand implements Runnable {
                     Map<String, String> configs,
             @Option(names = "--reset", paramLabel = "NAME", description = "give this config its default") @Nullable
                     List<String> resets,
-            @Option(names = "--partitions", paramLabel = "N", description = "the new, higher number of partitions")
+            @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "the new, higher number of partitions")
                     Optional<Integer> partitions) {
         ConfigChanges changes = ConfigChanges.of(configs, resets);
         if (changes.isEmpty() && partitions.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.tidemark.cli.manage;
 
+import io.tidemark.cli.input.TypedOffset;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -50,12 +51,13 @@ final class TrimCommand implements Runnable {
     Optional<String> before = Optional.empty();
 
     @Option(
-            names = {"--offset", "--before-offset"},
+            names = {"-o", "--offset", "--before-offset"},
             paramLabel = "N",
-            description = "the first offset that stays")
-    Optional<Long> offset = Optional.empty();
+            converter = TypedOffset.Converter.class,
+            description = "the first offset that stays, or end to delete all records")
+    Optional<TypedOffset> offset = Optional.empty();
 
-    @Option(names = "--partition", paramLabel = "N", description = "only this partition")
+    @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "only this partition")
     Optional<Integer> partition = Optional.empty();
 
     @Option(names = "--dry-run", description = "only print what would be deleted")
@@ -91,12 +93,12 @@ final class TrimCommand implements Runnable {
         Optional<Instant> time = before.map(text -> times.parse("--before", text));
         ApiClient api = topics.connection.connect();
         List<PartitionRange> ranges = PartitionRange.of(api, topic, partition);
-        offset.ifPresent(any -> PartitionRange.requireOne(ranges, "--before-offset"));
+        offset.filter(typed -> typed.isAbsolute() || typed.number() < 0).ifPresent(any -> PartitionRange.requireOne(ranges, "--before-offset"));
         List<Cut> cuts = ranges.stream()
                 .map(range -> new Cut(
                         range,
                         time.map(first -> range.offsetAt(api, first))
-                                .orElseGet(() -> range.require(Math.max(range.start(), offset.orElseThrow())))))
+                                .orElseGet(() -> firstKept(range, offset.orElseThrow()))))
                 .toList();
         long deleted = cuts.stream().mapToLong(Cut::records).sum();
         long kept = ranges.stream().mapToLong(PartitionRange::size).sum() - deleted;
@@ -112,6 +114,15 @@ final class TrimCommand implements Runnable {
         if (deleted > 0) {
             TopicLeftovers.table(topic, api).forEach(topics.listing::summarize);
         }
+    }
+
+    /** Scripts pass -1 for "no offset", so a negative one deletes nothing here. */
+    private long firstKept(PartitionRange range, TypedOffset typed) {
+        if (typed.number() < 0) {
+            spec.commandLine().getErr().println("tidemark: trim does not count from the end, so a negative offset deletes nothing");
+            return range.start();
+        }
+        return range.require(Math.max(range.start(), typed.between(range.start(), range.end())));
     }
 
     private void delete(ApiClient api, List<Cut> cuts) {

@@ -1,5 +1,11 @@
 package io.tidemark.cli.records;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.route.StrictUtf8Codec;
+import java.util.List;
+import java.util.stream.Stream;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.record.Bytes;
 import java.util.Optional;
@@ -10,7 +16,10 @@ import picocli.CommandLine.ParameterException;
 
 /** The options that say what key and value a line of {@code write} becomes. The command includes them as a mixin. */
 final class LineFormat {
-    @Option(names = "--key", paramLabel = "TEXT", description = "the key of each record")
+    /** How deep the JSON is in a request: {@code {"value": {"data": ...}}}. */
+    private static final int DEPTH_IN_REQUEST = 2;
+
+    @Option(names = {"-k", "--key"}, paramLabel = "TEXT", description = "the key of each record")
     Optional<String> key = Optional.empty();
 
     @Option(
@@ -25,11 +34,23 @@ final class LineFormat {
                     + " --key-separator, or else for the key on each line")
     boolean tombstone;
 
-    record KeyAndValue(Optional<Bytes> key, Optional<Bytes> value) {}
+    @Option(
+            names = "--subject",
+            paramLabel = "SUBJECT",
+            description = "each value is JSON: encode it with the latest schema of this subject")
+    Optional<String> subject = Optional.empty();
+
+    @Option(names = "--key-subject", paramLabel = "SUBJECT", description = "the same for each key")
+    Optional<String> keySubject = Optional.empty();
+
+    private record KeyAndValue(Optional<Bytes> key, Optional<Bytes> value) {}
 
     void validate(CommandLine command, boolean hasValue) {
         if (key.isPresent() && separator.isPresent()) {
             throw new ParameterException(command, "give --key or --key-separator, not both");
+        }
+        if (keySubject.isPresent() && key.isEmpty() && separator.isEmpty() && !tombstone) {
+            throw new ParameterException(command, "--key-subject needs --key or --key-separator");
         }
         if (tombstone && hasValue && separator.isEmpty()) {
             throw new ParameterException(command, "a tombstone has no value. Name its key with --key");
@@ -41,8 +62,37 @@ final class LineFormat {
         return tombstone && key.isPresent();
     }
 
-    /** The place is how a message names the line. */
-    KeyAndValue parse(Bytes line, String place) {
+    /** Returns the subjects that the options name. */
+    List<String> subjects() {
+        return Stream.concat(keySubject.stream(), subject.stream()).toList();
+    }
+
+    /** Sets the key and the value of a record for the API. The place is how a message names the line. */
+    void putInto(ObjectNode record, Bytes line, String place) {
+        KeyAndValue content = parse(line, place);
+        record.remove(List.of("key", "value"));
+        content.key().ifPresent(data -> put(record.putObject("key"), data, keySubject, place + " has a key that"));
+        content.value().ifPresent(data -> put(record.putObject("value"), data, subject, place + " has a value that"));
+    }
+
+    private static void put(ObjectNode part, Bytes data, Optional<String> subject, String what) {
+        if (subject.isEmpty()) {
+            part.put("type", "BINARY").put("data", data.toByteArray());
+            return;
+        }
+        String json = StrictUtf8Codec.decode(data.toByteArray())
+                .filter(text -> StrictJsonMapper.isJson(text, DEPTH_IN_REQUEST))
+                .orElseThrow(() -> new CommandFailure(what + " is not JSON, which the subject " + subject.get()
+                        + " needs. A text needs double quotes."));
+        if (json.strip().equals("null")) {
+            // The API would store no data. In a compacted topic, that deletes the key.
+            throw new CommandFailure(what + " is null. For a record without a value, use --tombstone.");
+        }
+        // A tree would change the numbers.
+        part.put("subject", subject.get()).putRawValue("data", new RawValue(json));
+    }
+
+    private KeyAndValue parse(Bytes line, String place) {
         KeyAndValue record = separator
                 .map(text -> split(line, text, place))
                 .orElseGet(() -> tombstone
@@ -56,11 +106,10 @@ final class LineFormat {
 
     private KeyAndValue split(Bytes line, String typed, String place) {
         Bytes mark = Bytes.utf8(typed.replace("\\t", "\t"));
-        int position = IntStream.rangeClosed(0, line.size() - mark.size())
-                .filter(i ->
-                        line.at(i) == mark.at(0) && line.slice(i, mark.size()).equals(mark))
-                .findFirst()
-                .orElseThrow(() -> new CommandFailure(place + " does not have the separator \"" + typed + "\"."));
+        int position = line.indexOf(mark);
+        if (position < 0) {
+            throw new CommandFailure(place + " does not have the separator \"" + typed + "\".");
+        }
         Bytes value = line.part(position + mark.size(), Integer.MAX_VALUE);
         return new KeyAndValue(
                 unlessEmpty(line.slice(0, position)), tombstone ? unlessEmpty(value) : Optional.of(value));

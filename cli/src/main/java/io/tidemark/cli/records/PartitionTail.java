@@ -1,5 +1,6 @@
 package io.tidemark.cli.records;
 
+import io.tidemark.cli.input.TypedOffset;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
@@ -10,7 +11,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /** Reads one partition by offset: its last records, or those from an offset on. Used by one thread at a time. */
 final class PartitionTail {
@@ -19,7 +19,7 @@ final class PartitionTail {
 
     private final ApiClient api;
     private final SourceOptions source;
-    private final Predicate<ReadRecord> selection;
+    private final TextFilter filter;
     private final int partition;
     private final long start;
     private final long highWatermark;
@@ -27,10 +27,10 @@ final class PartitionTail {
     private long next;
 
     /** The status is what the API says about the partition. */
-    PartitionTail(ApiClient api, SourceOptions source, JsonNode status, Predicate<ReadRecord> selection) {
+    PartitionTail(ApiClient api, SourceOptions source, JsonNode status, TextFilter filter) {
         this.api = api;
         this.source = source;
-        this.selection = selection;
+        this.filter = filter;
         this.partition = status.path("partition_id").asInt();
         this.start = status.path("log_start_offset").asLong();
         this.highWatermark = status.path("high_watermark").asLong();
@@ -40,7 +40,7 @@ final class PartitionTail {
     }
 
     /** Returns the selected partitions, or all. Each begins at its end. */
-    static List<PartitionTail> of(ApiClient api, SourceOptions source, Predicate<ReadRecord> selection) {
+    static List<PartitionTail> of(ApiClient api, SourceOptions source, TextFilter filter) {
         String path = source.path() + "/partitions";
         List<JsonNode> statuses = source.partitions.isEmpty()
                 ? api.list(path)
@@ -49,12 +49,13 @@ final class PartitionTail {
                         .map(number -> api.json(ApiCall.get(path + "/" + number)))
                         .toList();
         return statuses.stream()
-                .map(status -> new PartitionTail(api, source, status, selection))
+                .map(status -> new PartitionTail(api, source, status, filter))
                 .toList();
     }
 
     /** Lets {@link #next} go on at this offset. */
-    void seek(long offset) {
+    void seek(TypedOffset typed) {
+        long offset = typed.between(start, end);
         if (offset < start || offset > highWatermark) {
             throw new CommandFailure("Partition " + partition + " of " + source.topic + " begins at offset " + start
                     + " and ends at " + highWatermark + ", so it has no offset " + offset + ".");
@@ -62,11 +63,11 @@ final class PartitionTail {
         next = offset;
     }
 
-    /** Returns where the partition ended when this reader was created. */
-    long end() {
-        return end;
+    int number() {
+        return partition;
     }
 
+    /** Returns whether it has read up to where the partition ended when this reader was created. */
     boolean isAtEnd() {
         return next >= end;
     }
@@ -89,7 +90,6 @@ final class PartitionTail {
             RecordPage page = fetch(offset, Map.of("limit", Long.toString(Math.min(to - offset, Integer.MAX_VALUE))));
             page.records().stream()
                     .filter(record -> record.offset() < to)
-                    .filter(selection)
                     .forEach(found::add);
             while (found.size() > count) {
                 found.remove();
@@ -103,11 +103,23 @@ final class PartitionTail {
     List<ReadRecord> next(Duration wait) {
         RecordPage page = fetch(next, Map.of("max_wait_ms", Long.toString(wait.toMillis())));
         next = page.fields().path("next_offset").asLong();
-        return page.records().stream().filter(selection).toList();
+        return page.records();
+    }
+
+    /** Returns the next records, but none beyond the end. */
+    List<ReadRecord> nextBeforeEnd(int maxBytes) {
+        RecordPage page = fetch(next, Map.of("max_bytes", Integer.toString(maxBytes)));
+        next = Math.min(end, page.fields().path("next_offset").asLong());
+        return page.records().stream().filter(record -> record.offset() < end).toList();
     }
 
     private RecordPage fetch(long offset, Map<String, String> more) {
+        return filter.read(search -> fetch(offset, more, search));
+    }
+
+    private RecordPage fetch(long offset, Map<String, String> more, Map<String, String> search) {
         Map<String, String> query = new TreeMap<>(RecordPage.FORMATS);
+        query.putAll(search);
         query.put("offset", Long.toString(offset));
         query.put("isolation_level", source.isolation());
         query.putAll(more);

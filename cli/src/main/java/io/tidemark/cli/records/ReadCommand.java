@@ -1,5 +1,8 @@
 package io.tidemark.cli.records;
 
+import io.tidemark.cli.input.TypedOffset;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -35,6 +38,7 @@ import picocli.CommandLine.Spec;
             "  tidemark read orders --from -1h --grep customer-41",
             "  tidemark read orders --from 09:00 --follow",
             "  tidemark read orders --partition 2 --offset 4711 --limit 1",
+            "  tidemark read orders -o -5 -f",
             "  tidemark read orders --order partition > orders.jsonl"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -48,8 +52,9 @@ public final class ReadCommand implements Runnable {
     @Mixin
     RangeOptions range;
 
-    @Option(names = "--offset", paramLabel = "N", description = "begin at this offset of one partition")
-    Optional<Long> offset = Optional.empty();
+    @Option(names = {"-o", "--offset"}, paramLabel = "N", converter = TypedOffset.Converter.class,
+            description = "begin at this offset of one partition; or in each at start, end, or -5 for five before the end")
+    Optional<TypedOffset> offset = Optional.empty();
 
     @Option(
             names = {"-f", "--follow"},
@@ -59,7 +64,7 @@ public final class ReadCommand implements Runnable {
     @Mixin
     TextFilter filter;
 
-    @Option(names = "--limit", paramLabel = "N", description = "at most this many records")
+    @Option(names = {"-n", "--limit"}, paramLabel = "N", description = "at most this many records")
     long limit = Long.MAX_VALUE;
 
     @Option(
@@ -90,46 +95,48 @@ public final class ReadCommand implements Runnable {
         RecordPrinter printer = new RecordPrinter(Output.of(spec), output.format, times.zone(), Terminal.showsOutput());
         long count = offset.isPresent() ? readFrom(offset.get(), printer) : readRange(printer);
         if (count == 0 && Terminal.showsErrors()) {
-            spec.commandLine()
-                    .getErr()
-                    .println(
-                            "No records. \"tidemark histogram " + range.source.topic + "\" shows when there are some.");
+            spec.commandLine().getErr().println(whyEmpty());
         }
         if (gaps > 0) {
             throw new CommandFailure("The output is not complete.");
         }
     }
 
-    private long readFrom(long first, RecordPrinter printer) {
-        Predicate<ReadRecord> selection = range.selection(times).and(filter.selection());
-        List<PartitionTail> partitions = PartitionTail.of(connection.connect(), range.source, selection);
-        if (partitions.size() > 1) {
+    private String whyEmpty() {
+        if (offset.equals(Optional.of(new TypedOffset(TypedOffset.Origin.END, 0)))) {
+            return "No records follow the end. --follow waits for new ones.";
+        }
+        return filter.advice().orElse("No records. \"tidemark histogram " + range.source.topic + "\" shows when there are some.");
+    }
+
+    private long readFrom(TypedOffset first, RecordPrinter printer) {
+        Predicate<ReadRecord> selection = range.selection(times);
+        List<PartitionTail> partitions = PartitionTail.of(connection.connect(), range.source, filter);
+        if (first.isAbsolute() && partitions.size() > 1) {
             throw new CommandFailure("Each partition has its own offsets, so --offset needs one --partition.");
         }
-        PartitionTail partition = partitions.get(0);
-        partition.seek(first);
-        printer.print(List.of());
-        long count = 0;
-        while (count < limit && (follow || !partition.isAtEnd())) {
-            List<ReadRecord> records = partition.next(follow ? PartitionTail.WAIT : Duration.ZERO).stream()
-                    .filter(record -> follow || record.offset() < partition.end())
-                    .limit(limit - count)
-                    .toList();
-            printer.print(records);
-            count += records.size();
+        partitions.forEach(partition -> partition.seek(first));
+        AtomicLong count = new AtomicLong();
+        PartitionMixer mixer = new PartitionMixer(partitions, records -> {
+            synchronized (printer) {
+                List<ReadRecord> wanted = records.stream().filter(selection).limit(limit - count.get()).toList();
+                printer.print(wanted);
+                return count.addAndGet(wanted.size()) < limit;
+            }
+        });
+        if (mixer.readToEnds(!order.equalsIgnoreCase("partition")) && follow) {
+            mixer.follow();
         }
-        return count;
+        return count.get();
     }
 
     private long readRange(RecordPrinter printer) {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("order", order);
         range.parameters(times).forEach(query::put);
         RecordPage.FORMATS.forEach(query::put);
-        filter.certainPart().ifPresent(text -> query.put("contains", text));
         if (follow) {
             query.put("follow", true);
         }
-        Predicate<ReadRecord> selection = filter.isExactInApi() ? record -> true : filter.selection();
         ApiClient api = connection.connect();
         Function<ApiCall, RecordPage> pages = printer.printsRawValues()
                 ? call -> RecordPage.readRaw(api, call)
@@ -140,7 +147,6 @@ public final class ReadCommand implements Runnable {
             while (next.isPresent()) {
                 RecordPage page = CommandFailure.await(next.get());
                 List<ReadRecord> records = page.records().stream()
-                        .filter(selection)
                         .limit(limit - count)
                         .toList();
                 long read = count += records.size();
@@ -162,11 +168,13 @@ public final class ReadCommand implements Runnable {
 
     private CompletableFuture<RecordPage> request(
             Function<ApiCall, RecordPage> pages, ObjectNode query, long recordsLeft, Duration pause) {
-        long pageRecords = filter.isExactInApi() ? Math.min(recordsLeft, PAGE_RECORDS) : PAGE_RECORDS;
-        ApiCall call = ApiCall.json("POST", range.source.path() + "/records:read", query.put("limit", pageRecords))
-                .repeatable();
+        Function<Map<String, String>, RecordPage> read = search -> {
+            ObjectNode body = query.deepCopy().put("limit", filter.isInApi() ? Math.min(recordsLeft, PAGE_RECORDS) : PAGE_RECORDS);
+            search.forEach(body::put);
+            return pages.apply(ApiCall.json("POST", range.source.path() + "/records:read", body).repeatable());
+        };
         return CompletableFuture.supplyAsync(
-                () -> pages.apply(call), CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS));
+                () -> filter.read(read), CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     private void reportGaps(JsonNode page, List<ReadRecord> records) {

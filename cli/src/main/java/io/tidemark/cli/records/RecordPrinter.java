@@ -42,6 +42,8 @@ final class RecordPrinter {
     enum Format {
         TABLE,
         JSONL,
+        /** The same as JSONL. */
+        JSON,
         CSV,
         VALUE
     }
@@ -51,7 +53,7 @@ final class RecordPrinter {
         @Option(
                 names = "--format",
                 paramLabel = "FORMAT",
-                description = "table, jsonl, csv or value (default: table on a terminal, else jsonl)")
+                description = "table, jsonl (or json), csv or value (default: table on a terminal, else jsonl)")
         Format format = Terminal.showsOutput() ? Format.TABLE : Format.JSONL;
     }
 
@@ -82,7 +84,7 @@ final class RecordPrinter {
                             Long.toString(record.offset()),
                             record.key().shown(),
                             shownValue(record));
-                case JSONL -> line(json(record));
+                case JSONL, JSON -> line(json(record));
                 case CSV ->
                     line(CSVFormat.RFC4180.format(
                             time(record),

@@ -30,11 +30,6 @@ import picocli.CommandLine.Spec;
 public final class TailCommand implements Runnable {
     private static final int MAX_RECORDS = 100_000;
 
-    /** Up to this many partitions have a waiting request each. More are polled in turn. */
-    private static final int MAX_REQUESTS = 16;
-
-    private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
-
     @Spec
     CommandSpec spec;
 
@@ -70,13 +65,16 @@ public final class TailCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "-n must be from 0 to 100000. For more records, use tidemark read");
         }
-        List<PartitionTail> partitions = PartitionTail.of(connection.connect(), source, filter.selection());
+        List<PartitionTail> partitions = PartitionTail.of(connection.connect(), source, filter);
         RecordPrinter printer = new RecordPrinter(Output.of(spec), output.format, times.zone(), Terminal.showsOutput());
         printer.print(partitions.parallelStream()
                 .map(partition -> partition.last(count))
                 .reduce(List.of(), this::newest));
         if (follow) {
-            follow(partitions, printer);
+            new PartitionMixer(partitions, records -> {
+                printer.print(records);
+                return true;
+            }).follow();
         }
     }
 
@@ -91,35 +89,5 @@ public final class TailCommand implements Runnable {
             mixed.addFirst(isFirstNewer ? first.get(i--) : second.get(j--));
         }
         return List.copyOf(mixed);
-    }
-
-    /** Ends only with a failure, or when the output is closed. */
-    private static void follow(List<PartitionTail> partitions, RecordPrinter printer) {
-        int threads = Math.min(MAX_REQUESTS, partitions.size());
-        ExecutorService readers = Executors.newFixedThreadPool(threads);
-        try {
-            CommandFailure.await(CompletableFuture.anyOf(IntStream.range(0, threads)
-                    .mapToObj(first -> IntStream.iterate(first, i -> i < partitions.size(), i -> i + threads)
-                            .mapToObj(partitions::get)
-                            .toList())
-                    .map(share -> CompletableFuture.runAsync(() -> poll(share, printer), readers))
-                    .toArray(CompletableFuture<?>[]::new)));
-        } finally {
-            readers.shutdownNow();
-        }
-    }
-
-    private static void poll(List<PartitionTail> share, RecordPrinter printer) {
-        while (!Thread.currentThread().isInterrupted()) {
-            boolean isIdle = share.size() > 1;
-            for (PartitionTail partition : share) {
-                List<ReadRecord> records = partition.next(share.size() == 1 ? PartitionTail.WAIT : Duration.ZERO);
-                printer.print(records);
-                isIdle &= records.isEmpty();
-            }
-            if (isIdle) {
-                LockSupport.parkNanos(POLL_PAUSE.toNanos());
-            }
-        }
     }
 }

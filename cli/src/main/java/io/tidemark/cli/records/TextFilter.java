@@ -1,18 +1,23 @@
 package io.tidemark.cli.records;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import io.tidemark.cli.records.ReadRecord.Payload;
-import java.util.Comparator;
+import io.tidemark.api.json.RecordSearch;
+import io.tidemark.api.json.SearchText;
+import io.tidemark.cli.client.ApiRefusal;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
-/** The options that select records by their text. A command includes them as a mixin. */
+/** The options that select records by their text. A command includes them as a mixin. Thread-safe. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class TextFilter {
-    private static final Pattern ESCAPED_IN_JSON = Pattern.compile("[\"\\\\\\x00-\\x1f]");
-    private static final Pattern ESCAPED_OR_WITH_CASE =
-            Pattern.compile(ESCAPED_IN_JSON.pattern() + "|[\\p{IsLowercase}\\p{IsUppercase}\\p{IsTitlecase}]");
+    @Spec(Spec.Target.MIXEE)
+    CommandSpec spec;
 
     @Option(
             names = "--grep",
@@ -21,48 +26,70 @@ final class TextFilter {
     Optional<String> grep = Optional.empty();
 
     @Option(
+            names = "--grep-in",
+            paramLabel = "PLACES",
+            description = "all: decoded keys and values, and headers. stored: the stored keys and values."
+                    + " auto (default): all for a record with a schema, else stored")
+    RecordSearch.Scope scope = RecordSearch.Scope.AUTO;
+
+    @Option(
             names = {"-i", "--ignore-case"},
             description = "--grep takes capital and small letters as equal")
     boolean ignoresCase;
 
-    /** Returns the longest text that every selected record has byte for byte. The API can search for that. */
-    Optional<String> certainPart() {
-        return grep.flatMap(text -> (ignoresCase ? ESCAPED_OR_WITH_CASE : ESCAPED_IN_JSON)
-                .splitAsStream(text)
-                .filter(part -> !part.isEmpty())
-                .max(Comparator.comparingInt(String::length)));
+    private final AtomicBoolean searchesHere = new AtomicBoolean();
+
+    /** Returns whether the API selects the records, so that its limit counts only matches. */
+    boolean isInApi() {
+        return !searchesHere.get();
     }
 
-    /** Returns whether the API selects exactly the wanted records. */
-    boolean isExactInApi() {
-        return certainPart().equals(grep);
+    /** Returns what to try if nothing was found. */
+    Optional<String> advice() {
+        return grep.map(text -> "No records have this text."
+                + (ignoresCase ? "" : " -i ignores case.")
+                + (scope == RecordSearch.Scope.ALL ? "" : " --grep-in all also looks into all headers."));
     }
 
-    /** Returns the test for a record. One that is too large for HTTP passes, because it may have the text. */
-    Predicate<ReadRecord> selection() {
+    /**
+     * Returns a page with only the selected records.
+     *
+     * @param request reads the page, with these further parameters of the API
+     */
+    RecordPage read(Function<Map<String, String>, RecordPage> request) {
         if (grep.isEmpty()) {
-            return record -> true;
+            return request.apply(Map.of());
         }
-        Predicate<String> plain = finder(grep.get());
-        Predicate<String> escaped =
-                finder(new String(JsonStringEncoder.getInstance().quoteAsString(grep.get())));
-        Predicate<Payload> hasText = payload -> {
-            String text = payload.bytes().utf8();
-            return plain.test(text) || (isJson(text) && escaped.test(text));
-        };
-        return record -> hasText.test(record.value())
-                || hasText.test(record.key())
-                || record.flags().contains("too_large");
+        if (isInApi()) {
+            try {
+                return request.apply(Map.of(
+                        "search", grep.get(),
+                        "search_in", scope.name().toLowerCase(Locale.ROOT),
+                        "ignore_case", Boolean.toString(ignoresCase)));
+            } catch (ApiRefusal e) {
+                searchHereAfter(e);
+            }
+        }
+        SearchText text = new SearchText(grep.get(), ignoresCase);
+        RecordPage page = request.apply(Map.of());
+        // A record that is too large for HTTP may have the text.
+        List<ReadRecord> matches = page.records().stream()
+                .filter(record -> text.isIn(record.key().bytes())
+                        || text.isIn(record.value().bytes())
+                        || record.flags().contains("too_large"))
+                .toList();
+        return new RecordPage(matches, page.fields());
     }
 
-    private Predicate<String> finder(String text) {
-        return ignoresCase
-                ? Pattern.compile(text, Pattern.LITERAL | Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE)
-                        .asPredicate()
-                : other -> other.contains(text);
-    }
-
-    private static boolean isJson(String text) {
-        return text.startsWith("{") || text.startsWith("[") || text.startsWith("\"");
+    /** Releases up to 0.4.0 do not know the parameters, and a URL has no room for a very long text. */
+    private void searchHereAfter(ApiRefusal refusal) {
+        boolean isUnknown = refusal.status() == 400 && String.valueOf(refusal.getMessage()).contains(" unknown ");
+        if (!isUnknown && refusal.status() != 414) {
+            throw refusal;
+        }
+        if (!searchesHere.getAndSet(true) && scope != RecordSearch.Scope.STORED) {
+            spec.commandLine().getErr().println("tidemark: " + (isUnknown ? "the API is of an older release" : "the text is too long for a URL")
+                    + ", so --grep looks only into the stored keys and values");
+        }
     }
 }

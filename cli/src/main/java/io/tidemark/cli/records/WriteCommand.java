@@ -1,5 +1,9 @@
 package io.tidemark.cli.records;
 
+import io.tidemark.cli.client.ApiRefusal;
+import io.tidemark.schemas.format.SchemaError;
+import java.util.stream.Collectors;
+import picocli.CommandLine.ParameterException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -38,6 +42,7 @@ import picocli.CommandLine.Spec;
             "It creates the topic if necessary. For a file with its own times, use tidemark load.",
             "",
             "  tidemark write orders '{\"item\":\"tea\"}' --key customer-41 --header source=web",
+            "  tidemark write orders --subject orders-value < orders.jsonl",
             "  tail -F app.log | tidemark write app",
             "  printf 'ann:tea\\nbob:\\n' | tidemark write drinks --key-separator : --tombstone"
         })
@@ -58,10 +63,10 @@ public final class WriteCommand implements Runnable {
     @Mixin
     LineFormat format;
 
-    @Option(names = "--header", paramLabel = "NAME=TEXT", description = "a header of each record; may be repeated")
-    Map<String, String> headers = new LinkedHashMap<>();
+    @Option(names = {"-H", "--header"}, paramLabel = "NAME=TEXT", description = "a header of each record; may be repeated")
+    List<String> headers = new ArrayList<>();
 
-    @Option(names = "--partition", paramLabel = "N", description = "the partition (default: by key, or any)")
+    @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "the partition (default: by key, or any)")
     Optional<Integer> partition = Optional.empty();
 
     @Option(names = "--time", paramLabel = "TIME", description = "the timestamp of each record (default: now)")
@@ -82,8 +87,14 @@ public final class WriteCommand implements Runnable {
     public void run() {
         format.validate(spec.commandLine(), !words.isEmpty());
         ObjectNode record = JsonNodeFactory.instance.objectNode();
-        headers.forEach((name, text) ->
-                record.withArray("headers").addObject().put("name", name).put("text", text));
+        for (String header : headers) {
+            // rpk has a colon.
+            String[] parts = header.split(header.contains("=") ? "=" : ":", 2);
+            if (parts.length < 2) {
+                throw new ParameterException(spec.commandLine(), "--header " + header + " is not NAME=TEXT");
+            }
+            record.withArray("headers").addObject().put("name", parts[0]).put("text", parts[1]);
+        }
         partition.ifPresent(number -> record.put("partition_id", number));
         time.ifPresent(
                 text -> record.put("timestamp", times.parse("--time", text).toString()));
@@ -122,33 +133,24 @@ public final class WriteCommand implements Runnable {
             throw new CommandFailure("Standard input cannot be read: " + e.getMessage());
         } catch (CommandFailure e) {
             throw new CommandFailure(
-                    String.valueOf(e.getMessage()).replaceAll("\\.$", "") + ". Lines written: " + written + ".");
+                    (e.getMessage() + e.hint()).replaceFirst("(?<![.?])$", ".") + " Lines written: " + written + ".");
         }
     }
 
     private void add(ApiClient api, ObjectNode record, Bytes line) {
-        LineFormat.KeyAndValue content;
         try {
-            content = format.parse(line, place(written + waiting.size() + 1));
+            format.putInto(record, line, place(written + waiting.size() + 1));
         } catch (CommandFailure e) {
             // The user can then go on with this line.
             send(api);
             throw e;
         }
-        put(record, "key", content.key());
-        put(record, "value", content.value());
         String json = record.toString();
         if (waiting.size() == MAX_REQUEST_RECORDS || waitingBytes + json.length() > MAX_REQUEST_BYTES) {
             send(api);
         }
         waiting.add(json);
         waitingBytes += json.length();
-    }
-
-    private static void put(ObjectNode record, String field, Optional<Bytes> data) {
-        data.ifPresentOrElse(
-                bytes -> record.putObject(field).put("type", "BINARY").put("data", bytes.toByteArray()),
-                () -> record.remove(field));
     }
 
     private void send(ApiClient api) {
@@ -200,18 +202,37 @@ public final class WriteCommand implements Runnable {
         spec.commandLine().getErr().println("tidemark: " + Terminal.safe(warning));
     }
 
-    private static List<JsonNode> post(ApiClient api, ApiCall call) {
-        return Bytes.wrap(api.bytes(call))
-                .utf8()
-                .lines()
-                .map(line -> api.parse(line.getBytes(StandardCharsets.UTF_8)))
-                .toList();
+    /** Returns the results of the records. A record that does not fit its schema refuses them all, with one result. */
+    private List<JsonNode> post(ApiClient api, ApiCall call) {
+        try {
+            return Bytes.wrap(api.bytes(call))
+                    .utf8()
+                    .lines()
+                    .map(line -> api.parse(line.getBytes(StandardCharsets.UTF_8)))
+                    .toList();
+        } catch (ApiRefusal e) {
+            if (format.subjects().isEmpty()) {
+                throw e;
+            }
+            String cause = String.valueOf(e.getMessage()).replaceFirst("^Record \\d+, ", "");
+            if (e.status() == 400 || e.status() == 413) {
+                return List.of(JsonNodeFactory.instance.objectNode().put("error_code", e.status()).put("message", cause));
+            }
+            if (e.is(SchemaError.NO_SUBJECT)) {
+                throw new CommandFailure(cause.replaceFirst("^\\w+: ", "") + format.subjects().stream().map(api.hints()::subject).collect(Collectors.joining()));
+            }
+            throw e;
+        }
     }
 
     private boolean createTopic(ApiClient api) {
+        String hint = api.hints().newTopic(topic);
         boolean isNew = api.createTopic(topic, Optional.empty(), Map.of());
         if (isNew) {
             Output.of(spec).println("Created the topic " + topic + ".");
+            if (!hint.isEmpty()) {
+                spec.commandLine().getErr().println("tidemark: the topic " + topic + " is new." + hint);
+            }
         }
         return isNew;
     }

@@ -1,5 +1,6 @@
 package io.tidemark.cli.access;
 
+import io.tidemark.topic.NearestName;
 import io.tidemark.cli.access.AccessTarget.Use;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
@@ -71,7 +72,8 @@ public final class AclsCommand implements Runnable {
             if (!name.equals("*")
                     && !name.startsWith(TokenValidator.USER_PREFIX)
                     && !access.users().contains(name)) {
-                spec.commandLine().getErr().println("tidemark: there is no user " + Terminal.safe(name) + " yet");
+                String hint = NearestName.hint(name, access.users());
+                spec.commandLine().getErr().println(Terminal.safe("tidemark: there is no user " + name + " yet" + (hint.isEmpty() ? "" : "." + hint)));
             }
             access.addAcls(acls);
             print(acls);

@@ -1,5 +1,6 @@
 package io.tidemark.cli.access;
 
+import io.tidemark.topic.NearestName;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.access.AccessValidation;
 import io.tidemark.cli.access.AccessTarget.Use;
@@ -103,7 +104,7 @@ public final class UsersCommand implements Runnable {
                     .filter(AclSelection.of(name)::matches)
                     .toList();
             if (acls.isEmpty() && !access.users().contains(name)) {
-                throw new CommandFailure("There is no user " + name + ". `tidemark users list` shows the users.");
+                throw new CommandFailure("There is no user " + name + "." + NearestName.hint(name, access.users()) + " `tidemark users list` shows the users.");
             }
             access.removeUser(name);
             listing.say("Removed the user " + name + " and " + AclSelection.count(acls) + ".");

@@ -103,6 +103,7 @@ class AccessCommandsIT {
             users add app hunter2                         | The password comes from a prompt
             users add jwt:app --admin                     | without spaces and colons
             users remove nobody                           | There is no user nobody
+            users remove frist                            | Did you mean first?
             users list --url http://127.0.0.1:1           | Give either the data
             acls add app --topic orders                   | Say what with --allow or --deny
             acls add app --allow reed --topic orders      | reed is not an operation

@@ -1,5 +1,7 @@
 package io.tidemark.cli.client;
 
+import java.util.function.UnaryOperator;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -24,6 +26,7 @@ public final class UnreliableProxy implements AutoCloseable {
     private final String target;
     private final IntFunction<Fate> fates;
     private volatile String authorization = "";
+    private volatile UnaryOperator<String> change = UnaryOperator.identity();
 
     public enum Fate {
         FORWARD,
@@ -46,6 +49,11 @@ public final class UnreliableProxy implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
+    /** Changes the URL and the body of each later request. The body has one character for each byte. */
+    public void rewrite(UnaryOperator<String> change) {
+        this.change = change;
+    }
+
     public int requests() {
         return requests.get();
     }
@@ -63,11 +71,11 @@ public final class UnreliableProxy implements AutoCloseable {
             // On a reused connection, the JDK's HTTP server would delay each body by about 40 ms.
             exchange.getResponseHeaders().set("Connection", "close");
             authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
-            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(target + exchange.getRequestURI()))
+            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(change.apply(target + exchange.getRequestURI())))
                     .method(
                             exchange.getRequestMethod(),
-                            HttpRequest.BodyPublishers.ofByteArray(
-                                    exchange.getRequestBody().readAllBytes()));
+                            HttpRequest.BodyPublishers.ofString(
+                                    change.apply(new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1)), ISO_8859_1));
             for (String name : List.of("Content-Type", "Accept", "Idempotency-Key")) {
                 exchange.getRequestHeaders()
                         .getOrDefault(name, List.of())

@@ -1,5 +1,9 @@
 package io.tidemark.cli.records;
 
+import java.util.List;
+import java.util.ArrayList;
+import io.tidemark.cli.client.UnreliableProxy;
+import io.tidemark.cli.client.UnreliableProxy.Fate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -99,11 +103,58 @@ final class DecodedRecordsIT {
     }
 
     @Test
-    void valueFormatAndGrepUseTheStoredBytes() {
+    void valueFormatHasTheStoredBytes() {
         assertThat(run("read", topic, "--format=value"))
                 .startsWith("\0\0\0\0\1")
                 .doesNotContain("price");
-        assertThat(run("read", topic, "--grep=price")).isEmpty();
+        assertThat(run("read", topic, "--format=value", "--grep=price")).isEqualTo(run("read", topic, "--format=value"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "tail", "read --offset=0"})
+    void grepFindsWhatIsShown(String command) {
+        run("write", topic, "{\"id\":4711,\"price\":1}", "--subject=" + topic + "-value", "--header=source=web");
+        run("write", topic, "plain", "--header=source=web");
+
+        assertThat(grep(command, "4711")).containsExactly(2);
+        assertThat(grep(command, "12.50")).containsExactly(0, 1);
+        assertThat(grep(command, "PRICE", "-i")).containsExactly(0, 1, 2);
+        assertThat(grep(command, "price", "--grep-in=stored")).isEmpty();
+        assertThat(grep(command, "web")).containsExactly(2);
+        assertThat(grep(command, "web", "--grep-in=all")).containsExactly(2, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "tail"})
+    void grepFindsATextThatIsLongerThanAUrl(String command) {
+        run("write", topic, "ä".repeat(30_000));
+
+        assertThat(grep(command, "Ä".repeat(20_000), "-i")).containsExactly(2);
+    }
+
+    /** The proxy renames the parameters, so that the server refuses them as a release without them does. */
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "tail"})
+    void grepSearchesTheStoredBytesOfAnOlderRelease(String command) throws IOException {
+        run("write", topic, "no. 4711");
+        try (UnreliableProxy proxy = new UnreliableProxy(server.url().toString(), any -> Fate.FORWARD)) {
+            proxy.rewrite(request -> request.replace("search", "later"));
+
+            CommandResult result = CommandResult.of(command, topic, "--grep=4711", "-n1", "--format=value", "--url=" + proxy.url());
+
+            assertThat(result.out()).isEqualTo("no. 4711\n");
+            assertThat(result.err()).hasLineCount(1).contains("older release");
+        }
+    }
+
+    private List<Integer> grep(String command, String text, String... more) {
+        List<String> words = new ArrayList<>(List.of(command.split(" ")));
+        words.addAll(List.of(topic, "--grep=" + text));
+        words.addAll(List.of(more));
+        return run(words.remove(0), words.toArray(String[]::new))
+                .lines()
+                .map(line -> api.parse(line.getBytes(UTF_8)).path("offset").asInt())
+                .toList();
     }
 
     @Test

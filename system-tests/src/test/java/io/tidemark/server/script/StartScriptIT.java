@@ -83,7 +83,7 @@ class StartScriptIT {
                 .isZero();
         assertThat(run(List.of(builtScript.toString(), "remote"), JAVA))
                 .satisfies(ended -> assertThat(ended.status()).isEqualTo(2))
-                .satisfies(ended -> assertThat(ended.out()).startsWith("tidemark: unknown command remote\nusage:"));
+                .satisfies(ended -> assertThat(ended.out()).startsWith("tidemark: unknown command remote\nSee "));
     }
 
     @Test
