@@ -28,7 +28,7 @@ export class RecordTable {
     this.topic = topic;
     this.partitions = partitions;
     this.search = h('input', {
-      type: 'search', placeholder: 'Text in key or value', 'aria-label': 'Search',
+      type: 'search', placeholder: 'Text in key, value or headers', 'aria-label': 'Search',
       'aria-keyshortcuts': '/', input: () => this.#searchSoon(),
     });
     const ignoreCase = checkbox('Ignore case', { change: () => this.search.value && this.#refresh() });
@@ -80,7 +80,7 @@ export class RecordTable {
       from: this.selection && iso(this.selection.from),
       to: this.selection && iso(this.selection.to),
       partition: this.partition.value || undefined,
-      contains: this.search.value || undefined,
+      search: this.search.value || undefined,
       ignore_case: (this.search.value && this.ignoreCase.checked) || undefined,
     };
   }
@@ -153,7 +153,7 @@ export class RecordTable {
   async #source(signal) {
     const query = this.#query();
     const isTooWide = !query.partition && this.partitions.length > MAX_MERGED;
-    if (!this.offset.value && (query.from || query.contains || isTooWide)) {
+    if (!this.offset.value && (query.from || query.search || isTooWide)) {
       return range(this.topic, query, PAGE, signal);
     }
     const { data } = await get(`${topicPath(this.topic)}/partitions`, signal);

@@ -5,7 +5,7 @@ import { h } from './dom.js';
 import { iso, moment } from './format.js';
 import { BYTES, bytesOf, looksBinary, marked, matches, TEXT } from './text.js';
 
-/** @param search the parameters `contains` and `ignore_case`, whose matches are marked */
+/** @param search the parameters `search` and `ignore_case`, whose matches are marked */
 export function recordRow(record, showsPartition, search) {
   const time = iso(record.timestamp);
   return h('tr', { class: record.aborted && 'aborted' },
@@ -15,7 +15,7 @@ export function recordRow(record, showsPartition, search) {
     h('td', { class: 'value' },
       record.aborted && badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.'),
       record.too_large ? badge('too large', 'A Kafka client can read this record.') : part(record.value, record.decoded_value, search),
-      headers(record.headers)));
+      headers(record.headers, search)));
 }
 
 const badge = (text, title) => h('span', { class: 'badge', title }, text);
@@ -91,10 +91,10 @@ function indented(json) {
   });
 }
 
-function headers(list) {
+function headers(list, search) {
   return list.length
     ? h('dl', { class: 'headers' }, list.map((header) => [
-      h('dt', {}, TEXT.spell(header.name)),
-      h('dd', {}, payload(header.text === undefined ? { type: 'BINARY', data: header.value } : { data: header.text }))]))
+      h('dt', {}, marked(header.name, TEXT, matches(header.name, TEXT, search))),
+      h('dd', {}, payload(header.text === undefined ? { type: 'BINARY', data: header.value } : { data: header.text }, search))]))
     : null;
 }

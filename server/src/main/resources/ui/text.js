@@ -50,12 +50,12 @@ export const BYTES = {
 };
 
 /** Returns the places of the search text in the data, each as start and end. */
-export function matches(data, form, { contains, ignore_case: ignoresCase } = {}) {
-  if (!contains) {
+export function matches(data, form, { search, ignore_case: ignoresCase } = {}) {
+  if (!search) {
     return [];
   }
   const fold = ignoresCase ? form.fold : (text) => text;
-  const [all, wanted] = [fold(data), fold(form.encode(contains))];
+  const [all, wanted] = [fold(data), fold(form.encode(search))];
   const places = [];
   for (let at = all.indexOf(wanted); at >= 0 && places.length < MAX_MARKS; at = all.indexOf(wanted, at + wanted.length)) {
     places.push([at, at + wanted.length]);

@@ -1,9 +1,5 @@
 package io.tidemark.cli;
 
-import java.util.Map;
-import java.util.Set;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import io.tidemark.cli.access.AclsCommand;
 import io.tidemark.cli.access.UsersCommand;
 import io.tidemark.cli.client.CommandFailure;
@@ -30,8 +26,12 @@ import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.time.DateTimeException;
 import java.time.ZoneId;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -254,7 +254,9 @@ public final class Main {
         }
         values.forEach((name, given) -> {
             if (given.size() > 1) {
-                command.getErr().println("tidemark: " + Terminal.safe(name) + " is given more than once. Only the last one counts.");
+                command.getErr()
+                        .println("tidemark: " + Terminal.safe(name)
+                                + " is given more than once. Only the last one counts.");
             }
         });
     }

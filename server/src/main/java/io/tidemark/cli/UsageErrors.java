@@ -1,8 +1,8 @@
 package io.tidemark.cli;
 
-import java.time.LocalDate;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.topic.NearestName;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -86,7 +86,8 @@ final class UsageErrors {
     }
 
     private static String missing(ArgSpec missing, List<String> arguments) {
-        if (missing instanceof OptionSpec option && Arrays.stream(option.names()).anyMatch(arguments::contains)) {
+        if (missing instanceof OptionSpec option
+                && Arrays.stream(option.names()).anyMatch(arguments::contains)) {
             return nameOf(option) + " needs a value";
         }
         return nameOf(missing) + " is missing";
@@ -136,12 +137,14 @@ final class UsageErrors {
             String option = word.split("=", 2)[0];
             return "unknown option " + option + question(nearestOption(option, command));
         }
-        if (command.getCommandSpec().positionalParameters().stream().anyMatch(list -> list.typeInfo().isMap())) {
+        if (command.getCommandSpec().positionalParameters().stream()
+                .anyMatch(list -> list.typeInfo().isMap())) {
             return word + " is not NAME=VALUE";
         }
         return command.getSubcommands().isEmpty()
                 ? "unexpected argument " + word
-                : "unknown command " + word + question(nearestCommand(word, command).map(name -> '"' + name + '"'));
+                : "unknown command " + word
+                        + question(nearestCommand(word, command).map(name -> '"' + name + '"'));
     }
 
     private static Optional<String> nearestOption(String typed, CommandLine command) {
@@ -162,7 +165,9 @@ final class UsageErrors {
         return synonym.filter(names::contains)
                 .or(() -> NearestName.find(typed, names))
                 .map(name -> parent.getCommandSpec().qualifiedName() + " " + name)
-                .or(() -> synonym.or(() -> Optional.of(typed)).filter(Main::isCommand).map(name -> "tidemark " + name));
+                .or(() -> synonym.or(() -> Optional.of(typed))
+                        .filter(Main::isCommand)
+                        .map(name -> "tidemark " + name));
     }
 
     private static String question(Optional<String> name) {

@@ -48,9 +48,7 @@ public record CommandResult(int status, String out, String err) {
     static void assertRejected(String reason, String command, String... arguments) {
         assertThat(of(command, arguments))
                 .isEqualTo(new CommandResult(
-                        2,
-                        "",
-                        "tidemark: " + reason + "\nSee \"tidemark " + command + " --help\".\n"));
+                        2, "", "tidemark: " + reason + "\nSee \"tidemark " + command + " --help\".\n"));
     }
 
     private static String[] words(String command, String... arguments) {

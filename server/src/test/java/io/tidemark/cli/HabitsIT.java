@@ -60,7 +60,8 @@ final class HabitsIT {
         tail orders -n 2 -p 0               | 4 6
         """)
     void shortOptionsAndOffsetsSelectTheirRecords(String line, String values) {
-        assertThat(String.join(" ", run(line + " --format value").lines().toList())).isEqualTo(values);
+        assertThat(String.join(" ", run(line + " --format value").lines().toList()))
+                .isEqualTo(values);
     }
 
     @Test
@@ -91,7 +92,9 @@ final class HabitsIT {
 
     @Test
     void groupMovesToOffsetsFromTheEnd() {
-        assertThat(run("groups seek mover orders -o -1").lines()).hasSize(2).allMatch(row -> row.contains("\"offset\":2"));
+        assertThat(run("groups seek mover orders -o -1").lines())
+                .hasSize(2)
+                .allMatch(row -> row.contains("\"offset\":2"));
         assertThat(run("groups seek mover orders -o end -p 1")).contains("\"offset\":3");
         assertThat(run("groups seek mover orders --to start")).contains("\"offset\":0");
     }
@@ -108,7 +111,14 @@ final class HabitsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"read orders", "tail orders", "histogram orders", "topics describe orders", "groups lag billing", "schemas"})
+    @CsvSource({
+        "read orders",
+        "tail orders",
+        "histogram orders",
+        "topics describe orders",
+        "groups lag billing",
+        "schemas"
+    })
     void formatJsonIsJsonLines(String line) {
         assertThat(run(line + " --format json")).startsWith("{").isEqualTo(run(line + " --format jsonl"));
     }
@@ -190,7 +200,8 @@ final class HabitsIT {
     void eachHeaderIsWritten() {
         run("write headed x -k key -H a=1 -H a=2:2 -H b:3");
 
-        assertThat(run("read headed")).containsSubsequence("\"a\"", "\"1\"", "\"a\"", "\"2:2\"", "\"b\"", "\"3\"", "\"key\"");
+        assertThat(run("read headed"))
+                .containsSubsequence("\"a\"", "\"1\"", "\"a\"", "\"2:2\"", "\"b\"", "\"3\"", "\"key\"");
     }
 
     @Test
@@ -214,7 +225,8 @@ final class HabitsIT {
     void lineThatDoesNotFitTheSubjectIsNamedAndEndsTheWrite(String name, String line, String message) {
         String topic = name.repeat(5);
 
-        CommandResult result = withInput("{\"id\":1}\n{\"id\":2}\n" + line + "\n{\"id\":4}\n", "write " + topic + " --subject order-value");
+        CommandResult result = withInput(
+                "{\"id\":1}\n{\"id\":2}\n" + line + "\n{\"id\":4}\n", "write " + topic + " --subject order-value");
 
         assertThat(result.err()).contains(message, "Lines written: 2.");
         assertThat(result.status()).isOne();

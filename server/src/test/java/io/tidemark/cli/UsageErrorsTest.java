@@ -62,7 +62,8 @@ final class UsageErrorsTest {
         for (CommandLine command : withSubcommands(parser).toList()) {
             for (OptionSpec option : command.getCommandSpec().options()) {
                 for (String value : List.of("w(rong", "1.5", "99999999999999999999")) {
-                    List<String> words = new ArrayList<>(List.of(command.getCommandSpec().qualifiedName().split(" ")));
+                    List<String> words = new ArrayList<>(
+                            List.of(command.getCommandSpec().qualifiedName().split(" ")));
                     words.add(option.longestName() + "=" + value);
                     String[] arguments = words.stream().skip(1).toArray(String[]::new);
                     try {
@@ -74,7 +75,8 @@ final class UsageErrorsTest {
                         assertThat(err.toString())
                                 .as("%s", words)
                                 .hasLineCount(2)
-                                .doesNotContainPattern("(?i)java|exception|invalid value|cannot be|\\b(long|int|boolean|null|index)\\b|['<\\[]");
+                                .doesNotContainPattern(
+                                        "(?i)java|exception|invalid value|cannot be|\\b(long|int|boolean|null|index)\\b|['<\\[]");
                     }
                 }
             }

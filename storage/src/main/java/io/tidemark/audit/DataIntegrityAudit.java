@@ -1,7 +1,5 @@
 package io.tidemark.audit;
 
-import io.tidemark.topic.NearestName;
-import java.util.ArrayList;
 import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.AclItem;
 import io.tidemark.layout.GroupItem;
@@ -27,11 +25,13 @@ import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.ObjectStore;
+import io.tidemark.topic.NearestName;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;

@@ -1,11 +1,9 @@
 package io.tidemark.group;
 
-import io.tidemark.topic.NearestName;
-import static java.util.stream.Collectors.joining;
-
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.ConfigType;
+import io.tidemark.topic.NearestName;
 import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
@@ -196,7 +194,8 @@ public final class GroupConfig {
                 .toList();
         return ResultOrError.failure(
                 KafkaError.INVALID_CONFIG,
-                "Unknown group config '" + ConfigType.shown(name) + "'." + NearestName.hint(name, known) + " Known configs are: " + String.join(", ", known) + ".");
+                "Unknown group config '" + ConfigType.shown(name) + "'." + NearestName.hint(name, known)
+                        + " Known configs are: " + String.join(", ", known) + ".");
     }
 
     @Override

@@ -24,7 +24,8 @@ public final class NearestName {
 
     /** Returns the name with the fewest slips of typing, or else one that has the text in it, or with which it begins. */
     public static Optional<String> find(String typed, Collection<String> names) {
-        return bySlips(lower(typed), names, Math.min(3, (typed.length() + 1) / 3)).or(() -> byPart(lower(typed), names));
+        return bySlips(lower(typed), names, Math.min(3, (typed.length() + 1) / 3))
+                .or(() -> byPart(lower(typed), names));
     }
 
     private static String sentence(Optional<String> nearest) {
@@ -33,7 +34,8 @@ public final class NearestName {
 
     private static Optional<String> bySlips(String word, Collection<String> names, int allowed) {
         return names.stream()
-                .filter(name -> Math.abs(name.length() - word.length()) <= allowed && slips(word, lower(name)) <= allowed)
+                .filter(name ->
+                        Math.abs(name.length() - word.length()) <= allowed && slips(word, lower(name)) <= allowed)
                 .min(Comparator.comparingInt((String name) -> slips(word, lower(name)))
                         .thenComparing(Comparator.naturalOrder()));
     }
@@ -58,7 +60,10 @@ public final class NearestName {
                 }
                 int replaced = slips[i - 1][j - 1] + (typed.charAt(i - 1) == name.charAt(j - 1) ? 0 : 1);
                 slips[i][j] = Math.min(replaced, 1 + Math.min(slips[i - 1][j], slips[i][j - 1]));
-                if (i > 1 && j > 1 && typed.charAt(i - 1) == name.charAt(j - 2) && typed.charAt(i - 2) == name.charAt(j - 1)) {
+                if (i > 1
+                        && j > 1
+                        && typed.charAt(i - 1) == name.charAt(j - 2)
+                        && typed.charAt(i - 2) == name.charAt(j - 1)) {
                     slips[i][j] = Math.min(slips[i][j], slips[i - 2][j - 2] + 1);
                 }
             }

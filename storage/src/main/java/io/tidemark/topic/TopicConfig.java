@@ -406,8 +406,8 @@ public final class TopicConfig {
     private static <T> ResultOrError<T> unknown(String name) {
         List<String> known =
                 TopicConfigKeys.all().stream().map(TopicConfigKey::name).toList();
-        return invalid("Unknown topic config '" + ConfigType.shown(name) + "'." + NearestName.hint(name, known) + " Known configs are: "
-                + String.join(", ", known) + ".");
+        return invalid("Unknown topic config '" + ConfigType.shown(name) + "'." + NearestName.hint(name, known)
+                + " Known configs are: " + String.join(", ", known) + ".");
     }
 
     private static <T> ResultOrError<T> invalid(String message) {

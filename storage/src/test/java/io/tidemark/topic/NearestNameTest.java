@@ -8,7 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class NearestNameTest {
-    private static final List<String> NAMES = List.of("orders-eu", "orders", "borders", "billing", "read", "a", "shop.events");
+    private static final List<String> NAMES =
+            List.of("orders-eu", "orders", "borders", "billing", "read", "a", "shop.events");
 
     @ParameterizedTest
     @CsvSource({

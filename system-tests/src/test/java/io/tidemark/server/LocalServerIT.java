@@ -220,7 +220,8 @@ class LocalServerIT {
         try (ServerProcess wrong = ServerProcess.start("--nonsense")) {
             assertThat(wrong.status()).isEqualTo(2);
             assertThat(wrong.line()).isEmpty();
-            assertThat(wrong.errors()).startsWith("tidemark: unknown option --nonsense\nSee \"tidemark local --help\".");
+            assertThat(wrong.errors())
+                    .startsWith("tidemark: unknown option --nonsense\nSee \"tidemark local --help\".");
         }
     }
 

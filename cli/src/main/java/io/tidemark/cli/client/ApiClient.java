@@ -1,6 +1,5 @@
 package io.tidemark.cli.client;
 
-import java.util.Objects;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -255,7 +255,8 @@ public final class ApiClient {
                             : trust.explain(base, handshake));
         }
         return hasAnswered
-                ? new ApiOutage("The connection to " + base + " broke (" + Objects.requireNonNullElse(problem.getMessage(), "it ended early")
+                ? new ApiOutage("The connection to " + base + " broke ("
+                        + Objects.requireNonNullElse(problem.getMessage(), "it ended early")
                         + "). The last request may have taken effect.")
                 : strangeAnswer();
     }

@@ -1,7 +1,7 @@
 package io.tidemark.cli.client;
 
-import java.util.function.Supplier;
 import io.tidemark.schemas.format.SchemaError;
+import java.util.function.Supplier;
 
 /** The API has answered with an error. */
 public final class ApiRefusal extends CommandFailure {

@@ -22,7 +22,8 @@ public final class Listing {
             names = "--format",
             paramLabel = "FORMAT",
             scope = ScopeType.INHERIT,
-            description = "table, or jsonl or json for one object on each line (default: table on a terminal, else jsonl)")
+            description =
+                    "table, or jsonl or json for one object on each line (default: table on a terminal, else jsonl)")
     Optional<Format> format = Optional.empty();
 
     enum Format {

@@ -45,12 +45,11 @@ public final class NameHints {
             return "";
         }
         String name = URLDecoder.decode(parts.group(2), UTF_8);
-        String hint =
-                switch (parts.group(1)) {
-                    case "topics" -> hint(name, this::topics);
-                    case "subjects" -> subject(name);
-                    default -> group(name);
-                };
+        String hint = switch (parts.group(1)) {
+            case "topics" -> hint(name, this::topics);
+            case "subjects" -> subject(name);
+            default -> group(name);
+        };
         return (hint.isEmpty() && parts.group(3) != null)
                 ? hint(URLDecoder.decode(parts.group(4), UTF_8), () -> readers(name, parts.group(3)))
                 : hint;
@@ -62,7 +61,11 @@ public final class NameHints {
 
     private List<String> readers(String topic, String kind) {
         return kind.equals("queues")
-                ? names(api.list("/queues").stream().filter(queue -> queue.path("topic_name").asText().equals(topic)), "group_id")
+                ? names(
+                        api.list("/queues").stream()
+                                .filter(queue ->
+                                        queue.path("topic_name").asText().equals(topic)),
+                        "group_id")
                 : names(api.list(ApiCall.topicPath(topic) + "/subscriptions").stream(), "subscription_name");
     }
 

@@ -69,7 +69,10 @@ public final class LoadCommand implements Callable<Integer> {
             description = "encode each JSON object with the latest schema of this subject")
     Optional<String> subject = Optional.empty();
 
-    @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "the number of partitions, if the topic is new")
+    @Option(
+            names = {"-p", "--partitions"},
+            paramLabel = "N",
+            description = "the number of partitions, if the topic is new")
     Optional<Integer> partitions = Optional.empty();
 
     @Option(

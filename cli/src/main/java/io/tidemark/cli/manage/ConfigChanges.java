@@ -14,7 +14,8 @@ record ConfigChanges(Map<String, String> values, List<String> resets) {
     /** Takes the arguments of a command, which are null if the user has given none. */
     static ConfigChanges of(@Nullable Map<String, String> values, @Nullable List<String> resets) {
         return new ConfigChanges(
-                TypedConfigs.withNumbers(Objects.requireNonNullElse(values, Map.of())), Objects.requireNonNullElse(resets, List.of()));
+                TypedConfigs.withNumbers(Objects.requireNonNullElse(values, Map.of())),
+                Objects.requireNonNullElse(resets, List.of()));
     }
 
     boolean isEmpty() {

@@ -1,6 +1,5 @@
 package io.tidemark.cli.manage;
 
-import io.tidemark.cli.input.TypedOffset;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -9,6 +8,7 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.cli.input.TypedOffset;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,8 @@ final class GroupSeekCommand implements Runnable {
             names = {"-o", "--offset", "--to-offset"},
             paramLabel = "N",
             converter = TypedOffset.Converter.class,
-            description = "the offset of the next record to read; or in each partition start, end, or -5 for five before the end")
+            description =
+                    "the offset of the next record to read; or in each partition start, end, or -5 for five before the end")
     Optional<TypedOffset> offset = Optional.empty();
 
     @Option(
@@ -64,7 +65,10 @@ final class GroupSeekCommand implements Runnable {
             description = "skip so many records in each partition; with a minus, read them again")
     Optional<Long> by = Optional.empty();
 
-    @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "only this partition")
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "N",
+            description = "only this partition")
     Optional<Integer> partition = Optional.empty();
 
     @Option(names = "--dry-run", description = "only print where the group would be")
@@ -136,7 +140,8 @@ final class GroupSeekCommand implements Runnable {
                         ? "The group would skip " + skipped + " and read " + again + " again. Nothing was changed."
                         : "The group skips " + skipped + " and reads " + again + " again.");
         if (lags.isEmpty()) {
-            groups.listing.summarize((dryRun ? "This would create" : "Created") + " the new group " + group + "." + hint);
+            groups.listing.summarize(
+                    (dryRun ? "This would create" : "Created") + " the new group " + group + "." + hint);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.tidemark.cli.manage;
 
-import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.cli.input.TypedTimes;
 import java.time.Instant;
 
@@ -16,7 +16,9 @@ final class SeekTarget {
         if (typed.matches(TypedOffset.START_WORDS)) {
             return "earliest";
         }
-        return typed.matches(TypedOffset.END_WORDS) ? "latest" : times.parse("--start", typed).toString();
+        return typed.matches(TypedOffset.END_WORDS)
+                ? "latest"
+                : times.parse("--start", typed).toString();
     }
 
     /** Returns the time for the API. A reader that is moved to a time after all records goes to the end. */
@@ -24,6 +26,8 @@ final class SeekTarget {
         if (typed.matches(TypedOffset.START_WORDS)) {
             return Instant.EPOCH.toString();
         }
-        return typed.matches(TypedOffset.END_WORDS) ? "9999-12-31T23:59:59Z" : times.parse("--to", typed).toString();
+        return typed.matches(TypedOffset.END_WORDS)
+                ? "9999-12-31T23:59:59Z"
+                : times.parse("--to", typed).toString();
     }
 }

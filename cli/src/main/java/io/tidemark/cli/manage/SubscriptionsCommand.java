@@ -1,6 +1,5 @@
 package io.tidemark.cli.manage;
 
-import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,6 +11,7 @@ import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.record.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +85,11 @@ public final class SubscriptionsCommand implements Runnable {
                         "send only records that match one of these patterns of Lambda's event filters; [] for all")
         Optional<String> filters = Optional.empty();
 
-        @Option(names = "--batch-window-ms", paramLabel = "N", converter = Milliseconds.class, description = "how long to wait for a full batch, such as 500 or 5s")
+        @Option(
+                names = "--batch-window-ms",
+                paramLabel = "N",
+                converter = Milliseconds.class,
+                description = "how long to wait for a full batch, such as 500 or 5s")
         Optional<Duration> batchWindow = Optional.empty();
 
         ObjectNode putInto(ObjectNode body) {

@@ -64,7 +64,10 @@ public final class TopicsCommand implements Runnable {
             @Parameters(index = "0", paramLabel = "TOPIC") String topic,
             @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = "a config") @Nullable
                     Map<String, String> configs,
-            @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "the number of partitions")
+            @Option(
+                            names = {"-p", "--partitions"},
+                            paramLabel = "N",
+                            description = "the number of partitions")
                     Optional<Integer> partitions) {
         Map<String, String> values = ConfigChanges.of(configs, List.of()).values();
         if (!connection.connect().createTopic(topic, partitions, values)) {
@@ -80,7 +83,10 @@ public final class TopicsCommand implements Runnable {
                     Map<String, String> configs,
             @Option(names = "--reset", paramLabel = "NAME", description = "give this config its default") @Nullable
                     List<String> resets,
-            @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "the new, higher number of partitions")
+            @Option(
+                            names = {"-p", "--partitions"},
+                            paramLabel = "N",
+                            description = "the new, higher number of partitions")
                     Optional<Integer> partitions) {
         ConfigChanges changes = ConfigChanges.of(configs, resets);
         if (changes.isEmpty() && partitions.isEmpty()) {

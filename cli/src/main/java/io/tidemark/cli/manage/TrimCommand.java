@@ -1,6 +1,5 @@
 package io.tidemark.cli.manage;
 
-import io.tidemark.cli.input.TypedOffset;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -10,6 +9,7 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Confirmation;
 import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.cli.input.TypedOffset;
 import io.tidemark.cli.input.TypedTimes;
 import java.time.Instant;
 import java.util.List;
@@ -57,7 +57,10 @@ final class TrimCommand implements Runnable {
             description = "the first offset that stays, or end to delete all records")
     Optional<TypedOffset> offset = Optional.empty();
 
-    @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "only this partition")
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "N",
+            description = "only this partition")
     Optional<Integer> partition = Optional.empty();
 
     @Option(names = "--dry-run", description = "only print what would be deleted")
@@ -93,7 +96,8 @@ final class TrimCommand implements Runnable {
         Optional<Instant> time = before.map(text -> times.parse("--before", text));
         ApiClient api = topics.connection.connect();
         List<PartitionRange> ranges = PartitionRange.of(api, topic, partition);
-        offset.filter(typed -> typed.isAbsolute() || typed.number() < 0).ifPresent(any -> PartitionRange.requireOne(ranges, "--before-offset"));
+        offset.filter(typed -> typed.isAbsolute() || typed.number() < 0)
+                .ifPresent(any -> PartitionRange.requireOne(ranges, "--before-offset"));
         List<Cut> cuts = ranges.stream()
                 .map(range -> new Cut(
                         range,
@@ -119,7 +123,9 @@ final class TrimCommand implements Runnable {
     /** Scripts pass -1 for "no offset", so a negative one deletes nothing here. */
     private long firstKept(PartitionRange range, TypedOffset typed) {
         if (typed.number() < 0) {
-            spec.commandLine().getErr().println("tidemark: trim does not count from the end, so a negative offset deletes nothing");
+            spec.commandLine()
+                    .getErr()
+                    .println("tidemark: trim does not count from the end, so a negative offset deletes nothing");
             return range.start();
         }
         return range.require(Math.max(range.start(), typed.between(range.start(), range.end())));

@@ -33,7 +33,9 @@ final class TypedConfigs {
             return "-1";
         }
         try {
-            return name.endsWith(".ms") ? Long.toString(new Time().convert(value).toMillis()) : bytes(value);
+            return name.endsWith(".ms")
+                    ? Long.toString(new Time().convert(value).toMillis())
+                    : bytes(value);
         } catch (TypeConversionException e) {
             throw new CommandFailure(name + "=" + e.getMessage() + ".");
         }
@@ -45,13 +47,18 @@ final class TypedConfigs {
             throw new TypeConversionException(text + " is neither a number of bytes nor a size such as 500MB or 2GiB");
         }
         int power = size.group(2) == null ? 0 : 1 + "kmgt".indexOf(size.group(2));
-        BigDecimal unit = BigDecimal.valueOf(size.group(3) == null ? 1_000 : 1_024).pow(power);
+        BigDecimal unit =
+                BigDecimal.valueOf(size.group(3) == null ? 1_000 : 1_024).pow(power);
         return new BigDecimal(size.group(1)).multiply(unit).toBigInteger().toString();
     }
 
     private static final class Time extends DurationConverter {
         Time() {
-            super(Optional.empty(), Duration.ZERO, LONGEST, "is neither a number of milliseconds nor a time such as 90s, 1h30m or 7d");
+            super(
+                    Optional.empty(),
+                    Duration.ZERO,
+                    LONGEST,
+                    "is neither a number of milliseconds nor a time such as 90s, 1h30m or 7d");
         }
     }
 }

@@ -4,12 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.StrictUtf8Codec;
-import java.util.List;
-import java.util.stream.Stream;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.record.Bytes;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -19,7 +18,10 @@ final class LineFormat {
     /** How deep the JSON is in a request: {@code {"value": {"data": ...}}}. */
     private static final int DEPTH_IN_REQUEST = 2;
 
-    @Option(names = {"-k", "--key"}, paramLabel = "TEXT", description = "the key of each record")
+    @Option(
+            names = {"-k", "--key"},
+            paramLabel = "TEXT",
+            description = "the key of each record")
     Optional<String> key = Optional.empty();
 
     @Option(

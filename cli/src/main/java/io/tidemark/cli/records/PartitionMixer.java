@@ -40,8 +40,8 @@ record PartitionMixer(List<PartitionTail> partitions, Printer printer) {
 
     /** Reads up to where each partition ended at first. Returns whether the printer wants more. */
     boolean readToEnds(boolean isByTime) {
-        Queue<Waiting> queue = new PriorityQueue<>(
-                Comparator.comparingLong((Waiting waiting) -> isByTime ? waiting.timeMs() : 0)
+        Queue<Waiting> queue =
+                new PriorityQueue<>(Comparator.comparingLong((Waiting waiting) -> isByTime ? waiting.timeMs() : 0)
                         .thenComparingInt(waiting -> waiting.partition().number()));
         partitions.forEach(partition -> queue.add(new Waiting(partition, new ArrayDeque<>())));
         List<ReadRecord> ready = new ArrayList<>();
@@ -53,7 +53,8 @@ record PartitionMixer(List<PartitionTail> partitions, Printer printer) {
                 continue;
             } else if (printer.print(ready)) {
                 ready.clear();
-                first.records().addAll(first.partition().nextBeforeEnd(WAITING_BYTES / Math.max(16, partitions.size())));
+                first.records()
+                        .addAll(first.partition().nextBeforeEnd(WAITING_BYTES / Math.max(16, partitions.size())));
             } else {
                 return false;
             }

@@ -1,10 +1,10 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.cli.input.TypedOffset;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.input.TypedOffset;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -88,9 +88,7 @@ final class PartitionTail {
         Deque<ReadRecord> found = new ArrayDeque<>();
         for (long offset = from; offset < to; ) {
             RecordPage page = fetch(offset, Map.of("limit", Long.toString(Math.min(to - offset, Integer.MAX_VALUE))));
-            page.records().stream()
-                    .filter(record -> record.offset() < to)
-                    .forEach(found::add);
+            page.records().stream().filter(record -> record.offset() < to).forEach(found::add);
             while (found.size() > count) {
                 found.remove();
             }

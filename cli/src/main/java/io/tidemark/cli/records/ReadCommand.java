@@ -1,8 +1,5 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.cli.input.TypedOffset;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,12 +11,15 @@ import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
+import io.tidemark.cli.input.TypedOffset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -52,8 +52,12 @@ public final class ReadCommand implements Runnable {
     @Mixin
     RangeOptions range;
 
-    @Option(names = {"-o", "--offset"}, paramLabel = "N", converter = TypedOffset.Converter.class,
-            description = "begin at this offset of one partition; or in each at start, end, or -5 for five before the end")
+    @Option(
+            names = {"-o", "--offset"},
+            paramLabel = "N",
+            converter = TypedOffset.Converter.class,
+            description =
+                    "begin at this offset of one partition; or in each at start, end, or -5 for five before the end")
     Optional<TypedOffset> offset = Optional.empty();
 
     @Option(
@@ -64,7 +68,10 @@ public final class ReadCommand implements Runnable {
     @Mixin
     TextFilter filter;
 
-    @Option(names = {"-n", "--limit"}, paramLabel = "N", description = "at most this many records")
+    @Option(
+            names = {"-n", "--limit"},
+            paramLabel = "N",
+            description = "at most this many records")
     long limit = Long.MAX_VALUE;
 
     @Option(
@@ -106,7 +113,8 @@ public final class ReadCommand implements Runnable {
         if (offset.equals(Optional.of(new TypedOffset(TypedOffset.Origin.END, 0)))) {
             return "No records follow the end. --follow waits for new ones.";
         }
-        return filter.advice().orElse("No records. \"tidemark histogram " + range.source.topic + "\" shows when there are some.");
+        return filter.advice()
+                .orElse("No records. \"tidemark histogram " + range.source.topic + "\" shows when there are some.");
     }
 
     private long readFrom(TypedOffset first, RecordPrinter printer) {
@@ -119,7 +127,10 @@ public final class ReadCommand implements Runnable {
         AtomicLong count = new AtomicLong();
         PartitionMixer mixer = new PartitionMixer(partitions, records -> {
             synchronized (printer) {
-                List<ReadRecord> wanted = records.stream().filter(selection).limit(limit - count.get()).toList();
+                List<ReadRecord> wanted = records.stream()
+                        .filter(selection)
+                        .limit(limit - count.get())
+                        .toList();
                 printer.print(wanted);
                 return count.addAndGet(wanted.size()) < limit;
             }
@@ -146,9 +157,8 @@ public final class ReadCommand implements Runnable {
             Optional<CompletableFuture<RecordPage>> next = Optional.of(request(pages, query, limit, Duration.ZERO));
             while (next.isPresent()) {
                 RecordPage page = CommandFailure.await(next.get());
-                List<ReadRecord> records = page.records().stream()
-                        .limit(limit - count)
-                        .toList();
+                List<ReadRecord> records =
+                        page.records().stream().limit(limit - count).toList();
                 long read = count += records.size();
                 Duration pause = page.fields().path("caught_up").asBoolean() ? POLL_PAUSE : Duration.ZERO;
                 // The next page is on its way while this one is printed.
@@ -169,9 +179,11 @@ public final class ReadCommand implements Runnable {
     private CompletableFuture<RecordPage> request(
             Function<ApiCall, RecordPage> pages, ObjectNode query, long recordsLeft, Duration pause) {
         Function<Map<String, String>, RecordPage> read = search -> {
-            ObjectNode body = query.deepCopy().put("limit", filter.isInApi() ? Math.min(recordsLeft, PAGE_RECORDS) : PAGE_RECORDS);
+            ObjectNode body = query.deepCopy()
+                    .put("limit", filter.isInApi() ? Math.min(recordsLeft, PAGE_RECORDS) : PAGE_RECORDS);
             search.forEach(body::put);
-            return pages.apply(ApiCall.json("POST", range.source.path() + "/records:read", body).repeatable());
+            return pages.apply(ApiCall.json("POST", range.source.path() + "/records:read", body)
+                    .repeatable());
         };
         return CompletableFuture.supplyAsync(
                 () -> filter.read(read), CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS));

@@ -11,7 +11,11 @@ final class SourceOptions {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "the topic to read")
     String topic = "";
 
-    @Option(names = {"-p", "--partition"}, paramLabel = "N", split = ",", description = "only these partitions")
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "N",
+            split = ",",
+            description = "only these partitions")
     List<Integer> partitions = new ArrayList<>();
 
     @Option(names = "--uncommitted", description = "also records of open and aborted transactions")

@@ -1,19 +1,12 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -72,9 +65,10 @@ public final class TailCommand implements Runnable {
                 .reduce(List.of(), this::newest));
         if (follow) {
             new PartitionMixer(partitions, records -> {
-                printer.print(records);
-                return true;
-            }).follow();
+                        printer.print(records);
+                        return true;
+                    })
+                    .follow();
         }
     }
 

@@ -1,14 +1,11 @@
 package io.tidemark.cli.records;
 
-import io.tidemark.cli.client.ApiRefusal;
-import io.tidemark.schemas.format.SchemaError;
-import java.util.stream.Collectors;
-import picocli.CommandLine.ParameterException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Output;
@@ -16,21 +13,23 @@ import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.record.Bytes;
+import io.tidemark.schemas.format.SchemaError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -63,10 +62,16 @@ public final class WriteCommand implements Runnable {
     @Mixin
     LineFormat format;
 
-    @Option(names = {"-H", "--header"}, paramLabel = "NAME=TEXT", description = "a header of each record; may be repeated")
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME=TEXT",
+            description = "a header of each record; may be repeated")
     List<String> headers = new ArrayList<>();
 
-    @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "the partition (default: by key, or any)")
+    @Option(
+            names = {"-p", "--partition"},
+            paramLabel = "N",
+            description = "the partition (default: by key, or any)")
     Optional<Integer> partition = Optional.empty();
 
     @Option(names = "--time", paramLabel = "TIME", description = "the timestamp of each record (default: now)")
@@ -216,10 +221,14 @@ public final class WriteCommand implements Runnable {
             }
             String cause = String.valueOf(e.getMessage()).replaceFirst("^Record \\d+, ", "");
             if (e.status() == 400 || e.status() == 413) {
-                return List.of(JsonNodeFactory.instance.objectNode().put("error_code", e.status()).put("message", cause));
+                return List.of(JsonNodeFactory.instance
+                        .objectNode()
+                        .put("error_code", e.status())
+                        .put("message", cause));
             }
             if (e.is(SchemaError.NO_SUBJECT)) {
-                throw new CommandFailure(cause.replaceFirst("^\\w+: ", "") + format.subjects().stream().map(api.hints()::subject).collect(Collectors.joining()));
+                throw new CommandFailure(cause.replaceFirst("^\\w+: ", "")
+                        + format.subjects().stream().map(api.hints()::subject).collect(Collectors.joining()));
             }
             throw e;
         }

@@ -1,6 +1,5 @@
 package io.tidemark.cli.access;
 
-import io.tidemark.topic.NearestName;
 import io.tidemark.cli.access.AccessTarget.Use;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
@@ -9,6 +8,7 @@ import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.access.AclJson;
 import io.tidemark.server.access.TokenValidator;
+import io.tidemark.topic.NearestName;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclBinding;
@@ -73,7 +73,10 @@ public final class AclsCommand implements Runnable {
                     && !name.startsWith(TokenValidator.USER_PREFIX)
                     && !access.users().contains(name)) {
                 String hint = NearestName.hint(name, access.users());
-                spec.commandLine().getErr().println(Terminal.safe("tidemark: there is no user " + name + " yet" + (hint.isEmpty() ? "" : "." + hint)));
+                spec.commandLine()
+                        .getErr()
+                        .println(Terminal.safe(
+                                "tidemark: there is no user " + name + " yet" + (hint.isEmpty() ? "" : "." + hint)));
             }
             access.addAcls(acls);
             print(acls);

@@ -1,6 +1,5 @@
 package io.tidemark.cli.access;
 
-import io.tidemark.topic.NearestName;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.access.AccessValidation;
 import io.tidemark.cli.access.AccessTarget.Use;
@@ -10,6 +9,7 @@ import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.storage.StorageOptions;
 import io.tidemark.server.access.Admins;
+import io.tidemark.topic.NearestName;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclBinding;
@@ -104,7 +104,8 @@ public final class UsersCommand implements Runnable {
                     .filter(AclSelection.of(name)::matches)
                     .toList();
             if (acls.isEmpty() && !access.users().contains(name)) {
-                throw new CommandFailure("There is no user " + name + "." + NearestName.hint(name, access.users()) + " `tidemark users list` shows the users.");
+                throw new CommandFailure("There is no user " + name + "." + NearestName.hint(name, access.users())
+                        + " `tidemark users list` shows the users.");
             }
             access.removeUser(name);
             listing.say("Removed the user " + name + " and " + AclSelection.count(acls) + ".");

@@ -1,7 +1,7 @@
 package io.tidemark.cli.client;
 
-import java.util.function.UnaryOperator;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 
 /** Forwards HTTP requests to a server. A test chooses the fate of each request by its number, from 1 on. */
 public final class UnreliableProxy implements AutoCloseable {
@@ -71,11 +72,14 @@ public final class UnreliableProxy implements AutoCloseable {
             // On a reused connection, the JDK's HTTP server would delay each body by about 40 ms.
             exchange.getResponseHeaders().set("Connection", "close");
             authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
-            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(change.apply(target + exchange.getRequestURI())))
+            HttpRequest.Builder request = HttpRequest.newBuilder(
+                            URI.create(change.apply(target + exchange.getRequestURI())))
                     .method(
                             exchange.getRequestMethod(),
                             HttpRequest.BodyPublishers.ofString(
-                                    change.apply(new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1)), ISO_8859_1));
+                                    change.apply(
+                                            new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1)),
+                                    ISO_8859_1));
             for (String name : List.of("Content-Type", "Accept", "Idempotency-Key")) {
                 exchange.getRequestHeaders()
                         .getOrDefault(name, List.of())

@@ -1,9 +1,5 @@
 package io.tidemark.cli.records;
 
-import java.util.List;
-import java.util.ArrayList;
-import io.tidemark.cli.client.UnreliableProxy;
-import io.tidemark.cli.client.UnreliableProxy.Fate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,15 +13,19 @@ import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.UnreliableProxy;
+import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -107,7 +107,8 @@ final class DecodedRecordsIT {
         assertThat(run("read", topic, "--format=value"))
                 .startsWith("\0\0\0\0\1")
                 .doesNotContain("price");
-        assertThat(run("read", topic, "--format=value", "--grep=price")).isEqualTo(run("read", topic, "--format=value"));
+        assertThat(run("read", topic, "--format=value", "--grep=price"))
+                .isEqualTo(run("read", topic, "--format=value"));
     }
 
     @ParameterizedTest
@@ -140,7 +141,8 @@ final class DecodedRecordsIT {
         try (UnreliableProxy proxy = new UnreliableProxy(server.url().toString(), any -> Fate.FORWARD)) {
             proxy.rewrite(request -> request.replace("search", "later"));
 
-            CommandResult result = CommandResult.of(command, topic, "--grep=4711", "-n1", "--format=value", "--url=" + proxy.url());
+            CommandResult result =
+                    CommandResult.of(command, topic, "--grep=4711", "-n1", "--format=value", "--url=" + proxy.url());
 
             assertThat(result.out()).isEqualTo("no. 4711\n");
             assertThat(result.err()).hasLineCount(1).contains("older release");

@@ -137,6 +137,26 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    void searchFindsDecodedValuesAndHeaders() throws IOException {
+        String schema = "{\\'type\\':\\'map\\',\\'values\\':\\'long\\'}";
+        admin.json(
+                "POST",
+                "topics/" + topic + "/records",
+                "{'value':{'type':'AVRO','schema':'" + schema + "','data':{'id':4711}}}");
+        admin.json(
+                "POST",
+                "topics/" + topic + "/records",
+                "{'value':{'type':'STRING','data':'tea'},'headers':[{'name':'order','text':'no. 4711'}]}");
+        write(topic, "4712");
+        open(ADMIN, "topics/" + topic);
+
+        user.fill("Search", "4711");
+
+        user.sees(STATUS, "2 matching records");
+        assertThat(user.texts("mark")).containsExactly("4711", "4711");
+    }
+
+    @Test
     void liveViewIgnoresCaseAndItsButtonIsReadableUnderThePointer() throws IOException {
         open(ADMIN, "topics/" + topic + "?search=tea&ignore_case=true");
         user.click("Follow live");
