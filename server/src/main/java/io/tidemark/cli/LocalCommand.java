@@ -144,6 +144,12 @@ final class LocalCommand implements Callable<Integer> {
     TopicOptions topics;
 
     @Option(
+            names = "--queue-lag-metric",
+            description = "also with --table, measure the lag of all queues each minute for /metrics. That costs about"
+                    + " $0.02 a month for each queue, and $0.01 for each of its partitions")
+    boolean paysForQueueLag;
+
+    @Option(
             names = "--log-level",
             paramLabel = "LEVEL",
             converter = Level.class,
@@ -208,6 +214,7 @@ final class LocalCommand implements Callable<Integer> {
                 tls.applyTo(topics.applyTo(ServerOptions.DEFAULT.withLocation(storage.location())), System.getenv());
         options = options.withAccess(
                 new HttpAccessSettings(host.orElse(options.access().host()), allowedHosts, allowedOrigins));
+        options = options.withPaysForQueueLag(paysForQueueLag);
         options = port.map(options::withPort).orElse(options);
         options = kafkaPort.map(options::withKafkaPort).orElse(options);
         options = advertised.map(options::withAdvertised).orElse(options);

@@ -63,6 +63,7 @@ public final class LocalServer implements AutoCloseable {
     /** The parts of the server that run in the background, beside the listeners for HTTP and Kafka. */
     private record Background(
             Optional<GroupHttpApiAndLagMetric> groups,
+            Optional<QueueLagMetric> queueLag,
             ScheduledFunctionInvoker maintenance,
             LocalTables tables,
             LocalSubscriptionDelivery delivery,
@@ -190,6 +191,9 @@ public final class LocalServer implements AutoCloseable {
                             CLUSTER_ID, kafka.ownClientConfigs(), tidemark, system, dispatcher.registry()))
                     : Optional.empty();
             groups.ifPresent(endpoints -> dispatcher.add(endpoints.handlers()));
+            Optional<QueueLagMetric> queueLag = options.measuresQueueLag()
+                    ? Optional.of(new QueueLagMetric(tidemark.queues().admin(), system, dispatcher.registry()))
+                    : Optional.empty();
             maintain.addMetricsTo(dispatcher.registry());
             delivery.addMetricsTo(dispatcher.registry());
             system.failures().addMetricsTo(dispatcher.registry());
@@ -206,6 +210,7 @@ public final class LocalServer implements AutoCloseable {
                     kafka,
                     new Background(
                             groups,
+                            queueLag,
                             maintenance,
                             maintain,
                             delivery,
@@ -317,6 +322,7 @@ public final class LocalServer implements AutoCloseable {
         listener.stop(GRACE);
         background.groups().ifPresent(GroupHttpApiAndLagMetric::close);
         kafka.close();
+        background.queueLag().ifPresent(QueueLagMetric::close);
         background.tables().close();
         background.maintenance().close();
         background.delivery().close();

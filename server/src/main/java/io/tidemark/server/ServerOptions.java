@@ -33,6 +33,7 @@ import java.util.function.Consumer;
  * @param createsTopics false if a topic is never created just because a Kafka client uses its name
  * @param security turns on TLS, logins and ACLs for both ports
  * @param ignoresUsers true if other machines may connect without a login although the store has users
+ * @param paysForQueueLag true if the lag of queues is measured even where that costs money
  */
 public record ServerOptions(
         int port,
@@ -50,7 +51,8 @@ public record ServerOptions(
         TopicDefaults topicDefaults,
         boolean createsTopics,
         Optional<SecurityOptions> security,
-        boolean ignoresUsers) {
+        boolean ignoresUsers,
+        boolean paysForQueueLag) {
     private static final Duration COMMIT_INTERVAL_ON_AWS = Duration.ofMillis(250);
 
     public static final ServerOptions DEFAULT = new ServerOptions(
@@ -69,6 +71,7 @@ public record ServerOptions(
             TopicDefaults.KAFKA,
             true,
             Optional.empty(),
+            false,
             false);
 
     /**
@@ -137,6 +140,11 @@ public record ServerOptions(
         return commitInterval.orElse(hasLocalStores() ? Duration.ZERO : COMMIT_INTERVAL_ON_AWS);
     }
 
+    /** Returns whether the server measures the lag of queues. On AWS, a queue that nobody polls is free by default. */
+    public boolean measuresQueueLag() {
+        return hasLocalStores() || paysForQueueLag;
+    }
+
     public ServerOptions withPort(int value) {
         return with(copy -> copy.port = value);
     }
@@ -201,6 +209,10 @@ public record ServerOptions(
         return with(copy -> copy.ignoresUsers = value);
     }
 
+    public ServerOptions withPaysForQueueLag(boolean value) {
+        return with(copy -> copy.paysForQueueLag = value);
+    }
+
     private ServerOptions with(Consumer<Copy> change) {
         Copy copy = new Copy();
         change.accept(copy);
@@ -220,7 +232,8 @@ public record ServerOptions(
                 copy.topicDefaults,
                 copy.createsTopics,
                 copy.security,
-                copy.ignoresUsers);
+                copy.ignoresUsers,
+                copy.paysForQueueLag);
     }
 
     /** A copy of the options that can be changed. */
@@ -241,5 +254,6 @@ public record ServerOptions(
         boolean createsTopics = createsTopics();
         Optional<SecurityOptions> security = security();
         boolean ignoresUsers = ignoresUsers();
+        boolean paysForQueueLag = paysForQueueLag();
     }
 }

@@ -40,6 +40,7 @@ class LocalCommandTest {
                         TopicDefaults.KAFKA,
                         true,
                         Optional.empty(),
+                        false,
                         false));
     }
 
@@ -87,6 +88,14 @@ class LocalCommandTest {
         String reason = "--bootstrap-address also needs --table and --advertise";
         assertRejected(reason, "--table=t", "--bucket=b", option);
         assertRejected(reason, "--advertise=localhost:9092", option);
+    }
+
+    @Test
+    void lagOfQueuesIsMeasuredOnAwsOnlyOnRequest() {
+        assertThat(parse().measuresQueueLag()).isTrue();
+        assertThat(parse("--table", "t", "--bucket", "b").measuresQueueLag()).isFalse();
+        assertThat(parse("--table", "t", "--bucket", "b", "--queue-lag-metric").measuresQueueLag())
+                .isTrue();
     }
 
     @Test
