@@ -35,23 +35,30 @@ import java.util.function.Supplier;
 final class FaultyProcess implements StoreInterceptor {
     private static final Set<KafkaError> EXPECTED =
             Set.of(KafkaError.KAFKA_STORAGE_ERROR, KafkaError.RESOURCE_NOT_FOUND);
-    private static final int[] MAX_LATE_MS = {20, 1_000, 90_000};
+    private static final int[] MAX_LATE_MS = {20, 1_000, 10_000, 90_000};
     private static final int[] MAX_SKEW_MS = {1, 1_500, 40_000};
 
     private final TestEnvironment env;
     private final VirtualTime time;
     private final Random random;
+    private final QueueModel model;
     private final int faultsOneIn;
+    private final int lostWritesOneIn;
     private Tidemark log;
     private boolean hasCrashed;
     private Duration throttledUntil = Duration.ZERO;
 
-    /** @param faultsOneIn 0 for a process that never fails */
-    FaultyProcess(TestEnvironment env, VirtualTime time, Random random, int faultsOneIn) {
+    /**
+     * @param faultsOneIn 0 for a process that never fails
+     * @param lostWritesOneIn how often a write gets no reply; 0 for never
+     */
+    FaultyProcess(TestEnvironment env, VirtualTime time, QueueModel model, Random random, int faultsOneIn, int lostWritesOneIn) {
         this.env = env;
         this.time = time;
         this.random = random;
+        this.model = model;
         this.faultsOneIn = faultsOneIn;
+        this.lostWritesOneIn = lostWritesOneIn;
         this.log = start();
     }
 
@@ -84,6 +91,7 @@ final class FaultyProcess implements StoreInterceptor {
         if (!hasCrashed) {
             return Optional.of(answer);
         }
+        model.count("crash");
         hasCrashed = false;
         log = start();
         return Optional.empty();
@@ -104,9 +112,10 @@ final class FaultyProcess implements StoreInterceptor {
             throttledUntil = time.elapsed().plusMillis(random.nextInt(2_000));
         }
         if (time.elapsed().compareTo(throttledUntil) < 0) {
+            model.count("throttled call");
             throw new StoreUnavailableException(Effect.NONE, Kind.THROTTLED, "throttled " + call);
         }
-        if (!isFault()) {
+        if (!happens(call.isWrite() ? lostWritesOneIn : faultsOneIn)) {
             return action.get();
         }
         hasCrashed = random.nextInt(4) == 0;
@@ -119,15 +128,21 @@ final class FaultyProcess implements StoreInterceptor {
     }
 
     private void applyNowLaterOrNever(Runnable write) {
-        int fate = random.nextInt(3);
+        int fate = random.nextInt(4);
         if (fate == 0) {
+            model.count("lost reply");
             write.run();
-        } else if (fate == 1) {
+        } else if (fate < 3) {
+            model.count("late write");
             time.schedule(Duration.ofMillis(random.nextInt(MAX_LATE_MS[random.nextInt(MAX_LATE_MS.length)])), write);
         }
     }
 
     private boolean isFault() {
-        return faultsOneIn > 0 && random.nextInt(faultsOneIn) == 0;
+        return happens(faultsOneIn);
+    }
+
+    private boolean happens(int oneIn) {
+        return oneIn > 0 && random.nextInt(oneIn) == 0;
     }
 }

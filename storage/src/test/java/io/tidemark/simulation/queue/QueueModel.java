@@ -1,5 +1,6 @@
 package io.tidemark.simulation.queue;
 
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.group.GroupConfig;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.LeaseToken;
@@ -11,6 +12,7 @@ import io.tidemark.queue.ReceivedRecord;
 import io.tidemark.queue.RecordLock;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemKey;
+import io.tidemark.topic.PartitionId;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,11 +26,17 @@ import java.util.TreeMap;
  * moment of the write. What needs the log is checked at the end.
  */
 final class QueueModel implements WatchedItemStore.Listener {
+    /** A process corrects its clock by that of the store, which has whole seconds. */
+    private static final long MAX_CLOCK_ERROR_MS = 1_000;
+
     private final TopicEnvironment env;
     private final GroupConfig config;
+    private final boolean hasDeadLetters;
+    private final Map<Long, Long> epochBeganMs = new HashMap<>();
+    private final Map<Long, Long> epochEndedMs = new HashMap<>();
     private final Map<LeaseToken, Worker> workers = new HashMap<>();
     private final Map<InEpoch, Set<Integer>> deliveryCounts = new HashMap<>();
-    private final Set<InEpoch> confirmed = new HashSet<>();
+    private final Map<InEpoch, Long> confirmedAtMs = new HashMap<>();
     private final Map<Position, String> needsNoRecord = new HashMap<>();
     private final Set<Position> needsLetter = new HashSet<>();
     private final Map<String, Integer> events = new TreeMap<>();
@@ -51,9 +59,10 @@ final class QueueModel implements WatchedItemStore.Listener {
         }
     }
 
-    QueueModel(TopicEnvironment env, GroupConfig config) {
+    QueueModel(TopicEnvironment env, GroupConfig config, boolean hasDeadLetters) {
         this.env = env;
         this.config = config;
+        this.hasDeadLetters = hasDeadLetters;
     }
 
     static void require(boolean condition, String violation) {
@@ -76,12 +85,22 @@ final class QueueModel implements WatchedItemStore.Listener {
         seekTarget = offset;
     }
 
+    /** The operator has created the queue. What a deleted one has left must not be its state. */
+    void created() {
+        for (int partition = 0; partition < env.topic().partitionCount(); partition++) {
+            require(currentShare(partition).isPresent(), "a new queue goes on with the item of a deleted one");
+        }
+    }
+
     void received(ReceivedRecord record, long requestedAtMs) {
         Worker worker = worker(record.lock().token());
         worker.sent.add(record.offset());
         worker.promisedMs = requestedAtMs + config.lockDuration().toMillis();
-        Set<Integer> counts = deliveryCounts.computeIfAbsent(
-                new InEpoch(record.lock().epoch(), record.offset()), unused -> new HashSet<>());
+        InEpoch delivered = new InEpoch(record.lock().epoch(), record.offset());
+        require(
+                requestedAtMs <= confirmedAtMs.getOrDefault(delivered, Long.MAX_VALUE),
+                "a record was delivered after its acceptance was confirmed");
+        Set<Integer> counts = deliveryCounts.computeIfAbsent(delivered, unused -> new HashSet<>());
         require(counts.add(record.deliveryCount()), "two deliveries of a record have the same count");
         require(record.deliveryCount() <= config.deliveryCountLimit(), "a record was delivered too often");
         count(record.deliveryCount() == 1 ? "first delivery" : "later delivery");
@@ -98,8 +117,12 @@ final class QueueModel implements WatchedItemStore.Listener {
     void answered(Acknowledgement acknowledgement, Acknowledgement.Result result, long requestedAtMs) {
         count(result.name());
         RecordLock lock = acknowledgement.lock();
+        if (requestedAtMs > epochEndedMs.getOrDefault(lock.epoch(), Long.MAX_VALUE)) {
+            require(result == Acknowledgement.Result.LOCK_LOST, "a lock outlived a seek or a deletion");
+            count("lock of an old epoch");
+        }
         if (acknowledgement.type() == Acknowledgement.Type.ACCEPT && result != Acknowledgement.Result.LOCK_LOST) {
-            offsetsOf(acknowledgement).forEach(offset -> confirmed.add(new InEpoch(lock.epoch(), offset)));
+            offsetsOf(acknowledgement).forEach(offset -> confirmedAtMs.putIfAbsent(new InEpoch(lock.epoch(), offset), env.clock().millis()));
         }
         if (acknowledgement.type() == Acknowledgement.Type.RENEW && result == Acknowledgement.Result.APPLIED) {
             worker(lock.token()).promisedMs =
@@ -120,10 +143,12 @@ final class QueueModel implements WatchedItemStore.Listener {
         if (before.isPresent()
                 && after.isPresent()
                 && before.get().epoch() == after.get().epoch()) {
-            checkLimits(partition, after.get());
+            checkLimits(after.get());
             checkUpdate(partition, before.get(), after.get());
             return;
         }
+        before.ifPresent(ended -> epochEndedMs.put(ended.epoch(), env.clock().millis()));
+        after.ifPresent(begun -> epochBeganMs.put(begun.epoch(), env.clock().millis()));
         if (before.filter(this::isOfCurrentQueue).isPresent()) {
             require(after.filter(this::isOfCurrentQueue).isPresent(), "a deleted queue took the item of a newer one");
             require(seekTarget.isPresent(), "an item was replaced without a seek");
@@ -133,6 +158,11 @@ final class QueueModel implements WatchedItemStore.Listener {
                         started.next() <= env.head(partition).offsets().low()
                                 || seekTarget.equals(Optional.of(started.next())),
                         "a partition starts behind records"));
+    }
+
+    private Optional<ShareItem> currentShare(int partition) {
+        ItemKey key = ShareItem.key(new PartitionId(env.topic().id(), partition), QueueSimulation.QUEUE.group());
+        return env.items().get(key).map(item -> ShareItem.decode(key, item)).filter(this::isOfCurrentQueue);
     }
 
     private boolean isOfCurrentQueue(ShareItem share) {
@@ -145,19 +175,29 @@ final class QueueModel implements WatchedItemStore.Listener {
                 .isPresent();
     }
 
-    private void checkLimits(int partition, ShareItem share) {
+    private void checkLimits(ShareItem share) {
         require(share.count() == share.leases().size(), "the count is wrong");
         require(share.span() == ShareItem.spanOf(share.leases().values()), "the span is wrong");
         require(share.count() <= ShareItem.MAX_LEASES, "there are too many leases");
         require(share.span() <= config.maxRecordLocks(), "the leases have too many offsets");
-        require(share.next() <= env.head(partition).offsets().high(), "an offset was claimed before its record");
         if (share.count() == ShareItem.MAX_LEASES) {
             count("most leases");
         }
     }
 
     private void checkUpdate(int partition, ShareItem before, ShareItem after) {
+        PartitionHead head = env.head(partition);
+        long end = config.readsCommitted() ? head.lastStableOffset() : head.offsets().high();
         require(after.next() >= before.next(), "next went back");
+        require(
+                after.next() == before.next() || after.next() <= Math.max(end, head.offsets().low()),
+                "an offset was claimed before the queue could read it");
+        require(
+                after.writtenAtMs() + MAX_CLOCK_ERROR_MS >= epochBeganMs.getOrDefault(after.epoch(), Long.MAX_VALUE),
+                "an update from before a seek or a creation has applied");
+        if (after.skipped() > before.skipped()) {
+            count("overtaken by the log start");
+        }
         Map<Long, Pending> was = pending(before);
         Map<Long, Pending> is = pending(after);
         was.forEach((offset, old) ->
@@ -165,7 +205,7 @@ final class QueueModel implements WatchedItemStore.Listener {
         is.forEach((offset, now) -> {
             require(was.containsKey(offset) || offset >= before.next(), "a finished offset came back");
             require(
-                    !now.mark().is(State.HELD) || !confirmed.contains(new InEpoch(after.epoch(), offset)),
+                    !now.mark().is(State.HELD) || !confirmedAtMs.containsKey(new InEpoch(after.epoch(), offset)),
                     "a record is held after its acceptance was confirmed");
         });
         for (long offset = before.next(); offset < after.next(); offset++) {
@@ -180,19 +220,19 @@ final class QueueModel implements WatchedItemStore.Listener {
         long offset = position.offset();
         Worker worker = worker(old.token());
         boolean isWithWorker = old.mark().is(State.HELD) && worker.sent.contains(offset);
+        boolean mayDie = (isWithWorker && worker.hasAsked(offset, Acknowledgement.Type.REJECT))
+                || old.mark().deliveries() >= config.deliveryCountLimit();
         if (now.isEmpty()) {
+            boolean isAccepted = isWithWorker && worker.hasAsked(offset, Acknowledgement.Type.ACCEPT);
             if (old.mark().is(State.DEAD)) {
                 needsLetter.add(position);
-            } else if (!isWithWorker || !worker.hasAsked(offset, Acknowledgement.Type.ACCEPT)) {
+            } else if (!isAccepted && (hasDeadLetters || !mayDie)) {
                 needsNoRecord.put(position, "it was finished, but the worker that held it has not accepted it");
             }
             return;
         }
-        Mark mark = now.get().mark();
-        if (mark.is(State.DEAD) && !old.mark().is(State.DEAD)) {
-            boolean isRejected =
-                    worker.asked.values().stream().anyMatch(types -> types.contains(Acknowledgement.Type.REJECT));
-            require(isRejected || mark.deliveries() >= config.deliveryCountLimit(), "a record died too early");
+        if (now.get().mark().is(State.DEAD) && !old.mark().is(State.DEAD) && !mayDie) {
+            needsNoRecord.put(position, "it died before its last delivery, and nobody has rejected it");
         }
         boolean isKept = now.get().equals(old);
         boolean isGivenUp = worker.hasAsked(offset, Acknowledgement.Type.RELEASE)
@@ -218,15 +258,29 @@ final class QueueModel implements WatchedItemStore.Listener {
     }
 
     /**
-     * Checks that no record was lost. The queue has no lag any more, so each offset has had its reason to be finished.
+     * Checks that no record was lost. Each partition began where it had to, and is at its end now. So each offset between
+     * has had its reason to be finished.
      *
      * @param records all that the queue can still deliver
      */
     void checkAtTheEnd(Set<Position> records, Set<Position> letters) {
+        for (int partition = 0; partition < env.partitionCount(); partition++) {
+            checkDrained(partition);
+        }
         for (Position record : records) {
             require(!needsNoRecord.containsKey(record), record + " was lost: " + needsNoRecord.get(record));
             require(!needsLetter.contains(record) || letters.contains(record), record + " has no dead letter");
         }
         letters.forEach(letter -> count("dead letter"));
+    }
+
+    /** A partition that was added later has no share item of this queue until a worker goes there. */
+    private void checkDrained(int partition) {
+        Optional<ShareItem> share = currentShare(partition);
+        PartitionHead.Offsets log = env.head(partition).offsets();
+        require(
+                Math.max(share.map(ShareItem::next).orElse(0L), log.low()) == log.high()
+                        && share.map(item -> item.leases().isEmpty()).orElse(true),
+                "the queue shows no lag, but has not finished partition " + partition);
     }
 }

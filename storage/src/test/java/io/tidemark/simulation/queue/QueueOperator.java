@@ -1,5 +1,8 @@
 package io.tidemark.simulation.queue;
 
+import io.tidemark.topic.TopicConfigChange;
+import java.util.List;
+import io.tidemark.layout.PartitionHead;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static io.tidemark.simulation.queue.QueueSimulation.QUEUE;
 
@@ -20,9 +23,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Creates the queue, and then disturbs its workers. It repeats each change of the queue until that succeeds. */
-record QueueOperator(QueueSimulation simulation, TopicEnvironment env, FaultyProcess process, Random random)
+record QueueOperator(QueueSimulation simulation, TopicEnvironment env, FaultyProcess process, Random random, boolean wantsDeadLetters)
         implements Runnable {
-    private static final int MAX_CHANGES = 6;
+    private static final int MAX_CHANGES = 12;
 
     @Override
     public void run() {
@@ -30,22 +33,24 @@ record QueueOperator(QueueSimulation simulation, TopicEnvironment env, FaultyPro
         for (int i = random.nextInt(MAX_CHANGES); i > 0; i--) {
             simulation.pause(random.nextInt(random.nextBoolean() ? 500 : 15_000));
             int partition = random.nextInt(env.partitionCount());
-            long high = env.head(partition).offsets().high();
-            switch (random.nextInt(7)) {
-                case 0 -> seek(0, log -> log.queues().admin().seek(QUEUE, QueueEntry.EARLIEST));
-                case 1 -> seek(high, log -> log.queues().admin().seek(QUEUE, partition, high));
-                case 2, 3 -> createAgain();
-                case 4 -> env.deleteBefore(TopicEnvironment.partition(partition), random.nextLong(high / 3 + 1));
-                case 5 -> value(env.process().topics().grow(QUEUE.topic(), env.partitionCount() + 1, false));
-                default -> compact();
+            PartitionHead.Offsets held = env.head(partition).offsets();
+            long offset = random.nextLong(held.low(), held.high() + 1);
+            switch (random.nextInt(9)) {
+                case 0, 1 -> seek(0, log -> log.queues().admin().seek(QUEUE, QueueEntry.EARLIEST));
+                case 2 -> seek(offset, log -> log.queues().admin().seek(QUEUE, partition, offset));
+                case 3, 4 -> createAgain();
+                case 5 -> env.deleteBefore(TopicEnvironment.partition(partition), random.nextLong(offset + 1));
+                case 6 -> value(env.process().topics().grow(QUEUE.topic(), env.partitionCount() + 1, false));
+                case 7 -> expireTheFirstRecords();
+                default -> maintain();
             }
         }
     }
 
     private void create() {
-        repeat(log -> log.queues()
-                .admin()
-                .create(QUEUE, Optional.of(QueueEntry.EARLIEST), QueueAdmin.deadLetterDefaults(QUEUE.group())));
+        List<TopicConfigChange> defaults = wantsDeadLetters ? QueueAdmin.deadLetterDefaults(QUEUE.group()) : List.of();
+        repeat(log -> log.queues().admin().create(QUEUE, Optional.of(QueueEntry.EARLIEST), defaults));
+        simulation.model().created();
     }
 
     private void createAgain() {
@@ -67,10 +72,22 @@ record QueueOperator(QueueSimulation simulation, TopicEnvironment env, FaultyPro
         simulation.model().count("seek");
     }
 
-    private void compact() {
+    private void expireTheFirstRecords() {
+        value(env.process()
+                .topics()
+                .alterConfigs(QUEUE.topic(), List.of(TopicConfigChange.set("retention.ms", "1800000"))));
+        maintain();
+    }
+
+    private void maintain() {
+        PartitionHead.Offsets before = env.head(0).offsets();
         env.maintain(
                 StoreInterceptor.NONE, new MaintenanceRequest(Duration.ofMinutes(10), Set.of(), Set.of(QUEUE.topic())));
-        if (env.head(0).offsets().cleaned() > 0) {
+        PartitionHead.Offsets after = env.head(0).offsets();
+        if (after.low() > before.low()) {
+            simulation.model().count("retention");
+        }
+        if (after.cleaned() > Math.max(before.cleaned(), after.low())) {
             simulation.model().count("compaction");
         }
     }

@@ -1,5 +1,6 @@
 package io.tidemark.simulation.queue;
 
+import io.tidemark.layout.QueueBoard;
 import static io.tidemark.simulation.TestEnvironment.value;
 
 import io.tidemark.Tidemark;
@@ -38,7 +39,12 @@ final class QueueSimulation {
 
     private static final TopicPartition LETTERS = new TopicPartition(new TopicName("dlq.billing"), 0);
     private static final int[] PARTITIONS = {1, 1, 2, 6};
-    private static final int[] FAULTS_ONE_IN = {0, 200, 50, 25};
+    private static final int RARE = 200;
+    private static final int[] FAULTS_ONE_IN = {0, RARE, 50, 25};
+
+    /** The operator writes seldom, and its late writes are the most dangerous ones. */
+    private static final int OPERATOR_LOSES_ONE_IN = 4;
+
     private static final Duration MAX_TIME = Duration.ofHours(1);
 
     private final Random random;
@@ -48,6 +54,7 @@ final class QueueSimulation {
     private final GroupConfig config;
     private final QueueModel model;
     private final int faultsOneIn;
+    private final boolean hasDeadLetters;
 
     /** Whether workers begin by hoarding locks, until the share item is full. */
     private final boolean isCrowded;
@@ -62,9 +69,10 @@ final class QueueSimulation {
         this.env =
                 new TopicEnvironment(items, store.objects(), isCrowded ? 1 : pick(PARTITIONS), random(), Runnable::run);
         this.time = new VirtualTime(env::passes);
-        this.faultsOneIn = pick(FAULTS_ONE_IN);
+        this.faultsOneIn = isCrowded ? RARE : pick(FAULTS_ONE_IN);
         this.config = configure();
-        this.model = new QueueModel(env, config);
+        this.hasDeadLetters = random.nextInt(4) != 0;
+        this.model = new QueueModel(env, config, hasDeadLetters);
         items.setListener(model);
     }
 
@@ -97,13 +105,17 @@ final class QueueSimulation {
         env.passes(Duration.ofHours(1));
         List<Runnable> actors = new ArrayList<>();
         actors.add(finite(() -> producer.append(15, 1_500)));
-        actors.add(finite(new QueueOperator(this, env, faultyProcess(), random())));
-        for (int i = isCrowded ? 8 : 1 + random.nextInt(6); i > 0; i--) {
-            actors.add(new QueueWorker(this, random(), isCrowded ? 25 : 0));
+        FaultyProcess ofOperator = new FaultyProcess(env, time, model, random(), faultsOneIn, OPERATOR_LOSES_ONE_IN);
+        actors.add(finite(new QueueOperator(this, env, ofOperator, random(), hasDeadLetters)));
+        for (int i = isCrowded ? 16 : 1 + random.nextInt(6); i > 0; i--) {
+            actors.add(new QueueWorker(this, random(), isCrowded ? 12 : 0));
         }
         actors.add(this::endWithoutLag);
         time.run(actors.stream().map(this::endingAllOnFailure).toList());
         model.checkAtTheEnd(records(), letters());
+        if (env.items().get(QueueBoard.key(env.topic().id(), QUEUE.group())).isPresent()) {
+            model.count("board");
+        }
         env.assertAudited("at the end");
         store.close();
         return model.events();
@@ -151,6 +163,7 @@ final class QueueSimulation {
     private Set<Position> letters() {
         Set<Position> letters = new HashSet<>();
         for (StoredRecord letter : read(LETTERS, 0)) {
+            QueueModel.require(!hides(letter.value().orElseThrow().utf8()), "an aborted record became a dead letter");
             Map<String, String> headers = new HashMap<>();
             letter.headers()
                     .forEach(header -> headers.put(
@@ -182,7 +195,7 @@ final class QueueSimulation {
     }
 
     FaultyProcess faultyProcess() {
-        return new FaultyProcess(env, time, random(), faultsOneIn);
+        return new FaultyProcess(env, time, model, random(), faultsOneIn, faultsOneIn / 2);
     }
 
     QueueModel model() {

@@ -1,5 +1,8 @@
 package io.tidemark.simulation.queue;
 
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.store.SeededTestRunner;
@@ -9,6 +12,20 @@ final class QueueSimulationTest {
     @Test
     void noRecordIsLostAndNoLockSettlesAnotherDelivery() throws InterruptedException {
         SeededTestRunner.forEach(16, 300, seed -> new QueueSimulation(seed).run());
+    }
+
+    @Test
+    void simulationMeetsEachKindOfTrouble() throws InterruptedException {
+        Set<String> missing = new TreeSet<>(List.of(
+                "board", "compaction", "crash", "dead letter", "delete", "expired lock", "jumped offset", "late write",
+                "lock of an old epoch", "lost reply", "most leases", "overtaken by the log start", "retention", "seek",
+                "throttled call"));
+
+        for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
+            missing.removeAll(new QueueSimulation(seed).run().keySet());
+        }
+
+        assertThat(missing).isEmpty();
     }
 
     @Test
