@@ -24,16 +24,17 @@ import java.util.function.BiFunction;
 final class TerraformApiGateway implements AutoCloseable {
 
     private final HttpServer server;
-    private final TerraformResources stack;
+    private final Map<String, String> routes;
     private final BiFunction<String, JsonNode, JsonNode> functions;
 
     /**
      * Starts the server.
      *
+     * @param routes function names by route key, as in {@link TerraformResources}
      * @param functions calls a function: gets the function's name and the event, and returns the response
      */
-    TerraformApiGateway(TerraformResources stack, BiFunction<String, JsonNode, JsonNode> functions) throws IOException {
-        this.stack = stack;
+    TerraformApiGateway(Map<String, String> routes, BiFunction<String, JsonNode, JsonNode> functions) throws IOException {
+        this.routes = routes;
         this.functions = functions;
         this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::handle);
@@ -76,7 +77,7 @@ final class TerraformApiGateway implements AutoCloseable {
      * fewest variables, because it is the most specific.
      */
     private Optional<Map.Entry<String, String>> route(String request) {
-        return stack.routes().entrySet().stream()
+        return routes.entrySet().stream()
                 .filter(route ->
                         request.matches(route.getKey().replace("{proxy+}", ".+").replaceAll("\\{\\w+}", "[^/]+")))
                 .min(Comparator.comparing(route -> route.getKey().split("\\{", -1).length));

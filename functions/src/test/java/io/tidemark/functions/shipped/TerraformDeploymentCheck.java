@@ -105,7 +105,7 @@ public final class TerraformDeploymentCheck {
     /** Runs a command, which gets the URL of the cluster behind the deployed routes. */
     private void behindGateway(String failure, Function<String, List<String>> command)
             throws IOException, InterruptedException {
-        try (TerraformApiGateway front = new TerraformApiGateway(stack, this::answer)) {
+        try (TerraformApiGateway front = new TerraformApiGateway(stack.routes(), this::answer)) {
             Process script = new ProcessBuilder(command.apply(front.url() + "/v3/clusters/" + cluster()))
                     .redirectErrorStream(true)
                     .start();
