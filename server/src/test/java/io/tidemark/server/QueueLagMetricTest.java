@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,9 +27,12 @@ final class QueueLagMetricTest {
     private final QueueAdmin queues = env.process(faults).queues().admin();
     private final VirtualEnvironment time = new VirtualEnvironment();
     private final PrometheusRegistry registry = new PrometheusRegistry();
-
-    @AutoClose
     private final QueueLagMetric metric = new QueueLagMetric(queues, time, registry);
+
+    @AfterEach
+    void close() {
+        metric.close();
+    }
 
     @BeforeEach
     void createQueuesBeforeAndBehindTheRecords() {

@@ -97,7 +97,8 @@ final class MixedQueueIT {
                 feedUntilEachWorkerHasAccepted(server);
             }
 
-            JsonNode drained = ConditionWaiter.until(this::status, queue -> queue.path("lag").asLong(-1) == 0);
+            JsonNode drained = ConditionWaiter.until(
+                    this::status, queue -> queue.path("lag").asLong(-1) == 0);
             assertThat(drained.path("dead_letters").asLong(-1)).isZero();
             ledger.assertAccepted(produced);
             assertThat(ConditionWaiter.until(this::metrics, text -> text.contains("tidemark_queue_lag{")))
@@ -180,7 +181,8 @@ final class MixedQueueIT {
             JsonNode records = answer(() -> host.client.post(QueueWorker.RECEIVE, "{\"limit\":3}"))
                     .path("data");
             records.forEach(record -> ledger.delivered(
-                    record.at("/value/data").asInt(), record.path("delivery_count").asInt()));
+                    record.at("/value/data").asInt(),
+                    record.path("delivery_count").asInt()));
             return !records.isEmpty();
         });
     }
@@ -188,8 +190,8 @@ final class MixedQueueIT {
     private void append(Host server) {
         int partition = produced / RECORDS_PER_APPEND % PARTITIONS;
         String records = IntStream.range(produced, produced + RECORDS_PER_APPEND)
-                .mapToObj(number -> "{\"partition_id\":%d,\"value\":{\"type\":\"JSON\",\"data\":%d}}"
-                        .formatted(partition, number))
+                .mapToObj(number ->
+                        "{\"partition_id\":%d,\"value\":{\"type\":\"JSON\",\"data\":%d}}".formatted(partition, number))
                 .collect(Collectors.joining("\n"));
         answer(() -> server.client.post("/topics/jobs/records", records));
         produced += RECORDS_PER_APPEND;

@@ -29,11 +29,14 @@ public final class PackagedApi {
         environment.put("QUARKUS_LAMBDA_HANDLER", served.handlerName());
         Map<String, String> routes = RouteTable.ON_LAMBDA.stream()
                 .filter(route -> route.function().equals(Optional.of(served)))
-                .collect(Collectors.toMap(route -> route.method() + " " + route.path().text(), route -> served.handlerName()));
+                .collect(Collectors.toMap(
+                        route -> route.method() + " " + route.path().text(), route -> served.handlerName()));
         DeploymentPackage shipped = DeploymentPackage.unpack(Path.of(arguments[0]), "served");
         try (PackagedFunction function = PackagedFunction.start(shipped, PackagedFunction.HANDLER, environment);
                 TerraformApiGateway gateway = new TerraformApiGateway(
-                        routes, (name, event) -> StrictJsonMapper.read(function.invoke(event).body()))) {
+                        routes,
+                        (name, event) ->
+                                StrictJsonMapper.read(function.invoke(event).body()))) {
             if (!function.started().succeeded()) {
                 throw new IOException("The function has not started: " + function.lines());
             }

@@ -33,7 +33,8 @@ final class TerraformApiGateway implements AutoCloseable {
      * @param routes function names by route key, as in {@link TerraformResources}
      * @param functions calls a function: gets the function's name and the event, and returns the response
      */
-    TerraformApiGateway(Map<String, String> routes, BiFunction<String, JsonNode, JsonNode> functions) throws IOException {
+    TerraformApiGateway(Map<String, String> routes, BiFunction<String, JsonNode, JsonNode> functions)
+            throws IOException {
         this.routes = routes;
         this.functions = functions;
         this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -52,7 +52,13 @@ final class FaultyProcess implements StoreInterceptor {
      * @param faultsOneIn 0 for a process that never fails
      * @param lostWritesOneIn how often a write gets no reply; 0 for never
      */
-    FaultyProcess(TestEnvironment env, VirtualTime time, QueueModel model, Random random, int faultsOneIn, int lostWritesOneIn) {
+    FaultyProcess(
+            TestEnvironment env,
+            VirtualTime time,
+            QueueModel model,
+            Random random,
+            int faultsOneIn,
+            int lostWritesOneIn) {
         this.env = env;
         this.time = time;
         this.random = random;

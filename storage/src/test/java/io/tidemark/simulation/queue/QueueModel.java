@@ -1,11 +1,11 @@
 package io.tidemark.simulation.queue;
 
-import io.tidemark.layout.PartitionHead;
 import io.tidemark.group.GroupConfig;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.LeaseToken;
 import io.tidemark.layout.Mark;
 import io.tidemark.layout.Mark.State;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.ReceivedRecord;
@@ -122,7 +122,9 @@ final class QueueModel implements WatchedItemStore.Listener {
             count("lock of an old epoch");
         }
         if (acknowledgement.type() == Acknowledgement.Type.ACCEPT && result != Acknowledgement.Result.LOCK_LOST) {
-            offsetsOf(acknowledgement).forEach(offset -> confirmedAtMs.putIfAbsent(new InEpoch(lock.epoch(), offset), env.clock().millis()));
+            offsetsOf(acknowledgement)
+                    .forEach(offset -> confirmedAtMs.putIfAbsent(
+                            new InEpoch(lock.epoch(), offset), env.clock().millis()));
         }
         if (acknowledgement.type() == Acknowledgement.Type.RENEW && result == Acknowledgement.Result.APPLIED) {
             worker(lock.token()).promisedMs =
@@ -187,10 +189,13 @@ final class QueueModel implements WatchedItemStore.Listener {
 
     private void checkUpdate(int partition, ShareItem before, ShareItem after) {
         PartitionHead head = env.head(partition);
-        long end = config.readsCommitted() ? head.lastStableOffset() : head.offsets().high();
+        long end = config.readsCommitted()
+                ? head.lastStableOffset()
+                : head.offsets().high();
         require(after.next() >= before.next(), "next went back");
         require(
-                after.next() == before.next() || after.next() <= Math.max(end, head.offsets().low()),
+                after.next() == before.next()
+                        || after.next() <= Math.max(end, head.offsets().low()),
                 "an offset was claimed before the queue could read it");
         require(
                 after.writtenAtMs() + MAX_CLOCK_ERROR_MS >= epochBeganMs.getOrDefault(after.epoch(), Long.MAX_VALUE),

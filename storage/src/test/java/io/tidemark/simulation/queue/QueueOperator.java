@@ -1,13 +1,11 @@
 package io.tidemark.simulation.queue;
 
-import io.tidemark.topic.TopicConfigChange;
-import java.util.List;
-import io.tidemark.layout.PartitionHead;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static io.tidemark.simulation.queue.QueueSimulation.QUEUE;
 
 import io.tidemark.Tidemark;
 import io.tidemark.group.QueueEntry;
+import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
@@ -16,14 +14,21 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 
 /** Creates the queue, and then disturbs its workers. It repeats each change of the queue until that succeeds. */
-record QueueOperator(QueueSimulation simulation, TopicEnvironment env, FaultyProcess process, Random random, boolean wantsDeadLetters)
+record QueueOperator(
+        QueueSimulation simulation,
+        TopicEnvironment env,
+        FaultyProcess process,
+        Random random,
+        boolean wantsDeadLetters)
         implements Runnable {
     private static final int MAX_CHANGES = 12;
 

@@ -1,11 +1,11 @@
 package io.tidemark.simulation.queue;
 
-import io.tidemark.layout.QueueBoard;
 import static io.tidemark.simulation.TestEnvironment.value;
 
 import io.tidemark.Tidemark;
 import io.tidemark.group.GroupConfig;
 import io.tidemark.group.GroupId;
+import io.tidemark.layout.QueueBoard;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.queue.QueueAdmin;

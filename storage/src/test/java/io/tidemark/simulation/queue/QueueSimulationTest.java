@@ -1,11 +1,11 @@
 package io.tidemark.simulation.queue;
 
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.store.SeededTestRunner;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 final class QueueSimulationTest {
@@ -17,8 +17,20 @@ final class QueueSimulationTest {
     @Test
     void simulationMeetsEachKindOfTrouble() throws InterruptedException {
         Set<String> missing = new TreeSet<>(List.of(
-                "board", "compaction", "crash", "dead letter", "delete", "expired lock", "jumped offset", "late write",
-                "lock of an old epoch", "lost reply", "most leases", "overtaken by the log start", "retention", "seek",
+                "board",
+                "compaction",
+                "crash",
+                "dead letter",
+                "delete",
+                "expired lock",
+                "jumped offset",
+                "late write",
+                "lock of an old epoch",
+                "lost reply",
+                "most leases",
+                "overtaken by the log start",
+                "retention",
+                "seek",
                 "throttled call"));
 
         for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
