@@ -1639,6 +1639,26 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/backlog:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/consumer_group_id"
+    get:
+      operationId: getConsumerGroupBacklog
+      tags: [consumer groups]
+      summary: Say how far a group is behind, also in partitions without a commit
+      responses:
+        "200":
+          description: all partitions of the topics in which the group has a commit or an assignment
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ConsumerBacklog"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/consumer-groups/{consumer_group_id}/offsets:reset:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -3087,6 +3107,33 @@ components:
         consumer_id: {type: [string, "null"]}
         instance_id: {type: [string, "null"]}
         client_id: {type: [string, "null"]}
+    ConsumerBacklog:
+      type: object
+      required: [kind, metadata, data]
+      properties:
+        kind: {const: KafkaConsumerBacklog}
+        metadata: {type: object}
+        data:
+          type: array
+          items:
+            type: object
+            required: [topic_name, partition_id, current_offset, log_end_offset, lag]
+            properties:
+              kind: {const: KafkaConsumerLag}
+              metadata: {type: object}
+              cluster_id: {type: string}
+              consumer_group_id: {type: string}
+              topic_name: {type: string}
+              partition_id: {$ref: "#/components/schemas/PartitionId"}
+              current_offset:
+                description: null without a commit. Then every record counts as lag
+                type: [integer, "null"]
+                format: int64
+              log_end_offset: {$ref: "#/components/schemas/Offset"}
+              lag: {$ref: "#/components/schemas/Offset"}
+              consumer_id: {type: [string, "null"]}
+              instance_id: {type: [string, "null"]}
+              client_id: {type: [string, "null"]}
     ConsumerGroupLagSummary:
       type: object
       required: [kind, metadata, cluster_id, consumer_group_id, max_lag, total_lag]

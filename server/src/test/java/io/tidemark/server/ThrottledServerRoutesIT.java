@@ -46,6 +46,7 @@ final class ThrottledServerRoutesIT {
             GET consumer-groups/g/lags
             GET consumer-groups/g/lags/t/partitions/0
             GET consumer-groups/g/lag-summary
+            GET consumer-groups/g/backlog
             GET consumer-groups/active/consumers
             GET consumer-groups/active/consumers/$member
             GET topics/t/consumer-groups

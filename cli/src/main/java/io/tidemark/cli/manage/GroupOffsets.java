@@ -47,7 +47,14 @@ final class GroupOffsets {
     }
 
     /** Returns the lag in all partitions of the topics that the group reads. Without a commit, every record counts. */
-    List<JsonNode> allLags(ApiClient api) {
+    static List<JsonNode> backlog(ApiClient api, String group) {
+        return api.find(path(group) + "/backlog")
+                .map(backlog -> backlog.path("data").valueStream().toList())
+                .orElseGet(() -> new GroupOffsets(group, api.list(path(group) + "/lags")).backlogOfOldServer(api));
+    }
+
+    /** Servers up to 0.4.0 lack the route for the backlog. */
+    private List<JsonNode> backlogOfOldServer(ApiClient api) {
         Map<Partition, JsonNode> readers = new HashMap<>();
         for (JsonNode member : api.list(path(group) + "/consumers")) {
             member.path("assignments").forEach(partition -> readers.put(Partition.of(partition), member));

@@ -75,27 +75,18 @@ public final class ConsumerGroupHttpApi {
     }
 
     Map<String, RouteHandler> byId() {
-        return Map.of(
-                "listConsumerGroups",
-                handler(request -> list(request.permissions())),
-                "getConsumerGroup",
-                handler(request -> describe(group(request), request.permissions())),
-                "listTopicConsumerGroups",
-                handler(this::listOfTopic),
-                "deleteConsumerGroup",
-                replying(this::delete),
-                "listConsumers",
-                handler(request -> consumers(group(request), request.permissions())),
-                "getConsumer",
-                handler(this::consumer),
-                "listConsumerLags",
-                handler(request -> lags(group(request), request.permissions())),
-                "getConsumerLag",
-                handler(this::lag),
-                "getConsumerGroupLagSummary",
-                handler(request -> summary(group(request), request.permissions())),
-                "resetConsumerGroupOffsets",
-                handler(this::reset));
+        return Map.ofEntries(
+                Map.entry("listConsumerGroups", handler(request -> list(request.permissions()))),
+                Map.entry("getConsumerGroup", handler(request -> describe(group(request), request.permissions()))),
+                Map.entry("listTopicConsumerGroups", handler(this::listOfTopic)),
+                Map.entry("deleteConsumerGroup", replying(this::delete)),
+                Map.entry("listConsumers", handler(request -> consumers(group(request), request.permissions()))),
+                Map.entry("getConsumer", handler(this::consumer)),
+                Map.entry("listConsumerLags", handler(request -> lags(group(request), request.permissions()))),
+                Map.entry("getConsumerLag", handler(this::lag)),
+                Map.entry("getConsumerGroupLagSummary", handler(request -> summary(group(request), request.permissions()))),
+                Map.entry("getConsumerGroupBacklog", handler(request -> backlog(group(request), request.permissions()))),
+                Map.entry("resetConsumerGroupOffsets", handler(this::reset)));
     }
 
     private static RouteHandler handler(Operation<ObjectNode> operation) {
@@ -156,11 +147,15 @@ public final class ConsumerGroupHttpApi {
     }
 
     private static <T> List<T> checkLength(List<T> entries) {
-        if (entries.size() > MAX_ENTRIES) {
-            throw new HttpErrorException(HttpError.unavailable("The list has " + entries.size()
+        checkLength(entries.size());
+        return entries;
+    }
+
+    private static void checkLength(int entries) {
+        if (entries > MAX_ENTRIES) {
+            throw new HttpErrorException(HttpError.unavailable("The list has " + entries
                     + " entries, but this server has memory for " + MAX_ENTRIES + ". Use a Kafka client."));
         }
-        return entries;
     }
 
     private ApiReply delete(ApiRequest request) throws ExecutionException, InterruptedException {
@@ -268,6 +263,16 @@ public final class ConsumerGroupHttpApi {
         return resource(group.groupId()).list("lags", "KafkaConsumerLagList", Optional.empty(), all);
     }
 
+    /** Works like {@link #lags}, but also lists the partitions without a commit, which Confluent's API leaves out. */
+    private ObjectNode backlog(ConsumerGroupDescription group, PermissionChecker permissions)
+            throws ExecutionException, InterruptedException {
+        Map<TopicPartition, MemberDescription> readers = ConsumerGroupStateReader.readers(group);
+        List<Lag> lags = lagReader.backlog(
+                group.groupId(), readers.keySet(), permissions::maySeeTopic, ConsumerGroupHttpApi::checkLength);
+        List<ObjectNode> all = lags.stream().map(lag -> lag(group, lag, readers)).toList();
+        return resource(group.groupId()).list("backlog", "KafkaConsumerBacklog", Optional.empty(), all);
+    }
+
     private ObjectNode lag(ApiRequest request) throws ExecutionException, InterruptedException {
         request.permissions().require(AclOperation.DESCRIBE, ResourceType.TOPIC, request.variable("topic_name"));
         TopicPartition asked =
@@ -291,6 +296,10 @@ public final class ConsumerGroupHttpApi {
                 .put("log_end_offset", lag.end())
                 .put("lag", lag.records());
         putMember(json, "", Optional.ofNullable(readers.get(lag.partition())));
+        if (!lag.hasCommit()) {
+            // Such a partition has no resource of its own to link to.
+            json.putNull("current_offset").remove(List.of("kind", "metadata"));
+        }
         return json;
     }
 

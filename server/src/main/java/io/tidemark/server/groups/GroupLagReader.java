@@ -1,18 +1,25 @@
 package io.tidemark.server.groups;
 
 import io.tidemark.Tidemark;
+import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.log.ReadableRange;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -23,6 +30,8 @@ import org.apache.kafka.common.protocol.Errors;
 final class GroupLagReader {
     /** Limits the size of one answer of the coordinator. */
     private static final int GROUPS_PER_REQUEST = 20;
+
+    private static final long NO_COMMIT = -1;
 
     private static final Comparator<Lag> ORDER = Comparator.comparing(
                     (Lag lag) -> lag.partition().topic())
@@ -37,7 +46,11 @@ final class GroupLagReader {
      * @param end the high watermark
      * @param records the offsets from the next record that the group can read up to the last record
      */
-    record Lag(String groupId, TopicPartition partition, long committed, long end, long records) {}
+    record Lag(String groupId, TopicPartition partition, long committed, long end, long records) {
+        boolean hasCommit() {
+            return committed != NO_COMMIT;
+        }
+    }
 
     /**
      * @param lags one for each committed offset of an existing partition, ordered by partition
@@ -58,7 +71,42 @@ final class GroupLagReader {
     }
 
     List<Lag> lags(List<String> groupIds, Predicate<String> topics) throws ExecutionException, InterruptedException {
-        Measurement measured = measure(groupIds, topics);
+        return whole(measure(groupIds, topics));
+    }
+
+    /**
+     * Returns the lag in all partitions of the topics in which a group has a commit or an assignment. In a partition
+     * without a commit, every record counts.
+     *
+     * @param checkLength gets the number of partitions before they are read, and throws if there are too many
+     */
+    List<Lag> backlog(String groupId, Set<TopicPartition> assigned, Predicate<String> topics, IntConsumer checkLength)
+            throws ExecutionException, InterruptedException {
+        List<Throwable> failures = new ArrayList<>();
+        List<Position> commits = new ArrayList<>();
+        addPositions(List.of(groupId), topics, commits, failures);
+        Map<io.tidemark.topic.TopicPartition, Position> positions = new HashMap<>();
+        commits.forEach(commit -> positions.put(commit.partition(), commit));
+        List<String> names = Stream.concat(
+                        commits.stream().map(commit -> commit.partition().topic().value()),
+                        assigned.stream().map(TopicPartition::topic).filter(topics))
+                .distinct()
+                .toList();
+        for (String name : names) {
+            ResultOrError<Topic> found = TopicName.parse(name).then(tidemark.topics()::describe);
+            if (found instanceof ResultOrError.Failure<Topic> failed && isDeleted(failed.details())) {
+                continue;
+            }
+            Topic topic = HttpErrorConverter.valueOf(found);
+            IntStream.range(0, topic.partitionCount())
+                    .mapToObj(number -> new io.tidemark.topic.TopicPartition(topic.name(), number))
+                    .forEach(each -> positions.putIfAbsent(each, new Position(groupId, each, NO_COMMIT)));
+            checkLength.accept(positions.size());
+        }
+        return whole(measure(positions.values(), failures));
+    }
+
+    private static List<Lag> whole(Measurement measured) throws ExecutionException {
         if (!measured.failures().isEmpty()) {
             throw new ExecutionException(measured.failures().get(0));
         }
@@ -80,6 +128,10 @@ final class GroupLagReader {
                     positions,
                     failures);
         }
+        return measure(positions, failures);
+    }
+
+    private Measurement measure(Collection<Position> positions, List<Throwable> failures) {
         Map<io.tidemark.topic.TopicPartition, Long> slowest = new HashMap<>();
         positions.forEach(position -> slowest.merge(position.partition(), position.committed(), Math::min));
         Map<io.tidemark.topic.TopicPartition, ResultOrError<ReadableRange>> ranges = tidemark.readableRanges(slowest);

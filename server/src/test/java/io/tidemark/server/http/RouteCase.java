@@ -219,6 +219,7 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             get(G + "/lags", group(DESCRIBE)),
             get(G + "/lags/$topic/partitions/0", group(DESCRIBE), topic(DESCRIBE)),
             get(G + "/lag-summary", group(DESCRIBE)),
+            get(G + "/backlog", group(DESCRIBE)),
             of(
                     "POST " + G + "/offsets:reset",
                     "{'topic_name':'$topic','partition_id':0,'offset':1}",

@@ -406,6 +406,9 @@ class RoutePermissionsIT {
         assertThat(user.json("GET", visible.fill("consumer-groups/$group/lags"), "")
                         .findValuesAsText("topic_name"))
                 .containsExactly(topic);
+        assertThat(user.json("GET", visible.fill("consumer-groups/$group/backlog"), "")
+                        .findValuesAsText("topic_name"))
+                .containsOnly(topic);
         String both = "{'partitions':[" + shared.fill("{'topic_name':'$topic','partition_id':0,'timestamp':-1},")
                 + visible.fill("{'topic_name':'$topic','partition_id':0,'timestamp':-1}]}");
         assertThat(user.json("POST", "offsets:list", both).findValuesAsText("kafka_error"))
