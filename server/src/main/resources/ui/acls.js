@@ -60,13 +60,21 @@ export function aclListing(users, after) {
 }
 
 function askToAdd(users, after) {
-  const name = textInput({ required: true, list: 'user-names' });
+  const name = textInput({ required: true, list: 'user-names', input: () => (warning.textContent = doubt()) });
+  const typedName = () => name.value.trim().replace(/^User:/, '');
+  const warning = h('p', { class: 'problem', role: 'status' });
   const permission = h('select', {}, options({ ALLOW: 'allow', DENY: 'deny' }));
   const type = h('select', { input: showType }, Object.keys(OPERATIONS).map((value) => h('option', { value }, words(value))));
   const resourceName = textInput({ required: true });
   const resourceField = field('Name', resourceName, 'orders, a prefix as shop-*, or * for all');
   const operations = h('fieldset');
   const host = textInput({ placeholder: 'anywhere' });
+
+  /** An ACL may come before its user. The user of a token is in no list. */
+  function doubt() {
+    const typed = typedName();
+    return ['', '*', ...users].includes(typed) || typed.startsWith('jwt:') ? '' : `There is no user ${typed} yet.`;
+  }
 
   function showType() {
     resourceField.hidden = resourceName.disabled = type.value === 'CLUSTER';
@@ -75,7 +83,7 @@ function askToAdd(users, after) {
 
   async function change() {
     const data = [...operations.querySelectorAll(':checked')].map((box) => ({
-      principal: principal(name.value.trim().replace(/^User:/, '')),
+      principal: principal(typedName()),
       permission: permission.value,
       operation: box.value,
       host: host.value.trim() || '*',
@@ -85,7 +93,7 @@ function askToAdd(users, after) {
       throw new Error('Choose at least one operation.');
     }
     await post('/acls:batch', { data });
-    return `Added ${count(data.length, 'ACL')} for ${who(data[0])}.`;
+    return `Added ${count(data.length, 'ACL')} for ${who(data[0])}. ${doubt()}`.trim();
   }
 
   showType();
@@ -94,7 +102,7 @@ function askToAdd(users, after) {
     content: [
       field('User', name, 'or * for every user'), h('datalist', { id: 'user-names' }, users.map((value) => h('option', { value }))),
       h('div', { class: 'pair' }, field('Rule', permission), field('Resource', type)),
-      resourceField, operations, field('From', host, 'optional, one IP address')],
+      resourceField, operations, field('From', host, 'optional, one IP address'), warning],
     verb: 'Add',
     change,
     after,

@@ -48,8 +48,10 @@ export async function connect() {
 export const get = (path, signal) => call(cluster + path, { signal });
 /** Calls the schema registry, whose routes are not below the cluster. */
 export const getAtRoot = (path) => call(path);
+/** A body can be JSON already. */
+const asJson = (body) => (typeof body === 'string' ? body : JSON.stringify(body));
 const sender = (method) => (path, body, signal) =>
-  call(cluster + path, { method, headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body), signal });
+  call(cluster + path, { method, headers: { 'Content-Type': 'application/json' }, body: asJson(body), signal });
 export const post = sender('POST');
 export const put = sender('PUT');
 export const remove = (path) => call(cluster + path, { method: 'DELETE' });
@@ -125,4 +127,4 @@ export function quote(text) {
 const curl = (flags) => `curl ${flags}${user ? ` -u ${quote(user)}` : ''}`;
 export const curlGet = (paths) => `${curl('-s')} ${paths.map((path) => quote(url(path))).join(' \\\n  ')}`;
 export const curlEvents = (path) => `${curl('-sN')} -H 'Accept: text/event-stream' ${quote(url(path))}`;
-export const curlPost = (path, body) => `${curlGet([path])} -H 'Content-Type: application/json' -d ${quote(JSON.stringify(body))}`;
+export const curlPost = (path, body) => `${curlGet([path])} -H 'Content-Type: application/json' -d ${quote(asJson(body))}`;

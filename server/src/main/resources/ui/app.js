@@ -2,6 +2,8 @@ import { showAccess } from './access.js';
 import { connect, user } from './api.js';
 import { reportProblem } from './dialog.js';
 import { extrasButton, h, redraw, title } from './dom.js';
+import { keepFocus } from './focus.js';
+import { ignoreRepeats } from './form.js';
 import { hasGroups, showGroup, showGroups } from './groups.js';
 import { showOverview } from './overview.js';
 import { showQueue, showQueues } from './queues.js';
@@ -79,6 +81,8 @@ function updateNavigation(view) {
   document.getElementById('access-link').hidden = !user || !mayOnCluster('DESCRIBE');
 }
 
+keepFocus();
+ignoreRepeats();
 nav.before(menu);
 nav.addEventListener('click', () => {
   menu.ariaExpanded = 'false';

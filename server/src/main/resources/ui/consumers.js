@@ -1,10 +1,11 @@
-/** The consumer groups and subscriptions that read one topic. */
+/** The consumer groups, subscriptions and queues that read one topic. */
 
 import { getIfKnown, list, topicPath, user } from './api.js';
 import { ACTIONS, h, link, numeric } from './dom.js';
-import { count, words } from './format.js';
-import { groupResetButton } from './groups.js';
+import { count, sum, words } from './format.js';
+import { backlog, groupResetButton } from './groups.js';
 import { Listing } from './listing.js';
+import { queueCells } from './queues.js';
 import { lagText, lastError, subscriptionButtons, subscriptionLink } from './subscriptions.js';
 
 /**
@@ -14,26 +15,40 @@ import { lagText, lastError, subscriptionButtons, subscriptionLink } from './sub
  * @param selectedTime returns the time that is selected on the time line, if any
  */
 export function consumersPanel(topic, allowed, selectedTime) {
-  const groupCells = (group) => [
-    link('groups', group.consumer_group_id), 'consumer group', words(group.state), count(group.lag, 'record'),
-    groupResetButton(group, topic, allowed, load, selectedTime)];
-  const subscriptionCells = (subscription) => [
-    [subscriptionLink(subscription), lastError(subscription)], 'subscription', words(subscription.state), lagText(subscription),
-    subscriptionButtons(subscription, allowed, load, selectedTime)];
+  const ofSubscription = (subscription) => ({
+    name: subscription.subscription_name,
+    cells: () => [[subscriptionLink(subscription), lastError(subscription)], 'subscription', words(subscription.state), lagText(subscription),
+      subscriptionButtons(subscription, allowed, load, selectedTime)],
+  });
+  const ofGroup = (group) => ({
+    name: group.consumer_group_id,
+    cells: () => [link('groups', group.consumer_group_id), 'consumer group', words(group.state)],
+    moreCells: async () => [
+      count(sum((await backlog(group.consumer_group_id)).filter((lag) => lag.topic_name === topic), 'lag'), 'record'),
+      groupResetButton(group, topic, allowed, load, selectedTime)],
+  });
+  const ofQueue = (queue) => ({
+    name: queue.group_id,
+    cells: () => [link('queues', topic, queue.group_id), 'queue'],
+    moreCells: () => queueCells(queue, allowed, load, selectedTime),
+  });
   const listing = new Listing({
     noun: 'consumer',
     columns: ['Name', 'Kind', 'State', numeric('Lag'), ACTIONS],
-    text: (consumer) => consumer.subscription_name ?? consumer.consumer_group_id,
-    cells: (consumer) => (consumer.subscription_name ? subscriptionCells(consumer) : groupCells(consumer)),
+    text: (consumer) => consumer.name,
+    cells: (consumer) => consumer.cells(),
+    moreCells: (consumer) => consumer.moreCells?.(),
     empty: user ? 'This topic has no consumers that you may see.' : 'Nobody reads this topic with a stored position.',
   });
   const hint = h('p', { class: 'caption', hidden: true }, 'If you select a time on the time line, a reset proposes it.');
 
   async function load() {
-    const [subscriptions, groups] = await Promise.all([
+    const [subscriptions, groups, queues] = await Promise.all([
       allowed.includes('READ') ? list(`${topicPath(topic)}/subscriptions`) : [],
-      getIfKnown(`${topicPath(topic)}/consumer-groups`)]);
-    await listing.show([...subscriptions, ...(groups?.data ?? [])]);
+      getIfKnown(`${topicPath(topic)}/consumer-groups`),
+      list('/queues')]);
+    await listing.show([...subscriptions.map(ofSubscription), ...(groups?.data ?? []).map(ofGroup),
+      ...queues.filter((queue) => queue.topic_name === topic).map(ofQueue)]);
     hint.hidden = !listing.table.querySelector('button');
   }
 

@@ -19,15 +19,15 @@ const EARLY_CAUSES = {
 
 const note = (text) => h('p', { class: 'caption' }, text);
 
-export const costCards = (cost) => [causes(cost), cost.is_billed && capacity(cost), clients(cost.clients)];
+export const costCards = (cost) => [
+  ...(cost.is_billed ? [causes(cost), capacity(cost)] : [card(h('h2', {}, 'Cost'), note('This server keeps its data on its own machine, so you pay nothing.'))]),
+  clients(cost.clients)];
 
 function causes(cost) {
   const prices = (entry) => [entry.dollars_per_month, entry.recent_dollars_per_month];
   const paid = cost.causes.filter((cause) => prices(cause).some(Boolean));
   return card(h('h2', {}, 'Cost'),
-    note(cost.is_billed
-      ? "List prices of the servers' requests on demand. Servers, storage, traffic and the functions' requests come on top."
-      : 'This server keeps its data on its own machine, so you pay nothing. The prices are no forecast: on AWS, a server collects records for fewer writes, and reads from a cache.'),
+    note("List prices of the servers' requests on demand. Servers, storage, traffic and the functions' requests come on top."),
     table(['Cause', numeric('A month'), numeric('At the latest rate')],
       [...paid, { ...cost, description: 'Total' }].map((entry) => [entry.description, ...prices(entry).map(dollars)]), 'figures bill'),
     cost.missing_servers.map((address) => note(`The bill lacks ${address}: it has just started, or runs an earlier release.`)));

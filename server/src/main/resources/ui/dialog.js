@@ -1,6 +1,7 @@
 /** Asks before a change, and reports its result. */
 
 import { button, h } from './dom.js';
+import { form } from './form.js';
 
 const NOTICE_MS = 8000;
 const timers = new Map();
@@ -27,37 +28,18 @@ export const reportProblem = (text) => flash('notice', text);
  */
 export function ask({ title, content, verb, isDangerous = false, change, after }) {
   const confirm = h('button', { class: isDangerous && 'danger' }, verb);
-  const problem = h('p', { class: 'problem', role: 'alert' });
-  const form = h('form', { submit, input: () => (problem.textContent = '') },
-    h('h2', { id: 'question' }, title), content, problem,
+  const view = location.hash;
+  const dialog = h('dialog', { class: 'card', 'aria-labelledby': 'question', close: () => dialog.remove() }, form({
+    content: [h('h2', { id: 'question' }, title), content],
     // Cancel comes first. So it has the focus in a form without fields, and a second Enter changes nothing.
-    h('div', { class: 'toolbar' }, button('Cancel', () => dialog.close()), confirm));
-  const dialog = h('dialog', { class: 'card', 'aria-labelledby': 'question', close: () => dialog.remove() }, form);
-
-  async function submit(event) {
-    event.preventDefault();
-    if (form.ariaBusy) {
-      return;
-    }
-    const view = location.hash;
-    form.ariaBusy = 'true';
-    try {
-      reportDone(await change());
-    } catch (error) {
-      problem.textContent = error.message;
-      if (!dialog.open) {
-        reportProblem(error.message);
-      }
-      return;
-    } finally {
-      form.ariaBusy = null;
-    }
-    dialog.close();
-    if (location.hash === view) {
-      await after();
-    }
-  }
-
+    buttons: [button('Cancel', () => dialog.close()), confirm],
+    change: async () => reportDone(await change()),
+    failed: (error) => dialog.open || reportProblem(error.message),
+    after: () => {
+      dialog.close();
+      return location.hash === view && after();
+    },
+  }));
   document.body.append(dialog);
   dialog.showModal();
   return confirm;

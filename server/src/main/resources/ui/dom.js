@@ -17,24 +17,28 @@ export function h(tag, properties = {}, ...children) {
 
 const present = (children) => children.flat(Infinity).filter((child) => child !== null && child !== undefined && child !== false);
 
-/**
- * Replaces the children of an element. If a control in it had the focus, its successor gets it: the one with the same
- * `data-key`, or else with the same label.
- */
-export function redraw(element, ...children) {
-  const keyOf = (control) => control.dataset.key ?? control.ariaLabel ?? control.textContent;
-  const focused = document.activeElement;
-  element.replaceChildren(...present(children));
-  if (focused !== document.activeElement) {
-    const successor = [...element.querySelectorAll(focused.tagName)].find((control) => keyOf(control) === keyOf(focused));
-    (successor ?? element.closest('main'))?.focus({ preventScroll: true });
-  }
-}
+/** Replaces the children of an element. */
+export const redraw = (element, ...children) => element.replaceChildren(...present(children));
 
 export const card = (...children) => h('section', { class: 'card' }, children);
-export const button = (label, click, properties) => h('button', { type: 'button', class: 'quiet-button', click, ...properties }, label);
 export const textInput = (properties) => h('input', { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', ...properties });
 export const options = (labels) => Object.entries(labels).map(([value, label]) => h('option', { value }, label));
+
+/** Returns a button that does nothing while its last action runs. */
+export function button(label, action, properties) {
+  let isBusy = false;
+  async function click(event) {
+    if (!isBusy) {
+      isBusy = true;
+      try {
+        await action(event);
+      } finally {
+        isBusy = false;
+      }
+    }
+  }
+  return h('button', { type: 'button', class: 'quiet-button', click, ...properties }, label);
+}
 
 /** Returns a label with a box in it. The box is its `control`. */
 export const checkbox = (label, properties) => h('label', { class: 'check' }, h('input', { type: 'checkbox', ...properties }), label);
@@ -89,6 +93,7 @@ export function field(label, input, hint) {
 export function copyButton(label, text) {
   return button(label, async ({ currentTarget: self }) => {
     await copy(text());
+    self.focus();
     self.textContent = 'Copied';
     setTimeout(() => (self.textContent = label), 1500);
   });

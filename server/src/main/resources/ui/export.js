@@ -1,31 +1,17 @@
 /** Writes the committed records of a query into a file. */
 
 import { quote, user } from './api.js';
-import { decodedText } from './decoded.js';
-import { count, iso, size } from './format.js';
+import { CSV_HEADER, csvLine } from './csv.js';
+import { count, size } from './format.js';
 import { rangePages } from './reader.js';
 
 /** The browser keeps the whole file in memory. */
 const MAX_BYTES = 50_000_000;
 
-/** Spreadsheets run a cell that begins like this. */
-const FORMULA = /^(\s*[=+\-@＝＋－＠]|[\t\r])/;
-
 const FORMATS = {
   jsonl: { type: 'application/x-ndjson', header: '', line: (record) => `${JSON.stringify(record)}\n` },
-  csv: {
-    type: 'text/csv',
-    // Without the byte order mark, Excel does not read the file as UTF-8.
-    header: '\ufefftime,partition,offset,key,value\r\n',
-    line: (record) => `${[iso(record.timestamp), record.partition_id, record.offset,
-      cell(record.key, record.decoded_key), cell(record.value, record.decoded_value)].join(',')}\r\n`,
-  },
+  csv: { type: 'text/csv', header: CSV_HEADER, line: csvLine },
 };
-
-function cell({ data }, decoded) {
-  const text = decodedText(decoded) ?? data ?? '';
-  return `"${FORMULA.test(text) ? "'" : ''}${text.replaceAll('"', '""')}"`;
-}
 
 /**
  * Returns a file, and a report for the user. If the file is full, the result also has a command that reads all records.

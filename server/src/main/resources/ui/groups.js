@@ -12,6 +12,10 @@ const GROUPS = '/consumer-groups';
 const HAS_MEMBERS = 'The group has members. Stop them before you reset or delete it.';
 const groupPath = (id) => `${GROUPS}/${segment(id)}`;
 const may = (group, operation) => group.authorized_operations.includes(operation);
+const hasCommit = (lag) => lag.current_offset !== null;
+
+/** Returns the lag in each partition of the topics that a group reads, as `tidemark groups lag` shows it. */
+export const backlog = async (id) => (await get(`${groupPath(id)}/backlog`)).data;
 
 /** Returns false if the server runs without groups. Other errors are left to the view of the groups. */
 export const hasGroups = () => getIfKnown(GROUPS).then(Boolean, () => true);
@@ -37,14 +41,15 @@ export async function showGroups(main, isCurrent) {
 }
 
 async function lagCells(id) {
-  const lag = await get(`${groupPath(id)}/lag-summary`);
-  return [count(lag.total_lag, 'record'), lag.max_lag ? [link('topics', lag.max_lag_topic_name), ` ${number(lag.max_lag)}`] : '–'];
+  const lags = await backlog(id);
+  const largest = lags.reduce((a, b) => (b.lag > a.lag ? b : a), { lag: 0 });
+  return [count(sum(lags, 'lag'), 'record'), largest.lag ? [link('topics', largest.topic_name), ` ${number(largest.lag)}`] : '–'];
 }
 
 /** Shows the members of a group, and its position in each partition. */
 export async function showGroup(main, isCurrent, id) {
   const group = await get(groupPath(id));
-  const [{ data: members }, { data: lags }] = await Promise.all([get(`${groupPath(id)}/consumers`), get(`${groupPath(id)}/lags`)]);
+  const [{ data: members }, lags] = await Promise.all([get(`${groupPath(id)}/consumers`), backlog(id)]);
   const refresh = () => showGroup(main, isCurrent, id);
   const topics = await Promise.all([...new Set(lags.map((lag) => lag.topic_name))]
     .map((topic) => topicCard(group, topic, lags.filter((lag) => lag.topic_name === topic), refresh)));
@@ -70,7 +75,9 @@ async function topicCard(group, topic, lags, refresh) {
   return card(
     h('div', { class: 'toolbar' }, h('h2', {}, link('topics', topic)), reset),
     table([PARTITION, ...['Position', 'End', 'Lag'].map(numeric), 'Member'],
-      lags.map((lag) => [...[lag.partition_id, lag.current_offset, lag.log_end_offset, lag.lag].map(number), lag.client_id || '–'])),
+      lags.map((lag) => [number(lag.partition_id), hasCommit(lag) ? number(lag.current_offset) : 'none',
+        number(lag.log_end_offset), number(lag.lag), lag.client_id || '–'])),
+    !lags.every(hasCommit) && h('p', { class: 'caption' }, 'In a partition without a position, every record counts as lag.'),
     !reset && lacking('READ', 'group and the topic', 'A reset'));
 }
 
@@ -89,11 +96,12 @@ export function groupResetButton(group, topic, allowedOnTopic, after, selectedTi
 }
 
 async function positions(id, topic) {
-  const [group, { data: lags }] = await Promise.all([get(groupPath(id)), get(`${groupPath(id)}/lags`)]);
+  const [group, lags] = await Promise.all([get(groupPath(id)), backlog(id)]);
   if (group.consumer_count > 0) {
     throw new Error(HAS_MEMBERS);
   }
-  return lags.filter((lag) => lag.topic_name === topic).map((lag) => ({ partition: lag.partition_id, next: lag.current_offset, lag: lag.lag }));
+  return lags.filter((lag) => lag.topic_name === topic && hasCommit(lag))
+    .map((lag) => ({ partition: lag.partition_id, next: lag.current_offset, lag: lag.lag }));
 }
 
 function askToDelete(id) {

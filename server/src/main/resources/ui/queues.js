@@ -60,6 +60,13 @@ export async function showQueue(main, isCurrent, topic, group) {
       queue.partitions.map((each) => [each.partition_id, ...[each.start_offset, each.lag, each.held].map(number)]))));
 }
 
+/** Returns the state, the lag and the button of a queue, for the list of a topic's consumers. `selectedTime` is a function. */
+export async function queueCells(name, allowedOnTopic, after, selectedTime) {
+  const [queue, onGroup] = await Promise.all([get(pathOf(name)), groupRights(name.group_id)]);
+  return [`${number(queue.held)} held`, count(queue.lag, 'record'), onGroup.includes('READ') && allowedOnTopic.includes('READ')
+    && button('Reset…', () => askForReset(asConsumer(queue), after, selectedTime()), { 'aria-label': `Reset ${queue.group_id}, the queue` })];
+}
+
 /** The topic does not exist before its first dead letter. The count is null if the user may not see it. */
 function deadLetters({ dead_letter_topic: topic, dead_letters: letters }) {
   if (!topic) {

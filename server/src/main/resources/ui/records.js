@@ -1,7 +1,8 @@
 import { curlEvents, get, topicPath, url, withQuery } from './api.js';
 import { parseAnswer } from './decoded.js';
-import { checkbox, copyButton, extrasButton, h } from './dom.js';
+import { button, checkbox, copyButton, extrasButton, h } from './dom.js';
 import { exportRecords } from './export.js';
+import { focusOn } from './focus.js';
 import { count, iso } from './format.js';
 import { AS_TEXT, fromOffset, newest, range } from './reader.js';
 import { recordRow } from './row.js';
@@ -46,7 +47,7 @@ export class RecordTable {
     this.exportStatus = h('p', { class: 'caption export', 'aria-live': 'polite' });
     this.status = h('p', { class: 'caption', role: 'status' }, 'Loading…');
     this.body = h('tbody');
-    this.more = h('button', { type: 'button', hidden: true, click: () => this.#reporting(() => this.#load()) });
+    this.more = button('', () => this.#reporting(() => this.#load()), { class: false, hidden: true });
     this.element = h('div', {},
       h('div', { class: 'toolbar' }, this.search, extrasButton('Options'),
         h('div', { class: 'extra' }, ignoreCase, this.partition, this.offset, this.followButton, this.exportChoice,
@@ -167,7 +168,6 @@ export class RecordTable {
     const { signal } = this.#reading;
     const records = [];
     let isLast = false;
-    this.more.disabled = true;
     for (let i = 0; i < MAX_REQUESTS && records.length < PAGE && !isLast; i++) {
       const page = await this.source.next();
       signal.throwIfAborted();
@@ -178,8 +178,10 @@ export class RecordTable {
       this.body.replaceChildren(); // removes the old rows only when the new ones are ready, so that the page does not jump
     }
     this.body.append(...records.map((record) => this.#row(record)));
+    if (isLast && document.activeElement === this.more) {
+      focusOn(this.body.rows[this.shown] ?? this.body.lastChild ?? this.status);
+    }
     this.shown += records.length;
-    this.more.disabled = false;
     this.more.hidden = isLast;
     this.more.textContent = records.length < PAGE ? 'Search further' : 'Show more';
     const found = count(this.shown, this.search.value ? 'matching record' : 'record');
@@ -266,15 +268,17 @@ export class RecordTable {
 
   /** An export is a range. Neither the live view nor a start at an offset is one. */
   #enableExport() {
-    this.exportChoice.disabled = Boolean(this.isExporting || this.isLive || this.offset.value);
+    this.exportChoice.disabled = Boolean(this.isLive || this.offset.value);
   }
 
   async #export() {
     const format = this.exportChoice.value;
     const progress = (records) => (this.exportStatus.textContent = `Exporting: ${count(records, 'record')}…`);
     this.exportChoice.value = '';
+    if (this.isExporting) {
+      return;
+    }
     this.isExporting = true;
-    this.#enableExport();
     progress(0);
     try {
       const { file, report, command } = await exportRecords(this.topic, this.#query(), format, { signal: this.#open.signal, progress });
@@ -286,7 +290,6 @@ export class RecordTable {
       this.exportStatus.textContent = `The export failed. ${error.message}`;
     } finally {
       this.isExporting = false;
-      this.#enableExport();
     }
   }
 }

@@ -11,7 +11,7 @@ export function recordRow(record, showsPartition, search) {
   return h('tr', { class: record.aborted && 'aborted' },
     h('td', { class: 'time' }, time ? h('time', { datetime: time, title: time }, moment(record.timestamp)) : record.timestamp),
     h('td', { class: 'offset' }, showsPartition ? `${record.partition_id}, ${record.offset}` : record.offset),
-    h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, part(record.key, record.decoded_key, search))),
+    h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, record.key.data !== null && part(record.key, record.decoded_key, search))),
     h('td', { class: 'value' },
       record.aborted && badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.'),
       record.too_large ? badge('too large', 'A Kafka client can read this record.') : part(record.value, record.decoded_value, search),
@@ -19,11 +19,12 @@ export function recordRow(record, showsPartition, search) {
 }
 
 const badge = (text, title) => h('span', { class: 'badge', title }, text);
+const absent = (text) => h('span', { class: 'absent' }, text);
 
 /** Shows the decoded JSON of a key or value if there is any, and else what is stored. */
 function part(stored, decoded, search) {
   if (!decoded) {
-    return payload(stored, search);
+    return stored.data === null ? absent('tombstone') : payload(stored, search);
   }
   const schema = `${decoded.type} schema ${decoded.schema_id}`;
   return decoded.error
@@ -32,8 +33,8 @@ function part(stored, decoded, search) {
 }
 
 function payload({ type, data }, search) {
-  if (data === null) {
-    return h('span', { class: 'quiet' }, '–');
+  if (!data) {
+    return absent(data === null ? 'null' : 'empty');
   }
   if (type === 'BINARY' || looksBinary(data)) {
     return binary({ type, data }, search);

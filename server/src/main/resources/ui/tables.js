@@ -3,6 +3,7 @@
 import { getIfKnown, list, post, remove, topicPath, user } from './api.js';
 import { ask } from './dialog.js';
 import { button, copyButton, field, h, redraw, title } from './dom.js';
+import { form } from './form.js';
 import { count } from './format.js';
 import { lacking, topicRights } from './rights.js';
 
@@ -47,10 +48,10 @@ export async function showTable(main, isCurrent, topic) {
 export async function fillTablePanel(panel, topic) {
   const refresh = () => fillTablePanel(panel, topic);
   const [table, allowed] = await Promise.all([getIfKnown(tablePath(topic)), topicRights(topic)]);
-  const form = () => (allowed.includes('ALTER_CONFIGS')
+  const offer = () => (allowed.includes('ALTER_CONFIGS')
     ? creation(topic, refresh)
     : lacking('ALTER_CONFIGS', 'topic', 'This topic has no table. Creating one'));
-  redraw(panel, h('div', { class: 'iceberg' }, table ? details(table, allowed, refresh) : form()));
+  redraw(panel, h('div', { class: 'iceberg' }, table ? details(table, allowed, refresh) : offer()));
 }
 
 function configure(topic, configs) {
@@ -59,21 +60,14 @@ function configure(topic, configs) {
 
 function creation(topic, refresh) {
   const columns = h('input', { autocomplete: 'off', spellcheck: 'false', placeholder: 'id long, city string /to/city' });
-  const problem = h('p', { class: 'problem', role: 'alert' });
-  return h('form', {
-    submit: async (event) => {
-      event.preventDefault();
-      try {
-        await configure(topic, { 'tidemark.table.enable': 'true', 'tidemark.table.columns': columns.value });
-        await refresh();
-      } catch (error) {
-        problem.textContent = error.message;
-      }
-    },
-  },
-  h('p', {}, 'This topic has no table. An Iceberg table gets a row for each committed record, to query in SQL.'),
-  field('Typed columns from JSON values', columns, 'optional; string, long, double, decimal(P,S), boolean or timestamp'),
-  h('button', {}, 'Create table'), problem);
+  return form({
+    content: [
+      h('p', {}, 'This topic has no table. An Iceberg table gets a row for each committed record, to query in SQL.'),
+      field('Typed columns from JSON values', columns, 'optional; string, long, double, decimal(P,S), boolean or timestamp')],
+    buttons: h('button', {}, 'Create table'),
+    change: () => configure(topic, { 'tidemark.table.enable': 'true', 'tidemark.table.columns': columns.value }),
+    after: refresh,
+  });
 }
 
 function details(table, allowed, refresh) {

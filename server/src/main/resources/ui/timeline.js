@@ -90,6 +90,7 @@ export class Timeline {
       element.style.height = `max(2px, ${(records / top) * 100}%)`;
       return records > 0 && element;
     };
+    const hadFocus = this.bars.contains(document.activeElement);
     this.bars.replaceChildren(...this.buckets.map((bucket, i) => {
       const label = `${span(bucket.from, bucket.to)}: ${counted(bucket)}`;
       return h('button', {
@@ -97,6 +98,9 @@ export class Timeline {
         click: (event) => event.detail === 0 && this.#chooseBars(i, i),
       }, part('possible', bucket.at_most - bucket.at_least), part('certain', bucket.at_least));
     }));
+    if (hadFocus) {
+      this.#focus(this.focused);
+    }
     this.#drawAxis();
     this.#mark();
   }

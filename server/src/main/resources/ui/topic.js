@@ -39,7 +39,7 @@ export async function showTopic(main, isCurrent, topic, query) {
   const iceberg = h('div', {});
   const views = tabs([
     ['Records', mayRead ? table.element : lacking('READ')],
-    ['Write', allowed.includes('WRITE') ? write : lacking('WRITE')],
+    allowed.includes('WRITE') ? ['Write', ...write] : ['Write', lacking('WRITE')],
     ['Partitions', partitionTable(partitions)],
     ['Consumers', ...consumersPanel(topic, allowed, () => timeline.selection?.from)],
     ['Settings', settings, reloadConfigs],

@@ -1,55 +1,85 @@
-import { curlPost, post, topicPath } from './api.js';
-import { copyButton, field, h } from './dom.js';
+/** The form that writes one record. */
 
-/** Returns a form that writes one record. */
+import { curlPost, getAtRoot, post, topicPath } from './api.js';
+import { checkbox, copyButton, field, h, textInput } from './dom.js';
+import { form } from './form.js';
+
+/** Returns the form, and the function that offers the subjects of the registry in it. */
 export function writeForm(topic, partitions, written) {
-  const key = h('input', { autocomplete: 'off', spellcheck: 'false' });
+  const key = textInput();
   const value = h('textarea', { rows: 5, spellcheck: 'false' });
+  const subjects = { value: h('select'), key: h('select') };
+  const subjectFields = h('div', { class: 'pair', hidden: true },
+    Object.entries(subjects).map(([part, choice]) => field(`Subject of the ${part}`, choice)));
+  const tombstone = checkbox('Tombstone: a key without a value', {
+    change: ({ target }) => (key.required = value.disabled = subjects.value.disabled = target.checked),
+  });
   const headers = h('textarea', { rows: 2, spellcheck: 'false', placeholder: 'source: web' });
   const partition = h('select', {}, h('option', { value: '' }, 'automatic'),
     partitions.map(({ partition_id: id }) => h('option', { value: id }, id)));
   const result = h('p', { class: 'caption', role: 'status' });
   const path = `${topicPath(topic)}/records`;
 
-  const body = () => {
-    const record = { value: { type: 'STRING', data: value.value } };
-    if (key.value) {
-      record.key = { type: 'STRING', data: key.value };
-    }
-    if (partition.value) {
-      record.partition_id = Number(partition.value);
-    }
-    const lines = headers.value.split('\n').filter((line) => line.includes(':'));
-    if (lines.length) {
-      record.headers = lines.map((line) => {
-        const colon = line.indexOf(':');
-        return { name: line.slice(0, colon).trim(), text: line.slice(colon + 1).trim() };
-      });
-    }
-    return record;
-  };
+  /** Returns the request as text, because JSON.parse would round the user's numbers. */
+  const body = () => `{${[
+    !tombstone.control.checked && payload('value', value.value, subjects.value.value),
+    key.value && payload('key', key.value, subjects.key.value),
+    partition.value && `"partition_id":${partition.value}`,
+    headers.value.trim() && `"headers":${JSON.stringify(parseHeaders(headers.value))}`,
+  ].filter(Boolean).join(',')}}`;
 
-  return h('form', {
-    class: 'write',
-    submit: async (event) => {
-      event.preventDefault();
-      result.classList.remove('problem');
-      try {
-        const answer = await post(path, body());
-        if (answer.error_code !== 200) {
-          throw new Error(answer.message);
-        }
-        result.textContent = `Stored in partition ${answer.partition_id} at offset ${answer.offset}. ${answer.warning ?? ''}`.trim();
-        await written();
-        result.scrollIntoView({ block: 'nearest' });
-      } catch (error) {
-        result.classList.add('problem');
-        result.textContent = error.message;
-      }
-    },
-  },
-  field('Value', value, 'text or JSON'), field('Key', key, 'optional'),
-  field('Headers', headers, 'optional, one a line'), partitions.length > 1 ? field('Partition', partition) : null,
-  h('div', { class: 'toolbar' }, h('button', {}, 'Write record'), copyButton('Copy as curl', () => curlPost(path, body()))),
-  result);
+  async function change() {
+    result.textContent = '';
+    const answer = await post(path, body());
+    if (answer.error_code !== 200) {
+      throw new Error(answer.message);
+    }
+    result.textContent = `Stored in partition ${answer.partition_id} at offset ${answer.offset}. ${answer.warning ?? ''}`.trim();
+  }
+
+  /** Keeps what the user has chosen. At first, that is the subject which Kafka's clients would take. */
+  async function offerSubjects() {
+    const names = await getAtRoot('/subjects');
+    for (const [part, choice] of Object.entries(subjects)) {
+      const chosen = subjectFields.hidden ? `${topic}-${part}` : choice.value;
+      choice.replaceChildren(h('option', { value: '' }, 'none: store the text'),
+        ...names.map((name) => h('option', { value: name, selected: name === chosen }, name)));
+    }
+    subjectFields.hidden = !names.length;
+  }
+
+  const element = form({
+    className: 'write',
+    content: [field('Value', value, 'text or JSON'), field('Key', key, 'optional'), tombstone, subjectFields,
+      field('Headers', headers, 'optional, one a line'), partitions.length > 1 && field('Partition', partition)],
+    buttons: [h('button', {}, 'Write record'), copyButton('Copy as curl', () => curlPost(path, body()))],
+    change,
+    after: () => written().then(() => result.scrollIntoView({ block: 'nearest' })),
+  });
+  element.append(result);
+  return [element, offerSubjects];
+}
+
+/** Returns the key or the value as a field of the request. */
+function payload(part, text, subject) {
+  if (!subject) {
+    return `"${part}":${JSON.stringify({ type: 'STRING', data: text })}`;
+  }
+  try {
+    JSON.parse(text);
+  } catch (cause) {
+    throw new Error(`The ${part} is no JSON, which the subject ${subject} needs. A text needs double quotes. ${cause.message}`, { cause });
+  }
+  return `"${part}":{"subject":${JSON.stringify(subject)},"data":${text}}`;
+}
+
+/** The first colon or equals sign of a line ends the name. */
+function parseHeaders(lines) {
+  return lines.split('\n').flatMap((line, i) => {
+    const [, name, text] = line.trim().match(/^([^:=]+)[:=](.*)/s) ?? [];
+    if (line.trim() && !name) {
+      throw new Error(`Line ${i + 1} of the headers needs a name and a value, as in "source: web" or "source=web".`);
+    }
+    return name ? [{ name: name.trim(), text: text.trim() }] : [];
+  });
 }

@@ -51,17 +51,27 @@ final class ConsumerGroupHttpIT {
                 }
             }
             try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
-                    Map.of("bootstrap.servers", address, "group.id", "shop", "auto.offset.reset", "earliest", "enable.auto.commit", false),
+                    Map.of(
+                            "bootstrap.servers",
+                            address,
+                            "group.id",
+                            "shop",
+                            "auto.offset.reset",
+                            "earliest",
+                            "enable.auto.commit",
+                            false),
                     new StringDeserializer(),
                     new StringDeserializer())) {
                 consumer.subscribe(List.of("orders"));
                 ConditionWaiter.holds(
                         "records arrive",
                         () -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
-                JsonNode unread = api.get("/consumer-groups/shop/backlog").json().at("/data/0");
+                JsonNode unread =
+                        api.get("/consumer-groups/shop/backlog").json().at("/data/0");
                 assertThat(unread.path("current_offset").isNull()).isTrue();
                 assertThat(unread.path("lag").asInt()).isEqualTo(10);
-                assertThat(unread.path("consumer_id").asText()).isEqualTo(consumer.groupMetadata().memberId());
+                assertThat(unread.path("consumer_id").asText())
+                        .isEqualTo(consumer.groupMetadata().memberId());
                 consumer.commitSync();
 
                 JsonNode group = api.get("/consumer-groups/shop").json();

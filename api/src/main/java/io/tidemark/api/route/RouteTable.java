@@ -191,7 +191,8 @@ public final class RouteTable {
                     .with(LENIENT),
             serverOnly("GET", GROUP + "/lag-summary", "getConsumerGroupLagSummary", DESCRIBE_GROUP)
                     .with(LENIENT, LARGE),
-            serverOnly("GET", GROUP + "/backlog", "getConsumerGroupBacklog", DESCRIBE_GROUP).with(LARGE),
+            serverOnly("GET", GROUP + "/backlog", "getConsumerGroupBacklog", DESCRIBE_GROUP)
+                    .with(LARGE),
             serverOnly("POST", GROUP + "/offsets:reset", "resetConsumerGroupOffsets", READ_GROUP)
                     .body(JSON)
                     .with(LENIENT),

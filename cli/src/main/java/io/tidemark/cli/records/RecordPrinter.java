@@ -24,7 +24,10 @@ import picocli.CommandLine.Option;
 /** Prints records. Nothing in a record acts on a terminal, or becomes a formula in a spreadsheet. Thread-safe. */
 final class RecordPrinter {
     private static final int MAX_KEY_WIDTH = 36;
-    private static final Pattern FORMULA = Pattern.compile("\\s*[=+\\-@＝＋－＠]|[\\t\\r]");
+
+    /** Spreadsheets run a cell that begins like this, unless it is a plain number. The page's csv.js has the same rule. */
+    private static final Pattern FORMULA =
+            Pattern.compile("(?![+-]?(\\d+(\\.\\d*)?|\\.\\d+)([eE][+-]?\\d+)?\\z)(\\s*[=+\\-@＝＋－＠]|[\\t\\r])");
 
     /** Deeper values are printed as strings, because programs such as jq refuse them. */
     private static final JsonFactory JSON = JsonFactory.builder()

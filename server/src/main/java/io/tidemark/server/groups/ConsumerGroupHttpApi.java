@@ -84,8 +84,11 @@ public final class ConsumerGroupHttpApi {
                 Map.entry("getConsumer", handler(this::consumer)),
                 Map.entry("listConsumerLags", handler(request -> lags(group(request), request.permissions()))),
                 Map.entry("getConsumerLag", handler(this::lag)),
-                Map.entry("getConsumerGroupLagSummary", handler(request -> summary(group(request), request.permissions()))),
-                Map.entry("getConsumerGroupBacklog", handler(request -> backlog(group(request), request.permissions()))),
+                Map.entry(
+                        "getConsumerGroupLagSummary",
+                        handler(request -> summary(group(request), request.permissions()))),
+                Map.entry(
+                        "getConsumerGroupBacklog", handler(request -> backlog(group(request), request.permissions()))),
                 Map.entry("resetConsumerGroupOffsets", handler(this::reset)));
     }
 
@@ -269,7 +272,8 @@ public final class ConsumerGroupHttpApi {
         Map<TopicPartition, MemberDescription> readers = ConsumerGroupStateReader.readers(group);
         List<Lag> lags = lagReader.backlog(
                 group.groupId(), readers.keySet(), permissions::maySeeTopic, ConsumerGroupHttpApi::checkLength);
-        List<ObjectNode> all = lags.stream().map(lag -> lag(group, lag, readers)).toList();
+        List<ObjectNode> all =
+                lags.stream().map(lag -> lag(group, lag, readers)).toList();
         return resource(group.groupId()).list("backlog", "KafkaConsumerBacklog", Optional.empty(), all);
     }
 

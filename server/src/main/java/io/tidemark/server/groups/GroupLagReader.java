@@ -88,7 +88,8 @@ final class GroupLagReader {
         Map<io.tidemark.topic.TopicPartition, Position> positions = new HashMap<>();
         commits.forEach(commit -> positions.put(commit.partition(), commit));
         List<String> names = Stream.concat(
-                        commits.stream().map(commit -> commit.partition().topic().value()),
+                        commits.stream()
+                                .map(commit -> commit.partition().topic().value()),
                         assigned.stream().map(TopicPartition::topic).filter(topics))
                 .distinct()
                 .toList();

@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ManageCommandsIT {
     @AutoClose
@@ -124,8 +124,10 @@ class ManageCommandsIT {
         String name = "lag-" + requests;
         writeThreeDaysToTwoPartitions(name);
         run("groups seek " + name + " " + name + " --offset 1 --partition 1");
-        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), n -> n == 2 ? ofRoute : Fate.FORWARD)) {
-            assertThat(CommandResult.of("groups", "lag", name, "--format=table", "--url=" + proxy.url()).out())
+        try (UnreliableProxy proxy =
+                new UnreliableProxy(SERVER.url().toString(), n -> n == 2 ? ofRoute : Fate.FORWARD)) {
+            assertThat(CommandResult.of("groups", "lag", name, "--format=table", "--url=" + proxy.url())
+                            .out())
                     .containsPattern(" +0 +3 +3\n" + name + " +1 +1 +3 +2\n");
             assertThat(proxy.requests()).isEqualTo(requests);
         }

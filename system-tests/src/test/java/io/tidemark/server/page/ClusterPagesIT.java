@@ -13,6 +13,7 @@ import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
@@ -94,6 +95,25 @@ class ClusterPagesIT extends PageWithLogins {
     }
 
     @Test
+    void aclForAnUnknownUserGetsAWarningBeforeAndAfterItIsAdded() throws IOException {
+        open(ADMIN, "access");
+        user.click("Add ACLs");
+        for (String known : List.of(ADMIN, "User:" + ADMIN, "*", "jwt:shop")) {
+            user.fill("User", known);
+            user.fill("Name", "orders");
+            assertThat(browser.text("dialog")).doesNotContain("no user");
+        }
+
+        user.fill("User", "amdin");
+        user.sees("dialog", "There is no user amdin yet.");
+        user.looksAt("acl-warning");
+        user.click("READ");
+        user.confirm("Add");
+
+        user.sees("#done", "Added 1 ACL for amdin. There is no user amdin yet.");
+    }
+
+    @Test
     void aclThatCanMatchNothingIsRefused() {
         String before = usersAndAcls();
         open(ADMIN, "access");
@@ -153,9 +173,8 @@ class ClusterPagesIT extends PageWithLogins {
         user.click("Overview");
 
         assertThat(user.sees("main", secure.server().kafkaAddress()))
-                .contains(
-                        "This server runs Tidemark " + Release.VERSION, "Ends in 89 days", "you pay nothing", "Total $")
-                .doesNotContain("Renew");
+                .contains("This server runs Tidemark " + Release.VERSION, "Ends in 89 days", "you pay nothing")
+                .doesNotContain("Renew", "$");
 
         // The key stays, because the browser trusts only that.
         Instant end = secure.security().certificate().current().expiry();

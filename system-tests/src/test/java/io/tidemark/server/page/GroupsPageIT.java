@@ -212,6 +212,23 @@ class GroupsPageIT extends PageWithLogins {
     }
 
     @Test
+    void partitionWithoutACommitCountsInEveryView() throws IOException {
+        String partial = unique("partial");
+        commit(partial, topic, 1, 300);
+
+        open(ADMIN, "groups/" + partial);
+        assertThat(user.sees("main", "700 records behind"))
+                .contains("0 none 500 500", "1 300 500 200", "every record counts");
+        user.looksAt("group-without-commit");
+        open(ADMIN, "groups");
+        user.fill("Filter groups", partial);
+        user.sees("main", partial + " empty 0 700 records " + topic + " 500");
+        open(ADMIN, "topics/" + topic);
+        browser.click("#tab-3");
+        user.sees("#panel-3", partial + " consumer group empty 700 records");
+    }
+
+    @Test
     void rightOnTheClusterListsGroupsWithoutAskingForTheirLag() {
         open(userWho(ResourceType.CLUSTER, Resource.CLUSTER_NAME, AclOperation.DESCRIBE), "groups");
 

@@ -252,6 +252,11 @@ final class HeadlessBrowser implements AutoCloseable {
 
     /** Sends events of the mouse to the middle of the element that a JavaScript expression returns. */
     void pointAt(String element, String... events) {
+        pointAt(element, 1, events);
+    }
+
+    /** @param clicks 2 for the second click of a double click */
+    void pointAt(String element, int clicks, String... events) {
         JsonNode at = run("(() => { const e = " + element + "; e.scrollIntoView({block: 'center'});"
                 + " const b = e.getClientRects()[0]; return {x: b.x + b.width / 2, y: b.y + b.height / 2}; })()");
         for (String type : events) {
@@ -267,7 +272,7 @@ final class HeadlessBrowser implements AutoCloseable {
                             "button",
                             "left",
                             "clickCount",
-                            1));
+                            clicks));
         }
     }
 

@@ -33,6 +33,11 @@ record PageUser(HeadlessBrowser browser) {
         browser.pointAt(control(label), "mouseMoved", "mousePressed", "mouseReleased");
     }
 
+    /** Sends the second click of a double click. */
+    void clickAgain(String label) {
+        browser.pointAt(control(label), 2, "mousePressed", "mouseReleased");
+    }
+
     void hover(String label) {
         browser.pointAt(control(label), "mouseMoved");
     }

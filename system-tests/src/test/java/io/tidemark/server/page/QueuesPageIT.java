@@ -61,6 +61,20 @@ class QueuesPageIT extends PageWithLogins {
     }
 
     @Test
+    void topicListsItsQueueAmongItsConsumersAndKeepsTheFocusAfterAReset() throws IOException {
+        open(userWhoMay(AclOperation.READ), "topics/" + topic);
+        browser.click("#tab-3");
+        user.sees("#panel-3", group + " queue 1 held 2 records");
+        user.looksAt("consumers");
+
+        user.click("Reset " + group);
+        user.confirm("Reset");
+
+        user.sees("#panel-3", group + " queue 0 held 3 records");
+        assertThat(user.focused()).isEqualTo("Reset…");
+    }
+
+    @Test
     void observerIsOfferedNoChange() {
         open(userWhoMay(AclOperation.DESCRIBE), view);
 

@@ -103,9 +103,10 @@ class WebPageIT {
         }
 
         browser.click("nav a[href='#/schemas']");
-        awaitText(".subjects tbody", "Avro");
+        String row = ".subjects tr:has(a[href*=shop])";
+        awaitText(row, "Avro");
         assertThat(browser.text(".subjects tbody")).containsPattern("shop/order\\s+Avro\\s+2");
-        browser.click(".subjects tbody a");
+        browser.click(row + " a");
         awaitText(".schema pre", "<b>its</b> number");
         browser.click(".schema .toolbar button");
 
@@ -292,15 +293,92 @@ class WebPageIT {
         export("csv", downloads);
         export("jsonl", downloads);
 
-        assertThat(Files.readString(downloaded(downloads, "cells.csv"))).isEqualTo("\ufeff" + """
-                    time,partition,offset,key,value\r
-                    2026-05-02T12:00:00.000Z,0,1,"","tea"\r
-                    2026-05-02T13:00:00.000Z,5,0,"'@me","'=1+1,""é""
-                    "\r
+        assertThat(Files.readString(downloaded(downloads, "cells.csv"))).isEqualTo("""
+                    time,partition,offset,key,value
+                    2026-05-02 12:00:00.000+00:00,0,1,,tea
+                    2026-05-02 13:00:00.000+00:00,5,0,'@me,"'=1+1,""é""
+                    "
                     """);
         assertThat(Files.readAllLines(downloaded(downloads, "cells.jsonl")))
                 .map(line -> StrictJsonMapper.read(line).at("/value/data").textValue())
                 .containsExactly("tea", "=1+1,\"é\"\n");
+    }
+
+    @Test
+    void csvHasTheBytesOfTheCommand(@TempDir Path downloads) throws IOException {
+        open("/#/groups");
+        send(
+                "POST",
+                "/topics",
+                "{topic_name: 'same', configs: [{name: 'retention.ms', value: '-1'},"
+                        + " {name: 'message.timestamp.after.max.ms', value: '" + Long.MAX_VALUE + "'}]}");
+        String texts = """
+            ['-5', '+1.5e-3', '-.5', '-5+1', '-5\\n', '-', '', '\\ufeffé', '\\u00a0=1', '😀', ...[...Array(96).keys()]
+              .map(i => String.fromCharCode(i)).flatMap(c => [c + 'a', 'a' + c + 'a', 'a' + c, c + '=1'])]""";
+        send(
+                "POST",
+                "/topics/same/records:batch",
+                "{entries: " + texts + ".map((data, i) =>"
+                        + " ({id: `${i}`, timestamp: 1e12 + i * 9e9, key: {type: 'STRING', data}, value: {type: 'STRING', data}}))}");
+        write("same", "{timestamp: 1779292800000000, value: {type: 'BINARY', data: '+/8='}}");
+        write(
+                "same",
+                "{key: {type: 'JSONSCHEMA', schema: '{}', data: -7}, value: {type: 'JSONSCHEMA', schema: '{}',"
+                        + " data: {decoded_key: {data: '}\\x1f\"\\\\'}, price: JSON.rawJSON('1.50')}}}");
+        write(
+                "same",
+                "{value: {type: 'AVRO', subject: 'stock', schema: JSON.stringify({type: 'map', values: 'int'}), data: {}}}");
+        String stock = "{\"value\":{\"subject\":\"stock\",\"data\":{\"20\":1,\"3\":2}}}";
+        browser.run("fetch('/v3/clusters/local/topics/same/records', {method: 'POST', body: '" + stock
+                + "', headers: {'Content-Type': 'application/json'}}).then(answer => answer.text())");
+        browser.open(URI.create(url + "/#/topics/same"), 1200, 900, "America/St_Johns");
+
+        export("csv", downloads);
+
+        assertThat(Files.readString(downloaded(downloads, "same.csv")))
+                .isEqualTo(CommandResult.of("read", "same", "--format=csv", "--zone=America/St_Johns", "--url=" + url)
+                        .out())
+                .contains(",-5,-5\n", ",+1.5e-3,", ",'-5+1,", ",base64:+/8=\n", ",-7,", "{\"\"20\"\":1,\"\"3\"\":2}");
+    }
+
+    @Test
+    void focusStaysWhenItsControlIsRedrawnOrDisabled(@TempDir Path downloads) {
+        PageUser user = new PageUser(browser);
+        open("/#/topics/packages");
+        browser.run("(window.bar = document.querySelector('.bars button')).focus()");
+        browser.press("Enter");
+        browser.press("+");
+        browser.await("!window.bar.isConnected");
+        assertThat(browser.run("document.activeElement.matches('.bars button')").booleanValue())
+                .isTrue();
+
+        user.click("All times");
+        user.sees(CAPTION, "Select a time");
+        browser.await("document.querySelector('.heading button:disabled')");
+        assertThat(browser.run("document.activeElement.matches('.heading')").booleanValue())
+                .isTrue();
+
+        user.sees(STATUS, "100 records so far");
+        user.click("Show more");
+        user.sees(STATUS, "200 records so far");
+        assertThat(user.focused()).isEqualTo("Show more");
+
+        browser.run("document.querySelector('select[aria-label=Export]').focus()");
+        export("csv", downloads);
+        assertThat(user.focused()).startsWith("Export");
+    }
+
+    @Test
+    void lastShowMoreGivesTheFocusToTheFirstNewRow() {
+        createTopic("more");
+        send("POST", "/topics/more/records:batch", "{entries: [...Array(150).keys()].map(i => ({id: `${i}`}))}");
+        open("/#/topics/more");
+
+        new PageUser(browser).click("Show more");
+
+        awaitText(STATUS, "150 records");
+        assertThat(browser.run(ROWS + ".indexOf(document.activeElement)").intValue())
+                .isEqualTo(100);
     }
 
     @ParameterizedTest
