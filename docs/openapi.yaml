@@ -53,7 +53,8 @@ tags:
   - name: schemas
     description: |
       The schema registry, with Confluent's API; see `schemas.md`. These routes ignore unknown parameters, unknown fields
-      and nulls. A body may have any content type, such as `application/vnd.schemaregistry.v1+json`.
+      and nulls. A body may have any content type, such as `application/vnd.schemaregistry.v1+json`. A JSON
+      answer has that type if the header `Accept` prefers it.
   - name: queues
     description: the workers of a queue; see `queues.md`
   - name: server
@@ -1951,6 +1952,7 @@ paths:
       tags: [schemas]
       summary: Find the version that has a schema
       parameters:
+        - $ref: "#/components/parameters/normalize"
         - $ref: "#/components/parameters/deleted"
         - $ref: "#/components/parameters/registry_format"
       requestBody:
@@ -2007,6 +2009,8 @@ paths:
       operationId: registerSchema
       tags: [schemas]
       summary: Register a schema
+      parameters:
+        - $ref: "#/components/parameters/normalize"
       requestBody:
         required: true
         content:
@@ -2018,6 +2022,27 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Registration"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /subjects/{subject}/metadata:
+    parameters:
+      - $ref: "#/components/parameters/subject"
+    get:
+      operationId: findVersionByMetadata
+      tags: [schemas]
+      summary: Find the newest version whose metadata has these properties
+      parameters:
+        - {name: key, in: query, description: repeat it for more properties, schema: {type: array, items: {type: string}}}
+        - {name: value, in: query, description: one for each key, schema: {type: array, items: {type: string}}}
+        - $ref: "#/components/parameters/deleted"
+        - $ref: "#/components/parameters/registry_format"
+      responses:
+        "200":
+          description: the version
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SubjectVersion"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         default: {$ref: "#/components/responses/RegistryError"}
@@ -2102,6 +2127,7 @@ paths:
       summary: Test a schema as a registration would
       parameters:
         - $ref: "#/components/parameters/verbose"
+        - $ref: "#/components/parameters/normalize"
       requestBody:
         required: true
         content:
@@ -2126,6 +2152,7 @@ paths:
       summary: Compare a schema with one version
       parameters:
         - $ref: "#/components/parameters/verbose"
+        - $ref: "#/components/parameters/normalize"
       requestBody:
         required: true
         content:
@@ -2256,6 +2283,36 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/RegisteredSchema"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /schemas/guids/{guid}/ids:
+    parameters:
+      - $ref: "#/components/parameters/guid"
+    get:
+      operationId: listIdsOfGuid
+      tags: [schemas]
+      summary: Get the id of a schema by its GUID
+      responses:
+        "200":
+          description: one entry, for the default context
+          content:
+            application/json:
+              schema:
+                type: array
+                items: {type: object, required: [context, id], properties: {context: {type: string}, id: {type: integer}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/RegistryError"}
+  /v1/metadata/id:
+    get:
+      operationId: getRegistryId
+      tags: [schemas]
+      summary: Get the ids of the cluster and its registry
+      responses:
+        "200":
+          description: the cluster's id is `scope.clusters.kafka-cluster`
+          content:
+            application/json:
+              schema: {type: object, required: [id, scope], properties: {id: {type: string}, scope: {type: object}}}
         "401": {$ref: "#/components/responses/Unauthorized"}
         default: {$ref: "#/components/responses/RegistryError"}
   /config:
@@ -2670,6 +2727,11 @@ components:
       in: query
       description: answer with the registry's setting if the subject has none
       schema: {type: boolean}
+    normalize:
+      name: normalize
+      in: query
+      description: has no effect. With `true`, the answer says so in the field `warning`.
+      schema: {type: string}
     registry_format:
       name: format
       in: query
@@ -2793,6 +2855,7 @@ components:
         guid: {type: string}
         subject: {type: string}
         version: {type: integer}
+        warning: {type: string}
     RegisteredSchema:
       type: object
       required: [id, guid, schemaType, schema]
@@ -2816,12 +2879,14 @@ components:
         - type: object
           properties:
             deleted: {type: boolean, description: present if the version is soft-deleted}
+            warning: {type: string}
     Compatibility:
       type: object
       required: [is_compatible]
       properties:
         is_compatible: {type: boolean}
         messages: {type: array, maxItems: 10, items: {type: string}, description: "each with version, path and cause"}
+        warning: {type: string}
     CompatibilityLevel:
       type: string
       enum: [NONE, BACKWARD, BACKWARD_TRANSITIVE, FORWARD, FORWARD_TRANSITIVE, FULL, FULL_TRANSITIVE]
@@ -2839,6 +2904,7 @@ components:
       properties:
         compatibility: {$ref: "#/components/schemas/CompatibilityLevel"}
         compatibilityPolicy: {$ref: "#/components/schemas/CompatibilityPolicy"}
+        warning: {type: string, readOnly: true, description: names the other settings of the request. They have no effect.}
     RegistryMode:
       type: object
       required: [mode]
@@ -4052,7 +4118,7 @@ components:
       description: |
         A key or a value. For a type with a schema, give at most one of `schema`, `schema_id` and `schema_version`.
         Without them, the latest version of the subject is used. As in Confluent's proxy, a request without `type` is
-        accepted too if it has `subject`, `schema_id` or `schema_version`. Data that does not fit fails the whole request
+        accepted too if it has `data`, and a schema is found for it. Data that does not fit fails the whole request
         with 400. A schema that is missing, invalid or incompatible fails it with the error code of the registry.
       type: object
       required: [type]

@@ -34,7 +34,7 @@ public final class ApiFactory {
                                 .byId());
             case LOOKUP -> api.add(new OffsetLookupRoutes(service).byId());
             case TRANSACTIONS -> api.add(new TransactionRoutes(service).byId());
-            case SCHEMAS -> api.add(RegistryRoutes.byId(service.schemas()));
+            case SCHEMAS -> api.add(RegistryRoutes.byId(service.schemas(), service.clusterId()));
             case QUEUES -> api.add(new DeliveryRoutes(service, isServer).byId());
             case ADMIN ->
                 api.add(new TopicRoutes(service).byId())

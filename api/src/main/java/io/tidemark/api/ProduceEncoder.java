@@ -69,6 +69,10 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
             grow(encoded.size() - json.size());
             return new NewPayload(Optional.of(encoded), schema.description());
         } catch (SchemaException e) {
+            if (e.error() == SchemaError.NO_SUBJECT && choice.isImplicit()) {
+                throw HttpErrorException.badRequest(where + ": type is missing, and the subject "
+                        + choice.part().subjectOf(request.topic()) + " has no schema. Give BINARY, STRING or JSON.");
+            }
             throw e.error().exception(where + ": " + e.getMessage());
         }
     }

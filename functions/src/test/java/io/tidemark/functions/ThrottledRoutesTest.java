@@ -114,6 +114,10 @@ final class ThrottledRoutesTest {
             GET /schemas/ids/2/subjects
             GET /schemas/ids/2/versions
             GET /schemas/guids/$guid
+            GET /schemas/guids/$guid/ids
+            GET /v1/metadata/id
+            POST /subjects/m/versions {'schema':'[]','metadata':{'properties':{'a':'b'}}}
+            GET /subjects/m/metadata?key=a&value=b
             GET /contexts
             GET /associations/resources/-/t
             GET /config

@@ -12,6 +12,8 @@ import io.tidemark.record.UnreadableDataException;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.store.StoreUnavailableException;
 import java.lang.System.Logger.Level;
+import io.tidemark.api.route.HttpLambdaFunction;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -64,7 +66,19 @@ public final class HttpApi {
      * @param invocation knows the caller, the deadline and the request id
      */
     public ApiReply answer(RequestHead head, Supplier<Bytes> body, FunctionInvocation invocation) {
-        return guarded(head, invocation, () -> dispatch(head, body, invocation));
+        ApiReply reply = guarded(head, invocation, () -> dispatch(head, body, invocation));
+        return reply.is(MediaType.JSON) && prefersRegistryType(head)
+                ? reply.with(Map.of("content-type", MediaType.REGISTRY_JSON.value()))
+                : reply;
+    }
+
+    private static boolean prefersRegistryType(RequestHead head) {
+        String accept = head.headers().getOrDefault("accept", "");
+        // Without the first test, a wildcard would win the tie.
+        return accept.contains(MediaType.REGISTRY_JSON.value())
+                && head.route().flatMap(Route::function).equals(Optional.of(HttpLambdaFunction.SCHEMAS))
+                && AcceptHeader.choose(accept, List.of(MediaType.REGISTRY_JSON, MediaType.JSON))
+                        .equals(Optional.of(MediaType.REGISTRY_JSON));
     }
 
     private ApiReply dispatch(RequestHead head, Supplier<Bytes> body, FunctionInvocation invocation) {

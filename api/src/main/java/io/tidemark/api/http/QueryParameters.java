@@ -1,6 +1,7 @@
 package io.tidemark.api.http;
 
 import io.tidemark.api.route.PercentEncoding;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,9 @@ public final class QueryParameters {
 
     /** What error messages call a parameter. */
     private final String noun;
+
+    /** All values of each parameter, if the route allows to repeat one. */
+    private final Map<String, List<String>> repeated = new TreeMap<>();
 
     private QueryParameters(String noun, Map<String, String> values) {
         this.noun = noun;
@@ -50,14 +54,16 @@ public final class QueryParameters {
 
     /** Works like {@link #parse}, but ignores unknown parameters. Of a repeated one, the first counts. */
     static QueryParameters parseKnown(String raw, List<String> known) {
-        Map<String, String> values = new TreeMap<>();
+        QueryParameters parsed = new QueryParameters("query parameter", new TreeMap<>());
         for (String pair : raw.split("&", -1)) {
             String[] nameAndValue = pair.split("=", 2);
             if (nameAndValue.length == 2 && known.contains(nameAndValue[0])) {
-                values.putIfAbsent(nameAndValue[0], decode(nameAndValue[1]));
+                String value = decode(nameAndValue[1]);
+                parsed.values.putIfAbsent(nameAndValue[0], value);
+                parsed.repeated.computeIfAbsent(nameAndValue[0], name -> new ArrayList<>()).add(value);
             }
         }
-        return new QueryParameters("query parameter", values);
+        return parsed;
     }
 
     /** Returns parameters that came as the fields of a JSON body. */
@@ -79,6 +85,11 @@ public final class QueryParameters {
 
     public Optional<String> text(String name) {
         return Optional.ofNullable(values.get(name));
+    }
+
+    /** Returns each value of a parameter of {@link #parseKnown}. */
+    public List<String> all(String name) {
+        return List.copyOf(repeated.getOrDefault(name, List.of()));
     }
 
     public String required(String name) {

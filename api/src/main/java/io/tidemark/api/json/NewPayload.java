@@ -40,7 +40,9 @@ public record NewPayload(Optional<Bytes> bytes, ObjectNode description) {
                 .filter(name -> fields.value(name).isPresent())
                 .findFirst();
         ObjectNode description = StrictJsonMapper.object();
-        if (schemaType.isEmpty() && schemaField.isEmpty()) {
+        // Data without a type has the latest schema of the topic, as in Confluent's proxy.
+        boolean isBareData = type.isEmpty() && node.has("data");
+        if (schemaType.isEmpty() && schemaField.isEmpty() && !isBareData) {
             RecordDataFormat format = RecordDataFormat.valueOf(fields.required("type", type));
             return new NewPayload(
                     fields.value("data").map(data -> format.decode(data, where)),

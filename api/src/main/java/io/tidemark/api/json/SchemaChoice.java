@@ -31,6 +31,11 @@ public record SchemaChoice(
         return type == SchemaType.JSON ? "JSONSCHEMA" : type.name();
     }
 
+    /** Returns whether the request has only data, and says nothing about a schema. */
+    public boolean isImplicit() {
+        return Stream.of(type, subject, text, id, version).allMatch(Optional::isEmpty);
+    }
+
     static SchemaChoice read(RecordPart part, Optional<SchemaType> type, JsonFieldReader fields) {
         SchemaChoice choice = new SchemaChoice(
                 part,

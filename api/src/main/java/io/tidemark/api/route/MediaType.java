@@ -3,6 +3,8 @@ package io.tidemark.api.route;
 /** The media types that requests and responses can have. */
 public enum MediaType {
     JSON("application/json"),
+    /** The same as JSON. The registry answers with it if a client prefers it. */
+    REGISTRY_JSON("application/vnd.schemaregistry.v1+json"),
     /** One or more Kafka record batches (version 2), one after the other; or a binary page of a time range. */
     OCTETS("application/octet-stream"),
     /** The text of a Protobuf schema. */

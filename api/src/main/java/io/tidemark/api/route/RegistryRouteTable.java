@@ -21,13 +21,16 @@ final class RegistryRouteTable {
     static final List<Route> ALL = List.of(
             list("/subjects", "listSubjects", FILTERED_BY_HANDLER, "subjectPrefix", "deleted", "deletedOnly"),
             route("POST", SUBJECT + "/versions", "registerSchema", CHECKED_BY_HANDLER)
+                    .query("normalize")
                     .body(JSON),
             route("POST", SUBJECT, "findSchemaInSubject", CHECKED_BY_HANDLER)
-                    .query("deleted", "format")
+                    .query("deleted", "format", "normalize")
                     .body(JSON),
             route("DELETE", SUBJECT, "deleteSubject", CHECKED_BY_HANDLER).query("permanent"),
             route("GET", SUBJECT + "/versions", "listSubjectVersions", CHECKED_BY_HANDLER)
                     .query("deleted", "deletedOnly", "offset", "limit"),
+            route("GET", SUBJECT + "/metadata", "findVersionByMetadata", CHECKED_BY_HANDLER)
+                    .query("key", "value", "deleted", "format"),
             route("GET", VERSION, "getSubjectVersion", CHECKED_BY_HANDLER).query("deleted", "format"),
             route("DELETE", VERSION, "deleteSubjectVersion", CHECKED_BY_HANDLER).query("permanent"),
             route("GET", VERSION + "/schema", "getSubjectVersionText", CHECKED_BY_HANDLER)
@@ -35,10 +38,10 @@ final class RegistryRouteTable {
                     .answers(JSON, TEXT),
             list(VERSION + "/referencedby", "listReferrers", CHECKED_BY_HANDLER, "deleted"),
             route("POST", "/compatibility" + SUBJECT + "/versions", "checkCompatibility", CHECKED_BY_HANDLER)
-                    .query("verbose")
+                    .query("verbose", "normalize")
                     .body(JSON),
             route("POST", "/compatibility" + VERSION, "checkCompatibilityWithVersion", CHECKED_BY_HANDLER)
-                    .query("verbose")
+                    .query("verbose", "normalize")
                     .body(JSON),
             list("/schemas", "listSchemas", FILTERED_BY_HANDLER, "subjectPrefix", "deleted", "latestOnly", "format"),
             route("GET", "/schemas/types", "listSchemaTypes", ANY_USER),
@@ -49,6 +52,8 @@ final class RegistryRouteTable {
             list(SCHEMA + "/subjects", "listSubjectsOfSchema", FILTERED_BY_HANDLER, "deleted"),
             list(SCHEMA + "/versions", "listVersionsOfSchema", FILTERED_BY_HANDLER, "deleted"),
             route("GET", "/schemas/guids/{guid}", "getSchemaByGuid", ANY_USER).query("format"),
+            route("GET", "/schemas/guids/{guid}/ids", "listIdsOfGuid", ANY_USER),
+            route("GET", "/v1/metadata/id", "getRegistryId", ANY_USER),
             route("GET", "/config", "getRegistryConfig", ANY_USER),
             route("PUT", "/config", "updateRegistryConfig", ALTER_CLUSTER).body(JSON),
             route("DELETE", "/config", "resetRegistryConfig", ALTER_CLUSTER),

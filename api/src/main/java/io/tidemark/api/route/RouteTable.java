@@ -244,11 +244,16 @@ public final class RouteTable {
                 routes.stream().filter(route -> route.path().matches(segments)).toList();
         // A variable with slashes also matches the end of a longer template. That longer one is meant.
         int longest = matching.stream()
-                .mapToInt(route -> route.path().parts().size())
+                .mapToInt(RouteTable::length)
                 .max()
                 .orElse(0);
         return matching.stream()
-                .filter(route -> route.path().parts().size() == longest)
+                .filter(route -> length(route) == longest)
                 .toList();
+    }
+
+    /** A subject may end with "/metadata". So the route with that end must not hide the other methods of a subject. */
+    private static int length(Route route) {
+        return route.path().parts().size() - (route.path().text().endsWith("}/metadata") ? 1 : 0);
     }
 }

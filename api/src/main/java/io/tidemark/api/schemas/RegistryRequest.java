@@ -13,7 +13,10 @@ import io.tidemark.schemas.registry.SchemaDefinition;
 import io.tidemark.schemas.registry.SubjectNames;
 import io.tidemark.subject.Subject;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -73,6 +76,25 @@ record RegistryRequest(ApiRequest request) {
 
     String text(String name) {
         return request.query().text(name).orElse("");
+    }
+
+    /** Returns the pairs of the parameters {@code key} and {@code value}. */
+    Map<String, String> properties() {
+        List<String> keys = request.query().all("key");
+        List<String> values = request.query().all("value");
+        if (keys.size() != values.size()) {
+            throw HttpErrorException.badRequest("Give the parameter value once for each parameter key.");
+        }
+        Map<String, String> properties = new HashMap<>();
+        IntStream.range(0, keys.size()).forEach(i -> properties.put(keys.get(i), values.get(i)));
+        return properties;
+    }
+
+    /** Returns what the answer must say about the parameter {@code normalize}. */
+    Optional<String> warning() {
+        return Optional.of("The parameter normalize has no effect. Spaces, comments, the order of JSON keys and the"
+                        + " spelling of names never count.")
+                .filter(any -> flag("normalize"));
     }
 
     /** Returns a parameter that counts entries. Clients send -1 or 0 for no limit. */

@@ -2,7 +2,9 @@ package io.tidemark.api.schemas;
 
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.schemas.registry.SchemaRegistry;
+import io.tidemark.api.http.ApiReply;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -11,14 +13,18 @@ public final class RegistryRoutes {
     private RegistryRoutes() {}
 
     /** Returns a handler for each operation id. */
-    public static Map<String, RouteHandler> byId(SchemaRegistry registry) {
+    public static Map<String, RouteHandler> byId(SchemaRegistry registry, String clusterId) {
         return Stream.of(
                         new SubjectRoutes(registry).byId(),
-                        new SchemaRoutes(registry).byId(),
+                        new SchemaRoutes(registry, clusterId).byId(),
                         new SettingsRoutes(registry.settings()).byId())
                 .flatMap(handlers -> handlers.entrySet().stream())
                 .collect(Collectors.toMap(
                         Map.Entry::getKey,
-                        handler -> request -> handler.getValue().apply(new RegistryRequest(request))));
+                        handler -> request -> answer(handler.getValue(), new RegistryRequest(request))));
+    }
+
+    private static ApiReply answer(Function<RegistryRequest, ApiReply> handler, RegistryRequest request) {
+        return handler.apply(request).withWarning(request.warning());
     }
 }

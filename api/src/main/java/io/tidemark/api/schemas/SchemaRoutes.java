@@ -1,5 +1,8 @@
 package io.tidemark.api.schemas;
 
+import static java.util.Map.entry;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -18,27 +21,36 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Handles the routes below {@code /schemas}, and those that clients call for features that this registry lacks. */
-record SchemaRoutes(SchemaRegistry registry) {
+record SchemaRoutes(SchemaRegistry registry, String clusterId) {
     Map<String, Function<RegistryRequest, ApiReply>> byId() {
-        return Map.of(
-                "listSchemas", this::listSchemas,
-                "listSchemaTypes",
-                        request -> replies(request)
-                                .list(Stream.of(SchemaType.values()), type -> TextNode.valueOf(type.name())),
-                "getSchema", request -> ApiReply.json(200, replies(request).schema(withId(request))),
-                "getSchemaText", request -> replies(request).bare(withId(request)),
-                "listSubjectsOfSchema",
-                        request -> replies(request)
-                                .list(
-                                        uses(request)
-                                                .map(SubjectReader.Entry::subject)
-                                                .distinct(),
-                                        TextNode::valueOf),
-                "listVersionsOfSchema", request -> replies(request).list(uses(request), SchemaRoutes::nameAndNumber),
-                "getSchemaByGuid",
-                        request -> ApiReply.json(200, replies(request).schema(withGuid(request))),
-                "listContexts", request -> replies(request).list(Stream.of("."), TextNode::valueOf),
-                "listAssociations", request -> ApiReply.json(200, JsonNodeFactory.instance.arrayNode()));
+        return Map.ofEntries(
+                entry("listSchemas", this::listSchemas),
+                entry("listSchemaTypes", request -> replies(request).list(Stream.of(SchemaType.values()), type -> TextNode.valueOf(type.name()))),
+                entry("getSchema", request -> ApiReply.json(200, replies(request).schema(withId(request)))),
+                entry("getSchemaText", request -> replies(request).bare(withId(request))),
+                entry("listSubjectsOfSchema", this::listSubjects),
+                entry("listVersionsOfSchema", request -> replies(request).list(uses(request), SchemaRoutes::nameAndNumber)),
+                entry("getSchemaByGuid", request -> ApiReply.json(200, replies(request).schema(withGuid(request)))),
+                entry("listIdsOfGuid", request -> replies(request).list(Stream.of(withGuid(request)), SchemaRoutes::contextAndId)),
+                entry("getRegistryId", request -> ApiReply.json(200, registryId())),
+                entry("listContexts", request -> replies(request).list(Stream.of("."), TextNode::valueOf)),
+                entry("listAssociations", request -> ApiReply.json(200, JsonNodeFactory.instance.arrayNode())));
+    }
+
+    private ApiReply listSubjects(RegistryRequest request) {
+        return replies(request).list(uses(request).map(SubjectReader.Entry::subject).distinct(), TextNode::valueOf);
+    }
+
+    private static JsonNode contextAndId(StoredSchema schema) {
+        return StrictJsonMapper.object().put("context", ".").put("id", schema.id());
+    }
+
+    private JsonNode registryId() {
+        ObjectNode json = StrictJsonMapper.object().put("id", "");
+        ObjectNode scope = json.putObject("scope");
+        scope.putArray("path");
+        scope.putObject("clusters").put("kafka-cluster", clusterId).put("schema-registry-cluster", "schema-registry");
+        return json;
     }
 
     private ApiReply listSchemas(RegistryRequest request) {

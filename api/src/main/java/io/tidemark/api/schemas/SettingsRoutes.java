@@ -6,6 +6,7 @@ import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.Change;
 import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.registry.SubjectSettings;
 import io.tidemark.subject.RegistrySettings;
 import io.tidemark.subject.RegistrySettings.Level;
@@ -22,6 +23,7 @@ import java.util.function.Function;
 record SettingsRoutes(SubjectSettings settings) {
     private static final String LEVEL = "compatibilityLevel";
     private static final String POLICY = "compatibilityPolicy";
+    private static final List<String> KNOWN = List.of("compatibility", LEVEL, POLICY);
 
     Map<String, Function<RegistryRequest, ApiReply>> byId() {
         Map<String, Function<RegistryRequest, ApiReply>> handlers = new HashMap<>();
@@ -58,7 +60,22 @@ record SettingsRoutes(SubjectSettings settings) {
         ObjectNode answer = StrictJsonMapper.object();
         level.ifPresent(value -> answer.put("compatibility", value.name()));
         policy.ifPresent(value -> answer.put(POLICY, value.name()));
+        List<String> ignored = body.propertyStream()
+                .filter(field -> !KNOWN.contains(field.getKey()) && asksForSomething(field.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!ignored.isEmpty()) {
+            answer.put("warning", "These settings have no effect, and were not stored: "
+                    + SchemaException.quoted(String.join(", ", ignored)) + ".");
+        }
         return ApiReply.json(200, answer);
+    }
+
+    /** Clients send null, false or an empty value for the settings that their user has not chosen. */
+    private static boolean asksForSomething(JsonNode value) {
+        return value.isContainerNode()
+                ? value.valueStream().anyMatch(SettingsRoutes::asksForSomething)
+                : !List.of("", "false").contains(value.asText(""));
     }
 
     private ApiReply resetConfig(RegistryRequest request) {

@@ -30,6 +30,7 @@ record SubjectRoutes(SchemaRegistry registry) {
         return Map.ofEntries(
                 entry("listSubjects", this::listSubjects),
                 entry("findSchemaInSubject", this::find),
+                entry("findVersionByMetadata", this::findByMetadata),
                 entry("deleteSubject", this::deleteSubject),
                 entry("listSubjectVersions", this::listVersions),
                 entry("registerSchema", this::register),
@@ -107,6 +108,12 @@ record SubjectRoutes(SchemaRegistry registry) {
         String subject = request.readableSubject();
         SubjectVersion found =
                 registry.subjects().find(subject, definition(request, request.body()), request.flag("deleted"));
+        return ApiReply.json(200, replies(request).version(subject, found));
+    }
+
+    private ApiReply findByMetadata(RegistryRequest request) {
+        String subject = request.readableSubject();
+        SubjectVersion found = registry.subjects().withProperties(subject, request.properties(), request.flag("deleted"));
         return ApiReply.json(200, replies(request).version(subject, found));
     }
 

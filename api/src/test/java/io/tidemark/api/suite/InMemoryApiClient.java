@@ -138,11 +138,13 @@ public final class InMemoryApiClient implements AutoCloseable {
             assertThat(DESCRIPTION.problemErrors(answer.json())).isEmpty();
             return answer;
         }
-        boolean isJson = answer.type().equals("application/json");
+        // The description names the registry's own type once, for all its routes.
+        String type = answer.type().replace(MediaType.REGISTRY_JSON.value(), MediaType.JSON.value());
+        boolean isJson = type.equals("application/json");
         assertThat(DESCRIPTION.answerErrors(
                         route.get().operationId(),
                         answer.status(),
-                        answer.type(),
+                        type,
                         isJson ? answer.values() : List.of()))
                 .as("%s %s: %s", method, target, answer)
                 .isEmpty();

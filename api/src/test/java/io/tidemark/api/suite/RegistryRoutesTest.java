@@ -45,11 +45,61 @@ abstract class RegistryRoutesTest {
         assertAnswer("GET /subjects/s/versions/-1/schema", "'long'");
         assertAnswer("GET /schemas/ids/1", "{" + schema);
         assertAnswer("GET /schemas/guids/" + registered.path("guid").asText(), "{" + schema);
+        assertAnswer("GET /schemas/guids/" + registered.path("guid").asText() + "/ids", "[{'context':'.','id':1}]");
         assertAnswer("GET /schemas/ids/1/schema", "'int'");
         assertAnswer("GET /schemas/ids/2/subjects", "['s']");
         assertAnswer("GET /schemas/ids/2/versions", "[{'subject':'s','version':2}]");
         assertThat(ok("POST /subjects/s", INT).json().path("version").intValue())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void schemaWithoutMetadataInheritsThatOfTheLatestVersion() {
+        JsonNode first = ok("POST /subjects/s/versions", withProperties(INT, "'owner':'shop','confluent:version':'1'")).json();
+
+        assertThat(ok("POST /subjects/s/versions", INT).json()).isEqualTo(first);
+        JsonNode second = ok("POST /subjects/s/versions", LONG).json();
+        assertThat(ok("POST /subjects/s/versions", LONG).json()).isEqualTo(second);
+        assertThat(ok("POST /subjects/s", LONG).json().at("/metadata/properties"))
+                .hasToString(quoted("{'owner':'shop','confluent:version':'2'}"));
+        assertAnswer("GET /subjects/s/versions", "[1,2]");
+    }
+
+    @Test
+    void newestVersionWithAllPropertiesIsFound() {
+        for (String properties : List.of("'a':'1','b':'1'", "'a':'1','b':'2'", "'a':'2','b':'2'")) {
+            ok("POST /subjects/s/versions", withProperties(INT, properties));
+        }
+
+        assertThat(ok("GET /subjects/s/metadata?key=a&value=1", "").json().path("version").intValue()).isEqualTo(2);
+        assertThat(ok("GET /subjects/s/metadata?key=a&value=1&key=b&value=1", "").json().path("version").intValue()).isEqualTo(1);
+        assertError("GET /subjects/s/metadata?key=a&value=3", "", 40403);
+        assertError("GET /subjects/s/metadata?key=a", "", 40000);
+    }
+
+    private static String withProperties(String schema, String properties) {
+        return "{'metadata':{'properties':{" + properties + "}}," + schema.substring(1);
+    }
+
+    @Test
+    void settingWithoutEffectIsNamedInTheAnswer() {
+        assertThat(ok("PUT /config", "{'compatibility':'FULL','normalize':true,'alias':'a','compatibilityGroup':null,'validateFields':false,'defaultMetadata':{'tags':{}}}")
+                        .json().path("warning").asText())
+                .endsWith("were not stored: \"normalize, alias\".");
+        for (String path : List.of("/subjects/s/versions", "/subjects/s", "/compatibility/subjects/s/versions/1")) {
+            assertThat(ok("POST " + path + "?normalize=true", INT).json().path("warning").asText()).contains("no effect");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        /subjects | application/vnd.schemaregistry.v1+json, application/json | application/vnd.schemaregistry.v1+json
+        /schemas/ids/9 | application/vnd.schemaregistry.v1+json | application/vnd.schemaregistry.v1+json
+        /subjects | application/vnd.schemaregistry.v1+json;q=0.5, application/json | application/json
+        /subjects | */* | application/json
+        """)
+    void answerHasTheRegistrysMediaTypeIfTheClientPrefersIt(String path, String accept, String type) {
+        assertThat(api.send("GET", path, Map.of("accept", accept), "").headers()).containsEntry("content-type", type);
     }
 
     @Test
@@ -67,6 +117,7 @@ abstract class RegistryRoutesTest {
 
     @Test
     void routesForMissingFeaturesGiveTheirFixedAnswers() {
+        assertThat(ok("GET /v1/metadata/id", "").json().at("/scope/clusters/kafka-cluster").asText()).isNotEmpty();
         assertAnswer("GET /contexts", "['.']");
         assertAnswer("GET /associations/resources/-/orders?resourceType=topic", "[]");
         assertAnswer("GET /schemas/types", "['AVRO','JSON','PROTOBUF']");
@@ -78,6 +129,7 @@ abstract class RegistryRoutesTest {
                 "shop/money.proto",
                 "versions",
                 "versions/schema",
+                "a/metadata",
                 "/a//1/referencedby",
                 "a/b/c/d/e/f/g/h/i/j/k/l/m/n/o/p/q/r/s"
             })

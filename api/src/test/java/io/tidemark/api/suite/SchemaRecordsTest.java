@@ -49,6 +49,16 @@ abstract class SchemaRecordsTest {
     @AutoClose
     private final InMemoryApiClient api = new InMemoryApiClient(env.process(faults), env.clock());
 
+    @Test
+    void dataWithoutATypeGetsTheLatestSchemaOfTheTopic() {
+        api.post("/subjects/orders-value/versions", "{\"schema\":\"\\\"long\\\"\"}");
+
+        HttpAnswer answer = api.postAsTyped(RECORDS, "application/json", "{\"value\":{\"data\":7}}");
+
+        assertThat(answer.json().at("/value/type").asText()).as(answer.text()).isEqualTo("AVRO");
+        assertThat(api.get(FETCH).json().at("/data/0/decoded_value/data").intValue()).isEqualTo(7);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -163,7 +163,7 @@ final class IamActionCollector {
 
     private void schemas() {
         String subject = "/subjects/shop/id";
-        String schema = "{\"schema\":\"\\\"long\\\"\"}";
+        String schema = "{\"schema\":\"\\\"long\\\"\",\"metadata\":{\"properties\":{\"a\":\"b\"}}}";
         String guid = call("POST", subject + "/versions", schema).path("guid").asText();
         for (String path : List.of(
                 subject, "/compatibility" + subject + "/versions", "/compatibility" + subject + "/versions/1")) {
@@ -181,7 +181,7 @@ final class IamActionCollector {
             call("GET", path, "");
             call("DELETE", path, "");
         }
-        List.of("/subjects", "/contexts", "/associations/resources/-/kept").forEach(path -> call("GET", path, ""));
+        List.of("/subjects", subject + "/metadata", "/schemas/guids/" + guid + "/ids", "/v1/metadata/id", "/contexts", "/associations/resources/-/kept").forEach(path -> call("GET", path, ""));
         call("DELETE", subject + "/versions/1", "");
         call("DELETE", subject + "?permanent=true", "");
     }

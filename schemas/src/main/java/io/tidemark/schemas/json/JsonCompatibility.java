@@ -31,7 +31,7 @@ final class JsonCompatibility {
 
     /** Keywords whose meaning depends on all around them. They are fine only in a schema that is unchanged. */
     private static final List<String> CONTEXTUAL =
-            List.of("unevaluatedItems", "unevaluatedProperties", "$dynamicRef", "$recursiveRef");
+            List.of("unevaluatedItems", "$dynamicRef", "$recursiveRef");
 
     private record Pair(Values writer, Part reader) {}
 
@@ -39,6 +39,7 @@ final class JsonCompatibility {
     private final ComparisonBudget budget = new ComparisonBudget();
     private final SameSchemas same = new SameSchemas(budget);
     private final PropertySchemas properties = new PropertySchemas(budget);
+    private final UnevaluatedProperties unevaluated = new UnevaluatedProperties(budget);
     private final ObjectRules objects;
 
     /** A pair has no conflicts while it is compared, which ends a recursion. */
@@ -88,7 +89,9 @@ final class JsonCompatibility {
         return conflicts;
     }
 
-    private Conflicts compareFirstTime(Values writer, Part reader, SchemaPath path) {
+    private Conflicts compareFirstTime(Values given, Part reader, SchemaPath path) {
+        List<Part> closures = given.parts().stream().flatMap(part -> unevaluated.ofWriter(part).stream()).toList();
+        Values writer = closures.isEmpty() ? given : given.and(closures, budget);
         if (reader.isOnlyRef()) {
             return compare(writer, reader.target().orElseThrow(), path);
         }
@@ -116,6 +119,8 @@ final class JsonCompatibility {
         return switch (keyword) {
             case Keywords.REF -> compare(writer, reader.target().orElseThrow(), path);
             case "allOf" -> forEach(reader.all(keyword), part -> compare(writer, part, path));
+            case UnevaluatedProperties.KEYWORD ->
+                unevaluated.ofReader(reader).map(closed -> compare(writer, closed, path)).orElse(Conflicts.NONE);
             case "anyOf", "oneOf" -> compareBranches(writer, reader, keyword, path);
             default ->
                 ValueRules.misfit(writer, reader, keyword, budget)

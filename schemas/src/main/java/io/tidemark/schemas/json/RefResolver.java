@@ -39,7 +39,8 @@ final class RefResolver {
     record Result(
             IdentityHashMap<JsonNode, JsonNode> targets, Draft draft, IdentityHashMap<JsonNode, Draft> otherDrafts) {}
 
-    private record Ref(JsonNode schema, String keyword, Resource resource, SchemaPath path) {}
+    /** @param bases what its address can be relative to. The first one that leads to a target counts. */
+    private record Ref(JsonNode schema, String keyword, List<Resource> bases, SchemaPath path) {}
 
     /** By the name of the reference, and by address. */
     private final Map<String, Resource> resources = new HashMap<>();
@@ -91,9 +92,11 @@ final class RefResolver {
         Resource resource = enter(schema, outer);
         visited.put(schema, resource);
         Keywords.forEachPart(schema, path, (part, at) -> visit(part, resource, at));
+        // Up to draft 7, an $id beside a $ref does not count. Many schemas rely on it all the same.
+        List<Resource> bases = outer.draft().ignoresKeywordsBesideRef() ? List.of(outer, resource) : List.of(resource);
         for (String keyword : List.of(Keywords.REF, "$dynamicRef", "$recursiveRef")) {
             if (schema.has(keyword)) {
-                unresolved.add(new Ref(schema, keyword, resource, path.child(keyword)));
+                unresolved.add(new Ref(schema, keyword, bases, path.child(keyword)));
             }
         }
     }
@@ -119,21 +122,27 @@ final class RefResolver {
 
     private JsonNode find(Ref ref) {
         String text = ref.schema().get(ref.keyword()).asText();
-        Resource resource = resourceOf(withoutFragment(text), ref.resource())
-                .orElseThrow(() -> missing(
-                        ref,
-                        "is neither in the schema nor the name of one of its references."
-                                + " Tidemark fetches no address: register that schema, and add a reference to it."));
-        String fragment = decoded(fragment(text));
-        JsonNode target = fragment.isEmpty() || fragment.startsWith("/")
-                ? resource.root().at(JsonPointer.compile(fragment))
-                : resource.anchors().get(fragment);
-        if (target == null || target.isMissingNode()) {
-            throw missing(ref, "leads to nothing.");
+        List<Resource> candidates = ref.bases().stream()
+                .flatMap(base -> resourceOf(withoutFragment(text), base).stream())
+                .toList();
+        if (candidates.isEmpty()) {
+            throw missing(
+                    ref,
+                    "is neither in the schema nor the name of one of its references."
+                            + " Tidemark fetches no address: register that schema, and add a reference to it.");
         }
-        // A pointer can lead below an unknown keyword, where nothing has been checked yet.
-        visit(target, resource, SchemaPath.ROOT.child(text));
-        return target;
+        String fragment = decoded(fragment(text));
+        for (Resource resource : candidates) {
+            JsonNode target = fragment.isEmpty() || fragment.startsWith("/")
+                    ? resource.root().at(JsonPointer.compile(fragment))
+                    : resource.anchors().get(fragment);
+            if (target != null && !target.isMissingNode()) {
+                // A pointer can lead below an unknown keyword, where nothing has been checked yet.
+                visit(target, resource, SchemaPath.ROOT.child(text));
+                return target;
+            }
+        }
+        throw missing(ref, "leads to nothing.");
     }
 
     private Optional<Resource> resourceOf(String address, Resource user) {

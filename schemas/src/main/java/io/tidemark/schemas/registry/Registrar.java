@@ -32,15 +32,30 @@ public final class Registrar {
         this.ids = new SchemaIds(store, lookup);
     }
 
-    /** Returns the live version that has this schema. If there is none, adds the schema as the next version. */
+    /**
+     * Returns the live version that has this schema. If there is none, adds the schema as the next version. A schema
+     * without metadata gets that of the latest version.
+     */
     public SubjectVersion register(String name, SchemaDefinition definition) {
         SubjectNames.check(name);
-        Candidate candidate = Candidate.of(definition, /* allowsDeleted= */ false, lookup);
+        Candidate candidate = candidateOf(definition);
         return store.change(
                 name,
-                subject -> subject.liveVersionOf(candidate.content().fingerprint())
+                subject -> known(subject, definition, candidate)
                         .map(known -> new RegistryStore.Change<>(subject, known))
-                        .orElseGet(() -> addChecked(subject, candidate)));
+                        .orElseGet(() -> addChecked(subject, definition.inheriting(subject, lookup)
+                                .map(heir -> candidateOf(heir.renumbered(nextNumber(subject))))
+                                .orElse(candidate))));
+    }
+
+    private Candidate candidateOf(SchemaDefinition definition) {
+        return Candidate.of(definition, /* allowsDeleted= */ false, lookup);
+    }
+
+    private Optional<SubjectVersion> known(Subject subject, SchemaDefinition definition, Candidate candidate) {
+        return subject.liveVersionOf(candidate.content().fingerprint())
+                .or(() -> definition.inheriting(subject, lookup)
+                        .flatMap(heir -> subject.liveVersionOf(candidateOf(heir).content().fingerprint())));
     }
 
     private RegistryStore.Change<SubjectVersion> addChecked(Subject subject, Candidate candidate) {
@@ -107,9 +122,8 @@ public final class Registrar {
      * @param version the version to compare with; empty for those that a registration compares with
      */
     public List<String> check(Subject subject, Optional<SubjectVersion> version, SchemaDefinition definition) {
-        Candidate candidate = Candidate.of(definition, /* allowsDeleted= */ false, lookup);
-        if (version.isEmpty()
-                && subject.liveVersionOf(candidate.content().fingerprint()).isPresent()) {
+        Candidate candidate = candidateOf(definition);
+        if (version.isEmpty() && known(subject, definition, candidate).isPresent()) {
             return List.of();
         }
         CompatibilityCheck check = new CompatibilityCheck(lookup, settings.effective(subject.settings()));

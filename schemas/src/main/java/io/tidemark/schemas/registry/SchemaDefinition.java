@@ -1,5 +1,8 @@
 package io.tidemark.schemas.registry;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.schemas.format.JsonText;
+import io.tidemark.subject.Subject;
 import io.tidemark.subject.SchemaReference;
 import io.tidemark.subject.SchemaType;
 import java.util.List;
@@ -16,11 +19,31 @@ public record SchemaDefinition(
     /** As the version of a reference, it means the latest version at the time of the request. */
     public static final int LATEST = -1;
 
+    private static final String VERSION_PROPERTY = "confluent:version";
+
     public SchemaDefinition {
         references = List.copyOf(references);
     }
 
     public SchemaDefinition(SchemaType type, String text, List<SchemaReference> references) {
         this(type, text, references, Optional.empty());
+    }
+
+    /** Returns this schema with the metadata of a subject's latest version; empty if it has its own, or that has none. */
+    Optional<SchemaDefinition> inheriting(Subject subject, SchemaLookup lookup) {
+        return subject.latest()
+                .filter(any -> metadata.isEmpty())
+                .flatMap(latest -> lookup.existing(latest.id()).content().metadata())
+                .map(inherited -> new SchemaDefinition(type, text, references, Optional.of(inherited)));
+    }
+
+    /** Confluent's clients can note the number of a version in its metadata. An inherited number would be wrong. */
+    SchemaDefinition renumbered(int version) {
+        return new SchemaDefinition(type, text, references, metadata.map(JsonText::read).map(json -> {
+            if (json.path("properties") instanceof ObjectNode properties && properties.has(VERSION_PROPERTY)) {
+                properties.put(VERSION_PROPERTY, String.valueOf(version));
+            }
+            return json.toString();
+        }));
     }
 }

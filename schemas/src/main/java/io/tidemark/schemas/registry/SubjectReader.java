@@ -1,6 +1,8 @@
 package io.tidemark.schemas.registry;
 
 import io.tidemark.registry.RegistryStore;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.subject.SchemaContent;
@@ -64,17 +66,47 @@ public final class SubjectReader {
     }
 
     /**
-     * Returns the newest version that has this schema. If there is none, ignores what code generators add.
+     * Returns the newest version that has this schema. If there is none, ignores what code generators add, and then tries
+     * the metadata that a registration would inherit.
      *
      * @throws SchemaException if there is no such subject or version
      */
     public SubjectVersion find(String name, SchemaDefinition definition, boolean includeDeleted) {
-        List<SubjectVersion> versions = existing(name, includeDeleted).versions(includeDeleted);
-        Candidate candidate = Candidate.of(definition, /* allowsDeleted= */ true, lookup);
-        return newest(versions, SubjectVersion::fingerprint, candidate.content().fingerprint())
-                .or(() -> newest(versions, SubjectVersion::looseFingerprint, candidate.looseFingerprint()))
+        Subject subject = existing(name, includeDeleted);
+        List<SubjectVersion> versions = subject.versions(includeDeleted);
+        return find(versions, definition)
+                .or(() -> definition.inheriting(subject, lookup).flatMap(heir -> find(versions, heir)))
                 .orElseThrow(() -> SchemaError.NO_SCHEMA.exception(
                         "The subject " + SchemaException.quoted(name) + " has no version with this schema."));
+    }
+
+    private Optional<SubjectVersion> find(List<SubjectVersion> versions, SchemaDefinition definition) {
+        Candidate candidate = Candidate.of(definition, /* allowsDeleted= */ true, lookup);
+        return newest(versions, SubjectVersion::fingerprint, candidate.content().fingerprint())
+                .or(() -> newest(versions, SubjectVersion::looseFingerprint, candidate.looseFingerprint()));
+    }
+
+    /**
+     * Returns the newest version whose metadata has all these properties.
+     *
+     * @throws SchemaException if there is no such subject or version
+     */
+    public SubjectVersion withProperties(String name, Map<String, String> properties, boolean includeDeleted) {
+        return existing(name, includeDeleted).versions(includeDeleted).stream()
+                .sorted(Comparator.comparingInt(SubjectVersion::number).reversed())
+                .filter(version -> lookup.existing(version.id())
+                        .content()
+                        .metadata()
+                        .filter(metadata -> has(JsonText.read(metadata).path("properties"), properties))
+                        .isPresent())
+                .findFirst()
+                .orElseThrow(() -> SchemaError.NO_SCHEMA.exception(
+                        "The subject " + SchemaException.quoted(name) + " has no version with this metadata."));
+    }
+
+    private static boolean has(JsonNode stored, Map<String, String> wanted) {
+        return wanted.entrySet().stream()
+                .allMatch(entry -> stored.hasNonNull(entry.getKey()) && stored.get(entry.getKey()).asText().equals(entry.getValue()));
     }
 
     private static Optional<SubjectVersion> newest(

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class JsonCompatibilityTest {
     private static final List<JsonNode> VALUES = Stream.of(
@@ -112,6 +113,12 @@ final class JsonCompatibilityTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {'type':'number'} | {'type':'integer'} | ok
+        {'properties':{'a':{},'b':{'type':'string'}},'unevaluatedProperties':false} | {'properties':{'a':{}},'unevaluatedProperties':false} | ok
+        {'properties':{'a':{}},'unevaluatedProperties':false} | {'properties':{'a':{},'b':{}},'unevaluatedProperties':false} | the reader allows none
+        {'allOf':[{'$ref':'#/$defs/a'}],'unevaluatedProperties':false,'$defs':{'a':{'properties':{'a':{},'b':{'type':'string'}}}}} | {'allOf':[{'$ref':'#/$defs/a'}],'unevaluatedProperties':false,'$defs':{'a':{'properties':{'a':{}}}}} | ok
+        {'properties':{'a':{'$ref':'#'},'b':{'type':'string'}},'unevaluatedProperties':false} | {'properties':{'a':{'$ref':'#'}},'unevaluatedProperties':false} | ok
+        {'properties':{'b':{'type':'string'}}} | {'anyOf':[{'properties':{'b':{}}},{}],'unevaluatedProperties':false} | at /b: the writer allows the type null
+        {'properties':{'b':{'type':'string'}}} | {'$schema':'draft-07','unevaluatedProperties':false} | only the reader declares
         {'type':'integer'} | {'type':'number'} | the writer allows the type number
         {'type':['string','null'],'title':'new'} | {'type':'string'} | ok
         {'oneOf':[{'type':'null'},{'type':'string'}]} | {'type':['null','string'],'maxLength':5} | ok
@@ -187,14 +194,17 @@ final class JsonCompatibilityTest {
                 "at /items: the writer allows the type string");
     }
 
-    @Test
-    void validatorFindsNoValueThatACompatibleReaderRefuses() throws InterruptedException {
-        JsonSchemaFactory validators = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V7);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void validatorFindsNoValueThatACompatibleReaderRefuses(boolean isClosed) throws InterruptedException {
+        JsonSchemaFactory validators =
+                JsonSchemaFactory.getInstance(isClosed ? SpecVersion.VersionFlag.V201909 : SpecVersion.VersionFlag.V7);
         Map<Boolean, Integer> verdicts = new HashMap<>();
         SeededTestRunner.forEach(400, 100_000, seed -> {
             Random random = new Random(new SplittableRandom(seed).nextLong());
-            JsonSchemaDocument writer = parse(randomSchema(random, 0));
-            JsonSchemaDocument reader = parse(changed(writer.root(), random).toString());
+            JsonNode schema = JsonText.read(json(randomSchema(random, 0)));
+            JsonSchemaDocument writer = parse(isClosed ? closed(schema) : schema.toString());
+            JsonSchemaDocument reader = parse(isClosed ? closed(changed(schema, random)) : changed(schema, random).toString());
             boolean isCompatible =
                     reader.conflictsReading(writer, Policy.STRICT).isEmpty();
             verdicts.merge(isCompatible, 1, Integer::sum);
@@ -210,6 +220,13 @@ final class JsonCompatibilityTest {
             }
         });
         assertThat(verdicts).containsKeys(true, false);
+    }
+
+    /** Closes the schema with unevaluatedProperties, and uses that keyword for the objects in its lists, too. */
+    private static String closed(JsonNode schema) {
+        ObjectNode root = (ObjectNode) JsonText.read(
+                schema.toString().replace("[{\"additionalProperties\"", "[{\"unevaluatedProperties\""));
+        return root.put("unevaluatedProperties", false).toString();
     }
 
     private static String randomSchema(Random random, int depth) {

@@ -50,6 +50,16 @@ final class JsonSchemaDocumentTest {
         assertThat(schema.target(schema.root()).path("title").asText()).isEqualTo("it");
     }
 
+    @ParameterizedTest
+    @CsvSource({"draft-07, outer", "2019-09, inner"})
+    void idBesideRefChangesTheBaseOnlyAfterDraft7(String draft, String title) {
+        JsonSchemaDocument schema = parse("{'$schema':'" + draft + "','$id':'https://shop.example/a/',"
+                + "'not':{'$id':'https://shop.example/b/','$ref':'t'},'definitions':{"
+                + "'a':{'$id':'t','title':'outer'},'b':{'$id':'https://shop.example/b/t','title':'inner'}}}");
+
+        assertThat(schema.target(schema.root().path("not")).path("title").asText()).isEqualTo(title);
+    }
+
     @Test
     void noAddressAndNoFileIsOpened(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("a.json"), "{}");

@@ -172,10 +172,13 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             get("/schemas/ids/1/subjects"),
             get("/schemas/ids/1/versions"),
             get("/schemas/guids/$guid"),
+            get("/schemas/guids/$guid/ids"),
+            get("/v1/metadata/id"),
             get("/contexts"),
             get("/associations/resources/-/$topic"),
             get("/subjects/shared%2Ftype/versions/1"),
             get(SUBJECT + "/versions", topic(DESCRIBE)),
+            get(SUBJECT + "/metadata?key=a&value=b", topic(DESCRIBE)),
             get(SUBJECT + "/versions/1", topic(DESCRIBE)),
             get("/subjects/$encoded-value/versions/latest/schema", topic(DESCRIBE)),
             get(SUBJECT + "/versions/1/referencedby", topic(DESCRIBE)),
@@ -263,7 +266,9 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
         admin.send("PUT", "/config/$topic-value", "{'compatibility':'NONE'}");
         admin.send("POST", "/subjects/shared%2Ftype/versions", SCHEMA);
         admin.send("POST", "/subjects/$other/versions", SCHEMA);
-        return admin.send("POST", SUBJECT + "/versions", SCHEMA).path("guid").asText();
+        String guid = admin.send("POST", SUBJECT + "/versions", SCHEMA).path("guid").asText();
+        admin.send("POST", SUBJECT + "/versions", "{'schema':'[]','metadata':{'properties':{'a':'b'}}}");
+        return guid;
     }
 
     /** Gives the group a queue, whose first record a worker holds. Returns the lock. */
