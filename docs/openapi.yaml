@@ -59,6 +59,8 @@ tags:
     description: the workers of a queue; see `queues.md`
   - name: server
     description: only on a server such as `./tidemark local`, not on AWS Lambda
+  - name: Iceberg catalog
+    description: the read-only part of Iceberg's REST catalog, only on the server; see `tables.md`
   - name: consumer groups
     description: only on the server, not on AWS Lambda
   - name: users and ACLs
@@ -2501,6 +2503,98 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         default: {$ref: "#/components/responses/RegistryError"}
+  /iceberg/v1/config:
+    get:
+      operationId: getCatalogConfig
+      tags: [Iceberg catalog]
+      summary: Get the settings and the endpoints of the catalog
+      responses:
+        "200":
+          description: the config
+          content:
+            application/json:
+              schema: {type: object, required: [defaults, overrides, endpoints]}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/CatalogError"}
+  /iceberg/v1/namespaces:
+    get:
+      operationId: listCatalogNamespaces
+      tags: [Iceberg catalog]
+      summary: List the namespaces
+      parameters:
+        - {name: parent, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: only `tidemark`, which has no children
+          content:
+            application/json:
+              schema: {type: object, required: [namespaces]}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/CatalogError"}
+  /iceberg/v1/namespaces/{namespace}:
+    parameters:
+      - {name: namespace, in: path, required: true, description: always `tidemark`, schema: {type: string}}
+    get:
+      operationId: getCatalogNamespace
+      tags: [Iceberg catalog]
+      summary: Get a namespace
+      responses:
+        "200":
+          description: the namespace
+          content:
+            application/json:
+              schema: {type: object, required: [namespace]}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/CatalogError"}
+    head:
+      operationId: checkCatalogNamespace
+      tags: [Iceberg catalog]
+      summary: Tell whether a namespace exists
+      responses:
+        "204": {description: it exists}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/CatalogError"}
+  /iceberg/v1/namespaces/{namespace}/tables:
+    parameters:
+      - {name: namespace, in: path, required: true, description: always `tidemark`, schema: {type: string}}
+    get:
+      operationId: listCatalogTables
+      tags: [Iceberg catalog]
+      summary: List the tables of the topics that the user may describe
+      responses:
+        "200":
+          description: all tables, on one page
+          content:
+            application/json:
+              schema: {type: object, required: [identifiers]}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/CatalogError"}
+  /iceberg/v1/namespaces/{namespace}/tables/{table}:
+    parameters:
+      - {name: namespace, in: path, required: true, description: always `tidemark`, schema: {type: string}}
+      - {name: table, in: path, required: true, schema: {type: string}}
+    get:
+      operationId: loadCatalogTable
+      tags: [Iceberg catalog]
+      summary: Load a table. This needs READ on its topic
+      responses:
+        "200":
+          description: the metadata that the last run has reported
+          content:
+            application/json:
+              schema: {type: object, required: [metadata-location, metadata]}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/CatalogError"}
+    head:
+      operationId: checkCatalogTable
+      tags: [Iceberg catalog]
+      summary: Tell whether a table exists
+      responses:
+        "204": {description: it exists}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        default: {$ref: "#/components/responses/CatalogError"}
   /contexts:
     get:
       operationId: listContexts
@@ -2755,6 +2849,11 @@ components:
           schema: {}
         text/plain;charset=UTF-8:
           schema: {type: string}
+    CatalogError:
+      description: an error. Iceberg's clients read the field `error`, with `message`, `type` and `code`.
+      content:
+        application/json:
+          schema: {type: object, required: [error_code, message]}
     RegistryError:
       description: '`schemas.md` lists the codes. 503 with `Retry-After`: try again.'
       content:

@@ -136,9 +136,13 @@ def glue() -> Catalog:
 
 def readers(table):
     """Returns the rows of the table by reader."""
+    files = glue().properties if MODE == "glue" else {}
+    rest = load_catalog("rest", **{**files, "type": "rest", "uri": URL + "/iceberg"})
+    assert ("tidemark", table["table_name"]) in rest.list_tables("tidemark")
+    attached = {"pyiceberg with the server's catalog": rest.load_table(("tidemark", table["table_name"])).scan().to_arrow().to_pylist()}
     if MODE == "glue":
         loaded = glue().load_table((os.environ["TIDEMARK_GLUE_DATABASE"], table["table_name"]))
-        return {"pyiceberg with Glue": loaded.scan().to_arrow().to_pylist()}
+        return {"pyiceberg with Glue": loaded.scan().to_arrow().to_pylist(), **attached}
     location = table["metadata_location"]
     result = open_duckdb(table).execute(f"FROM {table['table_name']}")
     names = [column[0] for column in result.description]
@@ -146,6 +150,7 @@ def readers(table):
         "pyiceberg": StaticTable.from_metadata(location).scan().to_arrow().to_pylist(),
         "pyiceberg with the folder": StaticTable.from_metadata(location.split("/metadata/")[0]).scan().to_arrow().to_pylist(),
         "DuckDB": [dict(zip(names, row, strict=True)) for row in result.fetchall()],
+        **attached,
     }
 
 

@@ -32,6 +32,11 @@ locals {
         { Effect = "Allow", Action = ["s3:GetObject"], Resource = ["${local.bucket_arn}/segments/*", "${local.bucket_arn}/server/*"] },
         { Effect = "Allow", Action = ["s3:ListBucket"], Resource = [local.bucket_arn] },
       ],
+      # The Iceberg catalog passes on the metadata of tables.
+      [
+        for _ in var.tables == null ? [] : [1] :
+        { Effect = "Allow", Action = ["s3:GetObject"], Resource = ["${local.bucket_arn}/tables/*"] }
+      ],
       [
         for use in local.key_uses["produce"] :
         { Effect = "Allow", Action = use.actions, Resource = [use.key] } if use.key != null

@@ -203,6 +203,7 @@ public final class LocalServer implements AutoCloseable {
             OverviewRoutes overview = new OverviewRoutes(
                     CLUSTER_ID, kafka.membership(), security.map(Security::certificate), tidemark.subscriptions());
             dispatcher.add(overview.byId());
+            dispatcher.add(new IcebergCatalogRoutes(tidemark.tables(), storeMetrics.metered(stores.objects())).byId());
             delivery.start(tidemark, wake, service.invocations());
             return new LocalServer(
                     stores,

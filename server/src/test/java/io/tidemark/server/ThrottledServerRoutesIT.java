@@ -56,6 +56,13 @@ final class ThrottledServerRoutesIT {
             GET servers
             GET subscriptions
             GET cost
+            GET /iceberg/v1/config
+            GET /iceberg/v1/namespaces
+            GET /iceberg/v1/namespaces/tidemark
+            HEAD /iceberg/v1/namespaces/tidemark
+            GET /iceberg/v1/namespaces/tidemark/tables
+            GET /iceberg/v1/namespaces/tidemark/tables/t
+            HEAD /iceberg/v1/namespaces/tidemark/tables/t
             PUT users/u {'password':'secret'}
             POST acls:batch $acls
             GET acls
@@ -73,7 +80,7 @@ final class ThrottledServerRoutesIT {
             """.lines().toList();
 
     /** These answers have ports, times or counts of store calls. */
-    private static final Pattern ONLY_STATUS = Pattern.compile("GET (servers|cost|/metrics)");
+    private static final Pattern ONLY_STATUS = Pattern.compile("GET (servers|cost|/metrics|/iceberg/.*/t)");
 
     private static final Pattern TOPIC_ID = Pattern.compile("topic_id[\\\\\":]+[\\w-]+");
 
@@ -115,7 +122,9 @@ final class ThrottledServerRoutesIT {
         try (SecureServer secure = SecureServer.startWith(directory, options -> start(options, faults));
                 KafkaConsumer<String, String> member = consumer(secure)) {
             SecureHttpClient admin = SecureHttpClient.of(secure).as(ADMIN);
-            admin.json("POST", "topics", "{'topic_name':'t'}");
+            admin.json(
+                    "POST", "topics", "{'topic_name':'t','configs':[{'name':'tidemark.table.enable','value':'true'}]}");
+            admin.json("POST", "/2015-03-31/functions/maintenance/invocations", "{}");
             admin.json("POST", "topics/t/records", "{}");
             admin.json("POST", "topics/t/records", "{}");
             // It starts at the end of the topic, so nothing calls this URL.

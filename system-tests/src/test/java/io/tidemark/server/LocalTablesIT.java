@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.UnreliableProxy;
@@ -14,7 +15,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.iceberg.Table;
+import org.apache.iceberg.catalog.Namespace;
+import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.NoSuchNamespaceException;
+import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.inmemory.InMemoryFileIO;
+import org.apache.iceberg.rest.RESTCatalog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +80,40 @@ final class LocalTablesIT {
             assertThat(run("tables")).isEmpty();
             assertThat(table).doesNotExist();
             assertThat(server.errors()).doesNotContain("WARN", "SEVERE", "ERROR");
+        }
+    }
+
+    @Test
+    void icebergsClientReadsTablesThroughTheCatalogAndCannotWrite() throws Exception {
+        try (LocalServer server = LocalServer.start(
+                        ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory()));
+                RESTCatalog catalog = new RESTCatalog()) {
+            url = server.url();
+            run("load", "New-orders", "../docs/sample/orders.csv");
+            run("tables", "enable", "New-orders", "--columns", "id long");
+            maintain();
+            catalog.initialize("log", Map.of("uri", url + "/iceberg", "io-impl", InMemoryFileIO.class.getName()));
+            Namespace namespace = Namespace.of("tidemark");
+            TableIdentifier orders = TableIdentifier.of(namespace, "new_orders");
+
+            assertThat(catalog.listNamespaces()).containsExactly(namespace);
+            assertThat(catalog.listNamespaces(namespace)).isEmpty();
+            assertThat(catalog.namespaceExists(Namespace.of("other"))).isFalse();
+            assertThat(catalog.listTables(namespace)).containsExactly(orders);
+            assertThat(catalog.tableExists(orders)).isTrue();
+            Table table = catalog.loadTable(orders);
+            assertThat(table.schema().findField("id")).isNotNull();
+            assertThat(table.currentSnapshot().summary()).containsEntry("total-records", "6");
+            assertThatThrownBy(() -> catalog.loadTable(TableIdentifier.of(namespace, "a b")))
+                    .isInstanceOf(NoSuchTableException.class);
+            assertThatThrownBy(() -> catalog.listTables(Namespace.of("other")))
+                    .isInstanceOf(NoSuchNamespaceException.class);
+            assertThatThrownBy(() -> catalog.dropTable(orders)).isInstanceOf(UnsupportedOperationException.class);
+            assertThat(call("DELETE", "/iceberg/v1/namespaces/tidemark/tables/new_orders"))
+                    .contains("ForbiddenException", "read-only");
+
+            run("tables", "drop", "New-orders");
+            assertThat(catalog.tableExists(orders)).isFalse();
         }
     }
 

@@ -87,6 +87,7 @@ public record ApiReply(int status, Map<String, String> headers, Bytes body, Opti
     }
 
     public boolean is(MediaType type) {
-        return type.value().equals(headers.get(CONTENT_TYPE)) || (type == MediaType.JSON && is(MediaType.REGISTRY_JSON));
+        return type.value().equals(headers.get(CONTENT_TYPE))
+                || (type == MediaType.JSON && is(MediaType.REGISTRY_JSON));
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.api.http;
 
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
@@ -12,7 +13,6 @@ import io.tidemark.record.UnreadableDataException;
 import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.store.StoreUnavailableException;
 import java.lang.System.Logger.Level;
-import io.tidemark.api.route.HttpLambdaFunction;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -141,7 +141,7 @@ public final class HttpApi {
             HttpError problem = problem(head, e);
             invocation.addError(
                     problem.refusal().map(refusal -> refusal.error().name()).orElse("HTTP_" + problem.status()));
-            return problem.toReply();
+            return IcebergErrors.isCatalog(head.path()) ? IcebergErrors.toReply(problem) : problem.toReply();
         }
     }
 

@@ -60,7 +60,9 @@ public final class QueryParameters {
             if (nameAndValue.length == 2 && known.contains(nameAndValue[0])) {
                 String value = decode(nameAndValue[1]);
                 parsed.values.putIfAbsent(nameAndValue[0], value);
-                parsed.repeated.computeIfAbsent(nameAndValue[0], name -> new ArrayList<>()).add(value);
+                parsed.repeated
+                        .computeIfAbsent(nameAndValue[0], name -> new ArrayList<>())
+                        .add(value);
             }
         }
         return parsed;

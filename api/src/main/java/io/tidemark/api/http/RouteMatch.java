@@ -32,6 +32,9 @@ public sealed interface RouteMatch {
                 return new Found(route, route.path().match(segments).orElseThrow());
             }
         }
+        if (!List.of("GET", "HEAD").contains(method) && IcebergErrors.isCatalog(String.join("/", segments))) {
+            return new Missing(IcebergErrors.READ_ONLY);
+        }
         if (!atPath.isEmpty()) {
             return new Missing(methodNotAllowed(method, atPath));
         }

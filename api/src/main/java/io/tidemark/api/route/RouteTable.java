@@ -35,6 +35,7 @@ import static io.tidemark.api.route.RequiredPermission.WRITE_TOPIC;
 import static io.tidemark.api.route.Route.Trait.INSTANT;
 import static io.tidemark.api.route.Route.Trait.LARGE;
 import static io.tidemark.api.route.Route.Trait.LENIENT;
+import static io.tidemark.api.route.Route.Trait.TOLERANT;
 import static io.tidemark.api.route.Route.onBothHosts;
 import static io.tidemark.api.route.Route.serverOnly;
 
@@ -62,6 +63,11 @@ public final class RouteTable {
      * {@code %2F} in a path, and then finds no route.
      */
     public static final String ID_IN_QUERY_PLACEHOLDER = "-";
+
+    /** Where a server has the read-only part of Iceberg's REST catalog. */
+    public static final String ICEBERG = "/iceberg/v1";
+
+    private static final String NAMESPACE = ICEBERG + "/namespaces/{namespace}";
 
     /** The parameters for reading a time range, in a query or in a body. */
     public static final List<String> RANGE_PARAMETERS = List.of(
@@ -211,6 +217,18 @@ public final class RouteTable {
                     .body(JSON),
             serverOnly("POST", CLUSTER + "/acls:delete", "deleteAcls", ALTER_CLUSTER)
                     .body(JSON),
+            serverOnly("GET", ICEBERG + "/config", "getCatalogConfig", ANY_USER).with(TOLERANT),
+            serverOnly("GET", ICEBERG + "/namespaces", "listCatalogNamespaces", ANY_USER)
+                    .query("parent")
+                    .with(TOLERANT),
+            serverOnly("GET", NAMESPACE, "getCatalogNamespace", ANY_USER).with(TOLERANT),
+            serverOnly("HEAD", NAMESPACE, "checkCatalogNamespace", ANY_USER).with(TOLERANT),
+            serverOnly("GET", NAMESPACE + "/tables", "listCatalogTables", FILTERED_BY_HANDLER)
+                    .with(TOLERANT),
+            serverOnly("GET", NAMESPACE + "/tables/{table}", "loadCatalogTable", CHECKED_BY_HANDLER)
+                    .with(TOLERANT, LARGE),
+            serverOnly("HEAD", NAMESPACE + "/tables/{table}", "checkCatalogTable", CHECKED_BY_HANDLER)
+                    .with(TOLERANT),
             serverOnly("POST", "/2015-03-31/functions/{function_name}/invocations", "invokeFunction", ALTER_CLUSTER)
                     .body(JSON)
                     .with(LENIENT, LARGE),
@@ -243,13 +261,8 @@ public final class RouteTable {
         List<Route> matching =
                 routes.stream().filter(route -> route.path().matches(segments)).toList();
         // A variable with slashes also matches the end of a longer template. That longer one is meant.
-        int longest = matching.stream()
-                .mapToInt(RouteTable::length)
-                .max()
-                .orElse(0);
-        return matching.stream()
-                .filter(route -> length(route) == longest)
-                .toList();
+        int longest = matching.stream().mapToInt(RouteTable::length).max().orElse(0);
+        return matching.stream().filter(route -> length(route) == longest).toList();
     }
 
     /** A subject may end with "/metadata". So the route with that end must not hide the other methods of a subject. */

@@ -16,10 +16,10 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Reads the path, the query and the body of a request to the registry. Ignores nulls and what it does not know. */
 record RegistryRequest(ApiRequest request) {

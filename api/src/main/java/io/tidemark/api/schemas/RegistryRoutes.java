@@ -1,8 +1,8 @@
 package io.tidemark.api.schemas;
 
+import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.schemas.registry.SchemaRegistry;
-import io.tidemark.api.http.ApiReply;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;

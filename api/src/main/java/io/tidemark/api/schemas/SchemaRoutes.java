@@ -2,9 +2,9 @@ package io.tidemark.api.schemas;
 
 import static java.util.Map.entry;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -25,20 +25,32 @@ record SchemaRoutes(SchemaRegistry registry, String clusterId) {
     Map<String, Function<RegistryRequest, ApiReply>> byId() {
         return Map.ofEntries(
                 entry("listSchemas", this::listSchemas),
-                entry("listSchemaTypes", request -> replies(request).list(Stream.of(SchemaType.values()), type -> TextNode.valueOf(type.name()))),
-                entry("getSchema", request -> ApiReply.json(200, replies(request).schema(withId(request)))),
+                entry(
+                        "listSchemaTypes",
+                        request -> replies(request)
+                                .list(Stream.of(SchemaType.values()), type -> TextNode.valueOf(type.name()))),
+                entry(
+                        "getSchema",
+                        request -> ApiReply.json(200, replies(request).schema(withId(request)))),
                 entry("getSchemaText", request -> replies(request).bare(withId(request))),
                 entry("listSubjectsOfSchema", this::listSubjects),
-                entry("listVersionsOfSchema", request -> replies(request).list(uses(request), SchemaRoutes::nameAndNumber)),
-                entry("getSchemaByGuid", request -> ApiReply.json(200, replies(request).schema(withGuid(request)))),
-                entry("listIdsOfGuid", request -> replies(request).list(Stream.of(withGuid(request)), SchemaRoutes::contextAndId)),
+                entry(
+                        "listVersionsOfSchema",
+                        request -> replies(request).list(uses(request), SchemaRoutes::nameAndNumber)),
+                entry(
+                        "getSchemaByGuid",
+                        request -> ApiReply.json(200, replies(request).schema(withGuid(request)))),
+                entry(
+                        "listIdsOfGuid",
+                        request -> replies(request).list(Stream.of(withGuid(request)), SchemaRoutes::contextAndId)),
                 entry("getRegistryId", request -> ApiReply.json(200, registryId())),
                 entry("listContexts", request -> replies(request).list(Stream.of("."), TextNode::valueOf)),
                 entry("listAssociations", request -> ApiReply.json(200, JsonNodeFactory.instance.arrayNode())));
     }
 
     private ApiReply listSubjects(RegistryRequest request) {
-        return replies(request).list(uses(request).map(SubjectReader.Entry::subject).distinct(), TextNode::valueOf);
+        return replies(request)
+                .list(uses(request).map(SubjectReader.Entry::subject).distinct(), TextNode::valueOf);
     }
 
     private static JsonNode contextAndId(StoredSchema schema) {

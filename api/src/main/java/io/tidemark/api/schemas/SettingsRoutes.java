@@ -65,8 +65,10 @@ record SettingsRoutes(SubjectSettings settings) {
                 .map(Map.Entry::getKey)
                 .toList();
         if (!ignored.isEmpty()) {
-            answer.put("warning", "These settings have no effect, and were not stored: "
-                    + SchemaException.quoted(String.join(", ", ignored)) + ".");
+            answer.put(
+                    "warning",
+                    "These settings have no effect, and were not stored: "
+                            + SchemaException.quoted(String.join(", ", ignored)) + ".");
         }
         return ApiReply.json(200, answer);
     }

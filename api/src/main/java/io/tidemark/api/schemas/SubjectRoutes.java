@@ -113,7 +113,8 @@ record SubjectRoutes(SchemaRegistry registry) {
 
     private ApiReply findByMetadata(RegistryRequest request) {
         String subject = request.readableSubject();
-        SubjectVersion found = registry.subjects().withProperties(subject, request.properties(), request.flag("deleted"));
+        SubjectVersion found =
+                registry.subjects().withProperties(subject, request.properties(), request.flag("deleted"));
         return ApiReply.json(200, replies(request).version(subject, found));
     }
 

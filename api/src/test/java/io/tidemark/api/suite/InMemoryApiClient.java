@@ -142,10 +142,7 @@ public final class InMemoryApiClient implements AutoCloseable {
         String type = answer.type().replace(MediaType.REGISTRY_JSON.value(), MediaType.JSON.value());
         boolean isJson = type.equals("application/json");
         assertThat(DESCRIPTION.answerErrors(
-                        route.get().operationId(),
-                        answer.status(),
-                        type,
-                        isJson ? answer.values() : List.of()))
+                        route.get().operationId(), answer.status(), type, isJson ? answer.values() : List.of()))
                 .as("%s %s: %s", method, target, answer)
                 .isEmpty();
         boolean hasJsonBody =

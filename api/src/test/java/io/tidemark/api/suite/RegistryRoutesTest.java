@@ -55,7 +55,8 @@ abstract class RegistryRoutesTest {
 
     @Test
     void schemaWithoutMetadataInheritsThatOfTheLatestVersion() {
-        JsonNode first = ok("POST /subjects/s/versions", withProperties(INT, "'owner':'shop','confluent:version':'1'")).json();
+        JsonNode first = ok("POST /subjects/s/versions", withProperties(INT, "'owner':'shop','confluent:version':'1'"))
+                .json();
 
         assertThat(ok("POST /subjects/s/versions", INT).json()).isEqualTo(first);
         JsonNode second = ok("POST /subjects/s/versions", LONG).json();
@@ -71,8 +72,16 @@ abstract class RegistryRoutesTest {
             ok("POST /subjects/s/versions", withProperties(INT, properties));
         }
 
-        assertThat(ok("GET /subjects/s/metadata?key=a&value=1", "").json().path("version").intValue()).isEqualTo(2);
-        assertThat(ok("GET /subjects/s/metadata?key=a&value=1&key=b&value=1", "").json().path("version").intValue()).isEqualTo(1);
+        assertThat(ok("GET /subjects/s/metadata?key=a&value=1", "")
+                        .json()
+                        .path("version")
+                        .intValue())
+                .isEqualTo(2);
+        assertThat(ok("GET /subjects/s/metadata?key=a&value=1&key=b&value=1", "")
+                        .json()
+                        .path("version")
+                        .intValue())
+                .isEqualTo(1);
         assertError("GET /subjects/s/metadata?key=a&value=3", "", 40403);
         assertError("GET /subjects/s/metadata?key=a", "", 40000);
     }
@@ -83,11 +92,19 @@ abstract class RegistryRoutesTest {
 
     @Test
     void settingWithoutEffectIsNamedInTheAnswer() {
-        assertThat(ok("PUT /config", "{'compatibility':'FULL','normalize':true,'alias':'a','compatibilityGroup':null,'validateFields':false,'defaultMetadata':{'tags':{}}}")
-                        .json().path("warning").asText())
+        assertThat(ok(
+                                "PUT /config",
+                                "{'compatibility':'FULL','normalize':true,'alias':'a','compatibilityGroup':null,'validateFields':false,'defaultMetadata':{'tags':{}}}")
+                        .json()
+                        .path("warning")
+                        .asText())
                 .endsWith("were not stored: \"normalize, alias\".");
         for (String path : List.of("/subjects/s/versions", "/subjects/s", "/compatibility/subjects/s/versions/1")) {
-            assertThat(ok("POST " + path + "?normalize=true", INT).json().path("warning").asText()).contains("no effect");
+            assertThat(ok("POST " + path + "?normalize=true", INT)
+                            .json()
+                            .path("warning")
+                            .asText())
+                    .contains("no effect");
         }
     }
 
@@ -99,7 +116,8 @@ abstract class RegistryRoutesTest {
         /subjects | */* | application/json
         """)
     void answerHasTheRegistrysMediaTypeIfTheClientPrefersIt(String path, String accept, String type) {
-        assertThat(api.send("GET", path, Map.of("accept", accept), "").headers()).containsEntry("content-type", type);
+        assertThat(api.send("GET", path, Map.of("accept", accept), "").headers())
+                .containsEntry("content-type", type);
     }
 
     @Test
@@ -117,7 +135,11 @@ abstract class RegistryRoutesTest {
 
     @Test
     void routesForMissingFeaturesGiveTheirFixedAnswers() {
-        assertThat(ok("GET /v1/metadata/id", "").json().at("/scope/clusters/kafka-cluster").asText()).isNotEmpty();
+        assertThat(ok("GET /v1/metadata/id", "")
+                        .json()
+                        .at("/scope/clusters/kafka-cluster")
+                        .asText())
+                .isNotEmpty();
         assertAnswer("GET /contexts", "['.']");
         assertAnswer("GET /associations/resources/-/orders?resourceType=topic", "[]");
         assertAnswer("GET /schemas/types", "['AVRO','JSON','PROTOBUF']");

@@ -56,7 +56,8 @@ abstract class SchemaRecordsTest {
         HttpAnswer answer = api.postAsTyped(RECORDS, "application/json", "{\"value\":{\"data\":7}}");
 
         assertThat(answer.json().at("/value/type").asText()).as(answer.text()).isEqualTo("AVRO");
-        assertThat(api.get(FETCH).json().at("/data/0/decoded_value/data").intValue()).isEqualTo(7);
+        assertThat(api.get(FETCH).json().at("/data/0/decoded_value/data").intValue())
+                .isEqualTo(7);
     }
 
     @ParameterizedTest

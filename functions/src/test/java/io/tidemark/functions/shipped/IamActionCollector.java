@@ -181,7 +181,14 @@ final class IamActionCollector {
             call("GET", path, "");
             call("DELETE", path, "");
         }
-        List.of("/subjects", subject + "/metadata", "/schemas/guids/" + guid + "/ids", "/v1/metadata/id", "/contexts", "/associations/resources/-/kept").forEach(path -> call("GET", path, ""));
+        List.of(
+                        "/subjects",
+                        subject + "/metadata",
+                        "/schemas/guids/" + guid + "/ids",
+                        "/v1/metadata/id",
+                        "/contexts",
+                        "/associations/resources/-/kept")
+                .forEach(path -> call("GET", path, ""));
         call("DELETE", subject + "/versions/1", "");
         call("DELETE", subject + "?permanent=true", "");
     }

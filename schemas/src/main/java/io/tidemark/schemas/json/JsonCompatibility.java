@@ -30,8 +30,7 @@ final class JsonCompatibility {
             List.of("dependentSchemas"));
 
     /** Keywords whose meaning depends on all around them. They are fine only in a schema that is unchanged. */
-    private static final List<String> CONTEXTUAL =
-            List.of("unevaluatedItems", "$dynamicRef", "$recursiveRef");
+    private static final List<String> CONTEXTUAL = List.of("unevaluatedItems", "$dynamicRef", "$recursiveRef");
 
     private record Pair(Values writer, Part reader) {}
 
@@ -90,7 +89,9 @@ final class JsonCompatibility {
     }
 
     private Conflicts compareFirstTime(Values given, Part reader, SchemaPath path) {
-        List<Part> closures = given.parts().stream().flatMap(part -> unevaluated.ofWriter(part).stream()).toList();
+        List<Part> closures = given.parts().stream()
+                .flatMap(part -> unevaluated.ofWriter(part).stream())
+                .toList();
         Values writer = closures.isEmpty() ? given : given.and(closures, budget);
         if (reader.isOnlyRef()) {
             return compare(writer, reader.target().orElseThrow(), path);
@@ -120,7 +121,10 @@ final class JsonCompatibility {
             case Keywords.REF -> compare(writer, reader.target().orElseThrow(), path);
             case "allOf" -> forEach(reader.all(keyword), part -> compare(writer, part, path));
             case UnevaluatedProperties.KEYWORD ->
-                unevaluated.ofReader(reader).map(closed -> compare(writer, closed, path)).orElse(Conflicts.NONE);
+                unevaluated
+                        .ofReader(reader)
+                        .map(closed -> compare(writer, closed, path))
+                        .orElse(Conflicts.NONE);
             case "anyOf", "oneOf" -> compareBranches(writer, reader, keyword, path);
             default ->
                 ValueRules.misfit(writer, reader, keyword, budget)

@@ -41,7 +41,8 @@ final class UnevaluatedProperties {
 
     /** Returns a schema that demands at most what the keyword does; empty if that is nothing. */
     Optional<Part> ofWriter(Part object) {
-        boolean applies = object.has(KEYWORD) && !object.document().draftOf(object.node()).ignoresKeywordsBesideRef();
+        boolean applies =
+                object.has(KEYWORD) && !object.document().draftOf(object.node()).ignoresKeywordsBesideRef();
         return applies
                 ? ofWriters.computeIfAbsent(object, any -> rewrite(object, /* withBranches= */ true))
                 : Optional.empty();
@@ -52,7 +53,8 @@ final class UnevaluatedProperties {
         Set<Part> seen = new HashSet<>();
         for (Queue<Part> open = new ArrayDeque<>(List.of(object)); !open.isEmpty(); ) {
             Part part = open.remove();
-            budget.spend(1 + part.value(DECLARED).size() + part.value(BY_PATTERN).size());
+            budget.spend(
+                    1 + part.value(DECLARED).size() + part.value(BY_PATTERN).size());
             if (!seen.add(part)) {
                 continue;
             }
@@ -64,7 +66,8 @@ final class UnevaluatedProperties {
                 return Optional.empty();
             }
             for (String keyword : List.of(DECLARED, BY_PATTERN)) {
-                part.names(keyword).forEach(name -> rewritten.withObjectProperty(keyword).put(name, true));
+                part.names(keyword)
+                        .forEach(name -> rewritten.withObjectProperty(keyword).put(name, true));
             }
             open.addAll(part.all("allOf"));
             if (withBranches) {
@@ -80,7 +83,8 @@ final class UnevaluatedProperties {
 
     private static Stream<Part> branchesOf(Part part) {
         return Stream.concat(
-                Stream.of("anyOf", "oneOf", "dependentSchemas", "dependencies").flatMap(list -> part.all(list).stream()),
+                Stream.of("anyOf", "oneOf", "dependentSchemas", "dependencies")
+                        .flatMap(list -> part.all(list).stream()),
                 Stream.of("if", "then", "else").map(keyword -> part.inner(part.value(keyword))));
     }
 }

@@ -43,9 +43,12 @@ public final class Registrar {
                 name,
                 subject -> known(subject, definition, candidate)
                         .map(known -> new RegistryStore.Change<>(subject, known))
-                        .orElseGet(() -> addChecked(subject, definition.inheriting(subject, lookup)
-                                .map(heir -> candidateOf(heir.renumbered(nextNumber(subject))))
-                                .orElse(candidate))));
+                        .orElseGet(() -> addChecked(
+                                subject,
+                                definition
+                                        .inheriting(subject, lookup)
+                                        .map(heir -> candidateOf(heir.renumbered(nextNumber(subject))))
+                                        .orElse(candidate))));
     }
 
     private Candidate candidateOf(SchemaDefinition definition) {
@@ -54,8 +57,10 @@ public final class Registrar {
 
     private Optional<SubjectVersion> known(Subject subject, SchemaDefinition definition, Candidate candidate) {
         return subject.liveVersionOf(candidate.content().fingerprint())
-                .or(() -> definition.inheriting(subject, lookup)
-                        .flatMap(heir -> subject.liveVersionOf(candidateOf(heir).content().fingerprint())));
+                .or(() -> definition
+                        .inheriting(subject, lookup)
+                        .flatMap(heir -> subject.liveVersionOf(
+                                candidateOf(heir).content().fingerprint())));
     }
 
     private RegistryStore.Change<SubjectVersion> addChecked(Subject subject, Candidate candidate) {

@@ -2,9 +2,9 @@ package io.tidemark.schemas.registry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.schemas.format.JsonText;
-import io.tidemark.subject.Subject;
 import io.tidemark.subject.SchemaReference;
 import io.tidemark.subject.SchemaType;
+import io.tidemark.subject.Subject;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,11 +39,12 @@ public record SchemaDefinition(
 
     /** Confluent's clients can note the number of a version in its metadata. An inherited number would be wrong. */
     SchemaDefinition renumbered(int version) {
-        return new SchemaDefinition(type, text, references, metadata.map(JsonText::read).map(json -> {
-            if (json.path("properties") instanceof ObjectNode properties && properties.has(VERSION_PROPERTY)) {
-                properties.put(VERSION_PROPERTY, String.valueOf(version));
-            }
-            return json.toString();
-        }));
+        return new SchemaDefinition(
+                type, text, references, metadata.map(JsonText::read).map(json -> {
+                    if (json.path("properties") instanceof ObjectNode properties && properties.has(VERSION_PROPERTY)) {
+                        properties.put(VERSION_PROPERTY, String.valueOf(version));
+                    }
+                    return json.toString();
+                }));
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.schemas.registry;
 
-import io.tidemark.registry.RegistryStore;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.registry.RegistryStore;
 import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
@@ -106,7 +106,8 @@ public final class SubjectReader {
 
     private static boolean has(JsonNode stored, Map<String, String> wanted) {
         return wanted.entrySet().stream()
-                .allMatch(entry -> stored.hasNonNull(entry.getKey()) && stored.get(entry.getKey()).asText().equals(entry.getValue()));
+                .allMatch(entry -> stored.hasNonNull(entry.getKey())
+                        && stored.get(entry.getKey()).asText().equals(entry.getValue()));
     }
 
     private static Optional<SubjectVersion> newest(

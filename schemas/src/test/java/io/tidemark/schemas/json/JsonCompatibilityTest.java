@@ -204,7 +204,10 @@ final class JsonCompatibilityTest {
             Random random = new Random(new SplittableRandom(seed).nextLong());
             JsonNode schema = JsonText.read(json(randomSchema(random, 0)));
             JsonSchemaDocument writer = parse(isClosed ? closed(schema) : schema.toString());
-            JsonSchemaDocument reader = parse(isClosed ? closed(changed(schema, random)) : changed(schema, random).toString());
+            JsonSchemaDocument reader = parse(
+                    isClosed
+                            ? closed(changed(schema, random))
+                            : changed(schema, random).toString());
             boolean isCompatible =
                     reader.conflictsReading(writer, Policy.STRICT).isEmpty();
             verdicts.merge(isCompatible, 1, Integer::sum);
@@ -224,8 +227,8 @@ final class JsonCompatibilityTest {
 
     /** Closes the schema with unevaluatedProperties, and uses that keyword for the objects in its lists, too. */
     private static String closed(JsonNode schema) {
-        ObjectNode root = (ObjectNode) JsonText.read(
-                schema.toString().replace("[{\"additionalProperties\"", "[{\"unevaluatedProperties\""));
+        ObjectNode root = (ObjectNode)
+                JsonText.read(schema.toString().replace("[{\"additionalProperties\"", "[{\"unevaluatedProperties\""));
         return root.put("unevaluatedProperties", false).toString();
     }
 

@@ -57,7 +57,8 @@ final class JsonSchemaDocumentTest {
                 + "'not':{'$id':'https://shop.example/b/','$ref':'t'},'definitions':{"
                 + "'a':{'$id':'t','title':'outer'},'b':{'$id':'https://shop.example/b/t','title':'inner'}}}");
 
-        assertThat(schema.target(schema.root().path("not")).path("title").asText()).isEqualTo(title);
+        assertThat(schema.target(schema.root().path("not")).path("title").asText())
+                .isEqualTo(title);
     }
 
     @Test

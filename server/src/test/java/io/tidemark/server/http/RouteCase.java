@@ -31,6 +31,7 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
     private static final String S = T + "/subscriptions/mailer";
     private static final String G = "consumer-groups/$group";
     private static final String Q = T + "/queues/$group";
+    private static final String NAMESPACE = "/iceberg/v1/namespaces/tidemark";
     private static final String VALUE = "'value':{'type':'STRING','data':'new'}";
     private static final String PRODUCER = "'producer_id':$producer,'producer_epoch':0";
     private static final String SEQUENCE = PRODUCER + ",'base_sequence':1";
@@ -125,6 +126,13 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
             get(T + "/partitions/0", topic(DESCRIBE)),
             of("POST " + T + "/records:delete", "{'partitions':[{'partition_id':0,'before_offset':1}]}", topic(DELETE)),
             get("tables"),
+            get("/iceberg/v1/config"),
+            get("/iceberg/v1/namespaces"),
+            get(NAMESPACE),
+            get(NAMESPACE + "/tables"),
+            of("HEAD " + NAMESPACE, ""),
+            get(NAMESPACE + "/tables/$table", topic(READ)),
+            of("HEAD " + NAMESPACE + "/tables/$table", "", topic(DESCRIBE)),
             get(T + "/table", topic(DESCRIBE_CONFIGS)),
             of("DELETE " + T + "/table", "", topic(DELETE)),
             get(T + "/subscriptions", topic(READ)),
@@ -266,7 +274,8 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
         admin.send("PUT", "/config/$topic-value", "{'compatibility':'NONE'}");
         admin.send("POST", "/subjects/shared%2Ftype/versions", SCHEMA);
         admin.send("POST", "/subjects/$other/versions", SCHEMA);
-        String guid = admin.send("POST", SUBJECT + "/versions", SCHEMA).path("guid").asText();
+        String guid =
+                admin.send("POST", SUBJECT + "/versions", SCHEMA).path("guid").asText();
         admin.send("POST", SUBJECT + "/versions", "{'schema':'[]','metadata':{'properties':{'a':'b'}}}");
         return guid;
     }

@@ -118,6 +118,7 @@ class RoutePermissionsIT {
         String fill(String text) {
             return text.replace("$topic", "hidden-topic" + suffix)
                     .replace("$encoded", "%68idden%2Dtopic" + suffix)
+                    .replace("$table", "hidden_topic" + suffix.replace('-', '_'))
                     .replace("$user", "hidden-user" + suffix)
                     .replace("$group", "hidden-group" + suffix)
                     .replace("$id", "hidden-id" + suffix)
@@ -211,6 +212,7 @@ class RoutePermissionsIT {
                 3_600_000));
         consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         shared = Data.prepare();
+        shared.asAdmin("POST", "/2015-03-31/functions/maintenance/invocations", "{}");
         consumer.subscribe(List.of(shared.fill("$topic")));
         ConditionWaiter.holds("the consumer has its partition", () -> {
             consumer.poll(Duration.ofMillis(50));
@@ -277,8 +279,8 @@ class RoutePermissionsIT {
             HttpResponse<String> answer = shared.send(user, request);
 
             if (request.needs().isEmpty()) {
-                assertThat(answer.statusCode()).as("%s", request).isEqualTo(200);
-                assertThat(answer.body()).as("%s", request).doesNotContain("hidden-");
+                assertThat(answer.statusCode()).as("%s", request).isIn(200, 204);
+                assertThat(answer.body()).as("%s", request).doesNotContain("hidden-", "hidden_");
             } else {
                 assertDenied(request, answer);
                 assertThat(missing.send(user, request).body())
@@ -309,6 +311,10 @@ class RoutePermissionsIT {
 
     /** Two routes have their errors in the body. */
     private static void assertDenied(RouteCase request, HttpResponse<String> answer) {
+        if (request.path().startsWith("/iceberg/") && answer.statusCode() == 404) {
+            // The name of a table does not tell its topic. So a denial would show that the table exists.
+            return;
+        }
         if (request.path().equals("offsets:list")) {
             assertThat(answer.body()).contains("\"offset\":-1");
         } else if (!answer.body().startsWith("{\"statusCode\":403")) {

@@ -1,0 +1,42 @@
+package io.tidemark.api.http;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.route.RouteTable;
+import java.util.Map;
+
+/** The errors of the Iceberg catalog. Its clients read only the field {@code error}, and choose an exception by its type. */
+public final class IcebergErrors {
+    public static final HttpError NO_TABLE = new HttpError(
+            40407, "There is no such table that you may see. A new table appears after the next run has created it.");
+
+    public static final HttpError NO_NAMESPACE =
+            new HttpError(40412, "There is no such namespace. All tables are in the namespace tidemark.");
+
+    static final HttpError READ_ONLY = new HttpError(
+            40302,
+            "This catalog is read-only, and gives out no tokens. To change a table, write to its topic, or use the"
+                    + " command tidemark tables.");
+
+    private static final Map<HttpError, String> TYPES = Map.of(
+            NO_TABLE,
+            "NoSuchTableException",
+            NO_NAMESPACE,
+            "NoSuchNamespaceException",
+            READ_ONLY,
+            "ForbiddenException");
+
+    private IcebergErrors() {}
+
+    static boolean isCatalog(String path) {
+        return path.startsWith(RouteTable.ICEBERG + "/");
+    }
+
+    static ApiReply toReply(HttpError problem) {
+        ObjectNode json = problem.toJson();
+        json.putObject("error")
+                .put("message", problem.message())
+                .put("type", TYPES.getOrDefault(problem, "RESTException"))
+                .put("code", problem.status());
+        return ApiReply.json(problem.status(), json).with(problem.headers());
+    }
+}
