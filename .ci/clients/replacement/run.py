@@ -320,7 +320,7 @@ class Trial:
         self.servers.append(new)
         self.servers.remove(killed)
         listed = {f"{broker.host}:{broker.port}" for broker in self.metadata(new).brokers.values()}
-        assert killed.address not in listed and self.bootstrap.address in listed, listed
+        assert killed.address not in listed and new.address in listed, listed
 
     def metadata(self, server):
         return AdminClient(librdkafka_settings(server.address)).list_topics("input", WAIT_SECONDS)

@@ -169,7 +169,7 @@ record RequestHandlerRegistryFactory(
         served.addBlocking(
                 ApiKeys.DESCRIBE_PRODUCERS, DescribeProducersRequest.class, new DescribeProducersApi(tidemark)::answer);
         served.addBlocking(
-                ApiKeys.DESCRIBE_LOG_DIRS, DescribeLogDirsRequest.class, new DescribeLogDirsApi(tidemark)::answer);
+                ApiKeys.DESCRIBE_LOG_DIRS, DescribeLogDirsRequest.class, new DescribeLogDirsApi(tidemark, servers)::answer);
     }
 
     private void addTopics(RequestHandlerRegistry served) {
@@ -269,7 +269,7 @@ record RequestHandlerRegistryFactory(
         served.addBlocking(
                 ApiKeys.LIST_TRANSACTIONS,
                 ListTransactionsRequest.class,
-                new ListTransactionsApi(tidemark, environment.clock())::answer);
+                new ListTransactionsApi(tidemark, servers, environment.clock())::answer);
         served.addBlocking(
                 ApiKeys.DESCRIBE_TRANSACTIONS,
                 DescribeTransactionsRequest.class,

@@ -1,5 +1,11 @@
 package io.tidemark.server.kafka;
 
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +21,9 @@ import org.apache.kafka.common.requests.AbstractResponse;
 
 /** Sends the requests of group members without a client library, which would need threads for each member. */
 record GroupRequests(RawClient client) {
+    /** The last version of OffsetCommit that names topics. */
+    static final int COMMIT_WITH_NAMES = 9;
+
     private static final Set<Errors> RETRIABLE =
             Set.of(Errors.NOT_COORDINATOR, Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.COORDINATOR_NOT_AVAILABLE);
 
@@ -34,6 +43,11 @@ record GroupRequests(RawClient client) {
                 .setSubscribedTopicNames(List.of(topic));
     }
 
+    static OffsetCommitRequestData commit(String group, TopicPartition partition, long offset) {
+        return new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(new OffsetCommitRequestTopic().setName(partition.topic())
+                .setPartitions(List.of(new OffsetCommitRequestPartition().setPartitionIndex(partition.partition()).setCommittedOffset(offset)))));
+    }
+
     /** Joins a group of the new protocol. */
     Errors join(String group, List<String> topics) {
         return errorOf(joining(group).setSubscribedTopicNames(topics));
@@ -45,20 +59,24 @@ record GroupRequests(RawClient client) {
 
     /** Sends a request again until the coordinator is there. */
     AbstractResponse call(ApiMessage request) {
+        return call(request, ApiKeys.forId(request.apiKey()).latestVersion(false));
+    }
+
+    AbstractResponse call(ApiMessage request, int version) {
         return ConditionWaiter.until(
                 () -> {
-                    AbstractResponse response = callOnce(request);
+                    AbstractResponse response = callOnce(RawClient.request(request, version));
                     if (response.errorCounts().containsKey(Errors.NOT_COORDINATOR)) {
-                        callOnce(new FindCoordinatorRequestData().setCoordinatorKeys(List.of("any")));
+                        callOnce(RawClient.request(new FindCoordinatorRequestData().setCoordinatorKeys(List.of("any"))));
                     }
                     return response;
                 },
                 response -> Collections.disjoint(response.errorCounts().keySet(), RETRIABLE));
     }
 
-    private AbstractResponse callOnce(ApiMessage request) {
+    private AbstractResponse callOnce(AbstractRequest request) {
         try {
-            return client.call(RawClient.request(request));
+            return client.call(request);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

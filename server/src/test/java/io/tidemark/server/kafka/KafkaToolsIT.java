@@ -103,6 +103,7 @@ final class KafkaToolsIT {
             DelegationTokenCommand | @ --describe --command-config FILES/empty.properties | does not support
             DeleteRecordsCommand | @ --offset-json-file FILES/delete.json | low_watermark: 0
             FeatureCommand | @ describe | transaction.version
+            FeatureCommand | @ describe | FinalizedVersionLevel: 4.3-IV0
             FeatureCommand | @ upgrade --feature share.version=1 | does not support
             GetOffsetShell | @ --topic orders | orders:0:1
             GroupsCommand | @ --list | shop

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
@@ -96,6 +97,29 @@ final class RecreatedTopicOffsetsIT {
         assertThat(committed()).isNull();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void firstCommitForATopicThatWasJustRecreatedIsKept(boolean inTransaction) throws Exception {
+        try (RawClient client = new RawClient(server.port());
+                KafkaProducer<String, String> producer = server.producer(Map.of("transactional.id", "copier"))) {
+            GroupRequests requests = new GroupRequests(client);
+            begin(producer, Map.of(KEPT, FIVE));
+            // This puts the old topic into the server's cache.
+            requests.call(GroupRequests.commit("other", INPUT, 1), GroupRequests.COMMIT_WITH_NAMES);
+            delete();
+            create(INPUT, Duration.ZERO);
+
+            if (inTransaction) {
+                producer.sendOffsetsToTransaction(Map.of(INPUT, FIVE), groupMetadata());
+            } else {
+                requests.call(GroupRequests.commit(GROUP, INPUT, 5), GroupRequests.COMMIT_WITH_NAMES);
+            }
+            producer.commitTransaction();
+        }
+
+        assertThat(committed()).isEqualTo(FIVE);
+    }
+
     @Test
     void offsetOfATransactionThatOutlivesItsTopicIsDropped() throws Exception {
         try (KafkaProducer<String, String> producer = server.producer(Map.of("transactional.id", "copier"))) {
@@ -126,8 +150,12 @@ final class RecreatedTopicOffsetsIT {
     private void begin(KafkaProducer<String, String> producer, Map<TopicPartition, OffsetAndMetadata> offsets) {
         producer.initTransactions();
         producer.beginTransaction();
+        producer.sendOffsetsToTransaction(offsets, groupMetadata());
+    }
+
+    private ConsumerGroupMetadata groupMetadata() {
         try (KafkaConsumer<String, String> consumer = server.consumer(Map.of("group.id", GROUP))) {
-            producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
+            return consumer.groupMetadata();
         }
     }
 

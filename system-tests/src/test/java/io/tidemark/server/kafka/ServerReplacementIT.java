@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.kafka.common.requests.ApiVersionsRequest;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -173,7 +174,7 @@ final class ServerReplacementIT {
                 try (old) {
                     producer.send(new ProducerRecord<>("orders", 0, "key", "before"))
                             .get();
-                    MetadataResponse metadata = metadata(TestServer.port(old));
+                    MetadataResponse metadata = metadataForJava(TestServer.port(old));
                     assertThat(metadata.brokersById())
                             .containsOnlyKeys(0, 1)
                             .containsValue(new Node(0, "localhost", newPort));
@@ -300,6 +301,13 @@ final class ServerReplacementIT {
 
     private static MetadataResponse metadata(int port) throws IOException {
         try (RawClient client = new RawClient(port)) {
+            return metadata(client);
+        }
+    }
+
+    private static MetadataResponse metadataForJava(int port) throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            client.call(new ApiVersionsRequest.Builder().build());
             return metadata(client);
         }
     }

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.admin;
 
+import org.apache.kafka.server.common.MetadataVersion;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
@@ -62,10 +63,15 @@ public final class ApiVersionsApi {
     public ApiVersionsResponse response(short requestVersion) {
         Map<String, SupportedVersionRange> supported = new HashMap<>();
         FEATURES.forEach((name, version) -> supported.put(name, new SupportedVersionRange((short) 0, version)));
+        // Tools such as Kafka UI take this feature for the broker's release, and turn off what they think it lacks.
+        short release = MetadataVersion.latestProduction().featureLevel();
+        supported.put(MetadataVersion.FEATURE_NAME, new SupportedVersionRange(MetadataVersion.MINIMUM_VERSION.featureLevel(), release));
+        Map<String, Short> finalized = new HashMap<>(FEATURES);
+        finalized.put(MetadataVersion.FEATURE_NAME, release);
         return new ApiVersionsResponse.Builder()
                 .setApiVersions(served.versions())
                 .setSupportedFeatures(Features.supportedFeatures(supported))
-                .setFinalizedFeatures(FEATURES)
+                .setFinalizedFeatures(finalized)
                 .setFinalizedFeaturesEpoch(FEATURES_EPOCH)
                 .setAlterFeatureLevel0(requestVersion < FIRST_VERSION_WITH_LEVEL_0)
                 .build();

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.admin;
 
+import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.admin.GroupStore;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
@@ -88,6 +89,7 @@ public final class DescribeConfigsApi {
 
     public AbstractResponse answer(DescribeConfigsRequest request, ClientRequestContext source) {
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
+        NamedTopics named = new NamedTopics(topics, request.data().resources().stream().filter(resource -> resource.resourceType() == ConfigResource.Type.TOPIC.id()).count(), source.responseSize());
         for (DescribeConfigsResource resource :
                 new LinkedHashSet<>(request.data().resources())) {
             ConfigResource asked =
@@ -95,14 +97,14 @@ public final class DescribeConfigsApi {
             response.results()
                     .add(AdminErrors.denial(source.entries(), asked)
                             .map(denial -> result(resource, denial))
-                            .orElseGet(() -> describe(resource, request.data(), source)));
+                            .orElseGet(() -> describe(resource, request.data(), named, source)));
         }
         return new DescribeConfigsResponse(response);
     }
 
     private DescribeConfigsResult describe(
-            DescribeConfigsResource resource, DescribeConfigsRequestData request, ClientRequestContext source) {
-        ResultOrError<List<DescribeConfigsResourceResult>> configs = configs(resource);
+            DescribeConfigsResource resource, DescribeConfigsRequestData request, NamedTopics named, ClientRequestContext source) {
+        ResultOrError<List<DescribeConfigsResourceResult>> configs = configs(resource, named);
         DescribeConfigsResult result = result(resource, AdminErrors.of(configs));
         Set<String> wanted = new HashSet<>(Objects.requireNonNullElse(resource.configurationKeys(), List.of()));
         if (configs instanceof ResultOrError.Success<List<DescribeConfigsResourceResult>> found) {
@@ -133,12 +135,12 @@ public final class DescribeConfigsApi {
                 .setErrorMessage(error.message());
     }
 
-    private ResultOrError<List<DescribeConfigsResourceResult>> configs(DescribeConfigsResource resource) {
+    private ResultOrError<List<DescribeConfigsResourceResult>> configs(DescribeConfigsResource resource, NamedTopics named) {
         ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
         String name = resource.resourceName();
         if (type == ConfigResource.Type.TOPIC) {
             return TopicName.parse(name)
-                    .then(topics::describe)
+                    .then(named::get)
                     .map(topic -> topic.config().described().stream()
                             .map(config -> topicConfig(topic.config(), config))
                             .toList());

@@ -1,5 +1,7 @@
 package io.tidemark.server.kafka.admin;
 
+import io.tidemark.server.kafka.cluster.ClusterMembership;
+import java.util.function.IntPredicate;
 import io.tidemark.Tidemark;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ResultOrError;
@@ -21,14 +23,19 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 
-/** Answers DescribeLogDirs requests with the sizes of partitions. Reports a single log directory. */
+/**
+ * Answers DescribeLogDirs requests with the sizes of partitions. Reports a single log directory, with the partitions that
+ * this server leads. Tools add up the answers of all servers, and each partition is stored once.
+ */
 public final class DescribeLogDirsApi {
     private static final String DIRECTORY = "tidemark";
     private static final int PARTITION_BYTES = 80;
 
     private final Tidemark tidemark;
+    private final ClusterMembership servers;
 
-    public DescribeLogDirsApi(Tidemark tidemark) {
+    public DescribeLogDirsApi(Tidemark tidemark, ClusterMembership servers) {
+        this.servers = servers;
         this.tidemark = tidemark;
     }
 
@@ -36,7 +43,8 @@ public final class DescribeLogDirsApi {
         DescribeLogDirsResult directory = new DescribeLogDirsResult().setLogDir(DIRECTORY);
         for (Topic topic : source.responseSize().allTopics(tidemark.topics())) {
             List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
-                    .filter(partition -> isWanted(request, topic, partition))
+                    .filter(wanted(request, topic))
+                    .filter(partition -> servers.leader(topic.id(), partition).equals(servers.self()))
                     .mapToObj(partition -> new TopicPartition(topic.name(), partition))
                     .toList();
             if (!partitions.isEmpty()) {
@@ -49,15 +57,13 @@ public final class DescribeLogDirsApi {
         return new DescribeLogDirsResponse(response);
     }
 
-    private static boolean isWanted(DescribeLogDirsRequest request, Topic topic, int partition) {
+    private static IntPredicate wanted(DescribeLogDirsRequest request, Topic topic) {
         if (request.isAllTopicPartitions()) {
-            return true;
+            return partition -> true;
         }
-        Optional<DescribableLogDirTopic> wanted =
-                Optional.ofNullable(request.data().topics().find(topic.name().value()));
-        Set<Integer> partitions = new HashSet<>();
-        wanted.ifPresent(found -> partitions.addAll(found.partitions()));
-        return partitions.contains(partition);
+        DescribableLogDirTopic named = request.data().topics().find(topic.name().value());
+        Set<Integer> partitions = named == null ? Set.of() : new HashSet<>(named.partitions());
+        return partitions::contains;
     }
 
     private DescribeLogDirsTopic describe(Topic topic, List<TopicPartition> partitions) {

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.admin;
 
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
+import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.Broker;
@@ -41,7 +42,10 @@ public final class DescribeTopicPartitionsApi {
         int left = Math.max(1, Math.min(asked.responsePartitionLimit(), MAX_PARTITIONS));
         AuthorizedOperations operations = new AuthorizedOperations(source.permissions(), /* isAsked= */ true);
         DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
-        for (String name : names(asked.topics(), firstTopic, source)) {
+        List<Topic> all = asked.topics().isEmpty() ? source.responseSize().allTopics(topics) : List.of();
+        List<String> names = names(asked.topics(), all, firstTopic, source);
+        NamedTopics named = asked.topics().isEmpty() ? new NamedTopics(topics, all) : new NamedTopics(topics, names.size(), source.responseSize());
+        for (String name : names) {
             int from = name.equals(firstTopic)
                     ? cursor.map(DescribeTopicPartitionsRequestData.Cursor::partitionIndex)
                             .orElse(0)
@@ -50,7 +54,7 @@ public final class DescribeTopicPartitionsApi {
                 response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(from));
                 break;
             }
-            ResultOrError<Topic> found = source.entries().topic(name).then(topics::describe);
+            ResultOrError<Topic> found = source.entries().topic(name).then(named::get);
             if (found instanceof ResultOrError.Failure<Topic> refused) {
                 response.topics()
                         .add(new DescribeTopicPartitionsResponseTopic()
@@ -74,9 +78,9 @@ public final class DescribeTopicPartitionsApi {
      * Returns the names of the requested topics in alphabetical order, without those before {@code first}. A request
      * without names asks for all topics that the caller may describe.
      */
-    private List<String> names(List<TopicRequest> asked, String first, ClientRequestContext source) {
+    private static List<String> names(List<TopicRequest> asked, List<Topic> all, String first, ClientRequestContext source) {
         List<String> names = asked.isEmpty()
-                ? source.responseSize().allTopics(topics).stream()
+                ? all.stream()
                         .map(topic -> topic.name().value())
                         .filter(name -> source.entries().allowsQuietly(TOPIC, name))
                         .toList()

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.admin;
 
+import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
@@ -33,15 +34,16 @@ public final class ElectLeadersApi {
         ElectLeadersResponseData response = new ElectLeadersResponseData();
         // A request for all partitions gets results only for those that needed an election.
         if (request.data().topicPartitions() != null) {
+            NamedTopics named = new NamedTopics(topics, request.data().topicPartitions().size(), source.responseSize());
             request.data()
                     .topicPartitions()
-                    .forEach(asked -> response.replicaElectionResults().add(elect(asked)));
+                    .forEach(asked -> response.replicaElectionResults().add(elect(asked, named)));
         }
         return new ElectLeadersResponse(response);
     }
 
-    private ReplicaElectionResult elect(TopicPartitions asked) {
-        ResultOrError<Topic> found = TopicName.parse(asked.topic()).then(topics::describe);
+    private static ReplicaElectionResult elect(TopicPartitions asked, NamedTopics named) {
+        ResultOrError<Topic> found = named.existing(asked.topic());
         ReplicaElectionResult result = new ReplicaElectionResult().setTopic(asked.topic());
         for (int partition : asked.partitions()) {
             boolean exists = found instanceof ResultOrError.Success<Topic> topic

@@ -2,6 +2,8 @@ package io.tidemark.server.kafka.admin;
 
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
+import io.tidemark.server.kafka.network.ClientSoftware;
+import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
@@ -72,10 +74,11 @@ public final class MetadataApi {
                     new MetadataResponseTopicCollection(request.data().topics().size() + 1));
             // Describe each topic only once. Otherwise a small request could ask for a huge response.
             Set<Object> seen = new HashSet<>();
+            NamedTopics named = new NamedTopics(topics, request.data().topics().stream().filter(asked -> asked.topicId().equals(Uuid.ZERO_UUID)).count(), source.responseSize());
             for (MetadataRequestTopic asked : request.data().topics()) {
                 Object nameOrId = asked.topicId().equals(Uuid.ZERO_UUID) ? asked.name() : asked.topicId();
                 if (seen.add(nameOrId)) {
-                    response.topics().add(answer(request, asked, source));
+                    response.topics().add(answer(request, asked, named, source));
                 }
             }
         }
@@ -105,10 +108,12 @@ public final class MetadataApi {
 
     /**
      * Returns the bootstrap address as a broker without partitions. Java clients before 4.0 forget that address after
-     * their first request, and would be lost when all servers are replaced.
+     * their first request, and would be lost when all servers are replaced. Other clients do not get it: those that ask
+     * each broker for its groups would hear from one server twice.
      */
     private Optional<Broker> bootstrapBroker(List<Broker> brokers, ClientRequestContext source) {
         return settings.bootstrapAddress()
+                .filter(address -> ClientSoftware.mayForgetBootstrapAddress(source.context()))
                 .filter(address -> !OWN_CLIENT_ID.equals(source.context().clientId()))
                 .map(address -> new Broker(
                         servers.self().clusterId(), Broker.BOOTSTRAP_ID, address.getHostString(), address.getPort()))
@@ -116,10 +121,10 @@ public final class MetadataApi {
     }
 
     private MetadataResponseTopic answer(
-            MetadataRequest request, MetadataRequestTopic asked, ClientRequestContext source) {
+            MetadataRequest request, MetadataRequestTopic asked, NamedTopics named, ClientRequestContext source) {
         // A lookup by topic id has a null name. If the id is unknown, Java clients expect the name "" in the response.
         String name = Optional.ofNullable(asked.name()).orElse("");
-        ResultOrError<Topic> found = source.entries().topic(name, asked.topicId(), () -> lookUp(name, asked.topicId()));
+        ResultOrError<Topic> found = source.entries().topic(name, asked.topicId(), () -> lookUp(name, asked.topicId(), named));
         if (isUnknown(found) && request.allowAutoTopicCreation() && settings.createsTopics()) {
             found = source.topicCreation().topic(name).then(allowed -> create(name, source));
         }
@@ -133,9 +138,9 @@ public final class MetadataApi {
                 .setErrorCode(refusal.error().code());
     }
 
-    private ResultOrError<Topic> lookUp(String name, Uuid id) {
+    private ResultOrError<Topic> lookUp(String name, Uuid id, NamedTopics named) {
         return id.equals(Uuid.ZERO_UUID)
-                ? TopicName.parse(name).then(topics::describe)
+                ? TopicName.parse(name).then(named::get)
                 : topics.find(TopicNameResolver.id(id));
     }
 

@@ -3,6 +3,8 @@ package io.tidemark.server.kafka.group;
 import static org.apache.kafka.common.resource.ResourceType.GROUP;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
+import java.util.stream.Collectors;
+import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -82,7 +84,7 @@ final class GroupOffsetRequestHandlers {
                             () -> find(
                                     coordinator,
                                     asked.name(),
-                                    () -> lookUp(asked.name(), asked.topicId(), partitions)));
+                                    () -> lookUpForCommit(memory, group, asked, partitions)));
             if (!(found instanceof ResultOrError.Success<Topic> topic)) {
                 response.addPartitions(asked.topicId(), asked.name(), partitions, each -> each, error(found));
                 continue;
@@ -150,32 +152,43 @@ final class GroupOffsetRequestHandlers {
                 : Errors.NONE;
     }
 
+    private ResultOrError<Topic> lookUpForCommit(
+            OffsetMemory memory, String group, OffsetCommitRequestTopic topic, List<Integer> partitions) {
+        return topic.topicId().equals(Uuid.ZERO_UUID)
+                ? lookUpForCommit(topics, memory.hasAny(group, topic.name(), partitions), topic.name(), partitions)
+                : topics.find(TopicNameResolver.id(topic.topicId()));
+    }
+
     /**
-     * Finds a topic by id, or by name if the id is {@link Uuid#ZERO_UUID}.
-     *
-     * @param partitions a lookup by name reloads the cached topic if it lacks one of these partitions
+     * Finds the topic of a commit by its name. An offset that is tied to a deleted topic of that name would be lost. So
+     * the first commit skips the cache. For later ones, the consumer's OffsetFetch has corrected it.
      */
-    private ResultOrError<Topic> lookUp(String name, Uuid id, List<Integer> partitions) {
-        return id.equals(Uuid.ZERO_UUID)
-                ? TopicName.parse(name).then(valid -> topics.find(valid, partitions))
-                : topics.find(TopicNameResolver.id(id));
+    static ResultOrError<Topic> lookUpForCommit(
+            TopicAdmin topics, boolean hasOffsets, String name, List<Integer> partitions) {
+        return TopicName.parse(name).then(valid -> hasOffsets ? topics.find(valid, partitions) : topics.describe(valid));
     }
 
     /** Finds a topic by name from the cache. Returns empty for an unknown topic. */
     private Optional<Topic> topic(String name, List<Integer> partitions) {
-        return lookUp(name, Uuid.ZERO_UUID, partitions) instanceof ResultOrError.Success<Topic> success
+        return TopicName.parse(name).then(valid -> topics.find(valid, partitions)) instanceof ResultOrError.Success<Topic> success
                 ? Optional.of(success.value())
                 : Optional.empty();
     }
 
     /**
      * Finds a topic whose offsets a client reads. A lookup by name skips the cache: another process may just have created
-     * the topic again, and a consumer must not start at an offset of the old one.
+     * the topic again, and a consumer must not start at an offset of the old one. A topic without offsets needs no read,
+     * and counts as unknown. Monitors ask each group about all topics.
+     *
+     * @param withOffsets the names of the requested topics for which the group has offsets
      */
-    private ResultOrError<Topic> lookUpCurrent(OffsetFetchRequestTopics topic) {
-        return topic.topicId().equals(Uuid.ZERO_UUID)
-                ? TopicName.parse(topic.name()).then(topics::describe)
-                : topics.find(TopicNameResolver.id(topic.topicId()));
+    private ResultOrError<Topic> lookUpCurrent(OffsetFetchRequestTopics topic, Set<String> withOffsets, NamedTopics current) {
+        if (!topic.topicId().equals(Uuid.ZERO_UUID)) {
+            return topics.find(TopicNameResolver.id(topic.topicId()));
+        }
+        return withOffsets.contains(topic.name())
+                ? current.existing(topic.name())
+                : ResultOrError.failure(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "The group has no offsets.");
     }
 
     CompletableFuture<AbstractResponse> fetch(
@@ -243,12 +256,18 @@ final class GroupOffsetRequestHandlers {
             coordinator.topicUpdater().refreshIfOld();
         } else {
             known.setTopics(new ArrayList<>());
+            OffsetMemory memory = groups.state(coordinator, group.groupId()).offsetMemory();
+            Set<String> withOffsets = group.topics().stream()
+                    .filter(topic -> memory.hasAny(group.groupId(), topic.name(), topic.partitionIndexes()))
+                    .map(OffsetFetchRequestTopics::name)
+                    .collect(Collectors.toSet());
+            NamedTopics current = new NamedTopics(topics, withOffsets.size(), source.responseSize());
             for (OffsetFetchRequestTopics topic : group.topics()) {
                 ResultOrError<Topic> found = source.entries()
                         .topic(
                                 topic.name(),
                                 topic.topicId(),
-                                () -> find(coordinator, topic.name(), () -> lookUpCurrent(topic)));
+                                () -> find(coordinator, topic.name(), () -> lookUpCurrent(topic, withOffsets, current)));
                 Errors error = error(found);
                 // An unknown name is no error: the group just has no offsets for it.
                 if (error == Errors.TOPIC_AUTHORIZATION_FAILED || (error != Errors.NONE && hasIds)) {

@@ -1,5 +1,6 @@
 package io.tidemark.server.kafka.group;
 
+import java.util.List;
 import io.tidemark.concurrent.MemoryBudget;
 import java.util.HashMap;
 import java.util.Map;
@@ -58,6 +59,11 @@ final class OffsetMemory {
     synchronized boolean hasRoomForPending() {
         return budget.freeBytes() > 0
                 || pendingSizes.values().stream().mapToLong(Long::longValue).sum() < budget.limitBytes() / 32;
+    }
+
+    /** Returns whether the group has an offset for one of these partitions, or may get one from a transaction. */
+    synchronized boolean hasAny(String group, String topic, List<Integer> partitions) {
+        return partitions.stream().anyMatch(partition -> sizes.containsKey(hash(group, topic, partition)));
     }
 
     synchronized long sizeOf(String group) {

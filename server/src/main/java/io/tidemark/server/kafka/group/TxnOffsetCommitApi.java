@@ -116,8 +116,7 @@ final class TxnOffsetCommitApi {
             }
             Optional<Topic> found = coordinator
                     .topicUpdater()
-                    .find(() -> TopicName.parse(asked.name())
-                            .then(name -> tidemark.topics().find(name, partitions)));
+                    .find(() -> GroupOffsetRequestHandlers.lookUpForCommit(tidemark.topics(), memory.hasAny(group, asked.name(), partitions), asked.name(), partitions));
             found.ifPresent(topic -> topicIds.put(asked.name(), TopicNameResolver.uuid(topic.id())));
             TxnOffsetCommitRequestTopic valid = new TxnOffsetCommitRequestTopic().setName(asked.name());
             for (TxnOffsetCommitRequestPartition partition : asked.partitions()) {

@@ -74,6 +74,9 @@ final class RequestParser {
             throw new InvalidRequestException(header.apiKey() + " with " + bytes.limit() + " bytes is too large");
         }
         AbstractRequest request = parseBody(header, reader);
+        if (request instanceof ApiVersionsRequest versions) {
+            ClientSoftware.note(versions, channel);
+        }
         RequestContext context = new RequestContext(
                 header,
                 channel.id(),

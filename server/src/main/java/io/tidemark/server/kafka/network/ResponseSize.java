@@ -82,12 +82,18 @@ public final class ResponseSize {
         List<Topic> all = new ArrayList<>();
         Optional<String> next = Optional.empty();
         do {
-            TopicListPage page = topics.list(next);
-            add((long) page.topics().size() * TOPIC_BYTES);
+            TopicListPage page = pageOfTopics(topics, next);
             all.addAll(page.topics());
             next = page.next();
         } while (next.isPresent());
         return all;
+    }
+
+    /** Reads a page of topics, and counts it. */
+    public TopicListPage pageOfTopics(TopicAdmin topics, Optional<String> after) {
+        TopicListPage page = topics.list(after);
+        add((long) page.topics().size() * TOPIC_BYTES);
+        return page;
     }
 
     /** Returns whether the pool has agreed to this response. */

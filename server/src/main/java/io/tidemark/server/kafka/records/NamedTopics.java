@@ -1,5 +1,11 @@
 package io.tidemark.server.kafka.records;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import io.tidemark.record.UnreadableDataException;
+import java.util.List;
+import io.tidemark.admin.TopicListPage;
+import java.util.Optional;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
@@ -11,36 +17,55 @@ import java.util.Map;
 
 /**
  * Reads the topics that one request names, as they are now. A few are read one by one. For more, it reads the list of
- * all topics, so that the cost follows what is stored, and not what a client asks. Not thread-safe.
+ * all topics, as far as that is cheaper. So a long request costs at most about as much as that list. Not thread-safe.
  */
 public final class NamedTopics {
-    /** So many single topics cost as many read units as a list of about 2,000. */
-    private static final int FEW = 100;
+    private static final int FEW = 20;
+
+    /** A full page of the list costs about as many read units as this many single topics. */
+    private static final int TOPICS_FOR_A_PAGE = 50;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NamedTopics.class);
 
     private final TopicAdmin topics;
-    private final boolean isListed;
     private final Map<TopicName, ResultOrError<Topic>> found = new HashMap<>();
+    private boolean isListed;
 
     /** @param count how many names the caller may ask for */
-    public NamedTopics(TopicAdmin topics, int count, ResponseSize size) {
+    public NamedTopics(TopicAdmin topics, long count, ResponseSize size) {
         this.topics = topics;
-        this.isListed = count > FEW;
-        if (isListed) {
-            size.allTopics(topics).forEach(topic -> found.put(topic.name(), ResultOrError.of(topic)));
+        Optional<String> next = Optional.empty();
+        try {
+            for (long left = count; left > FEW && !isListed; left -= TOPICS_FOR_A_PAGE) {
+                TopicListPage page = size.pageOfTopics(topics, next);
+                page.topics().forEach(topic -> found.put(topic.name(), ResultOrError.of(topic)));
+                next = page.next();
+                isListed = next.isEmpty();
+            }
+        } catch (UnreadableDataException e) {
+            // A damaged topic must fail only the requests that name it.
+            LOG.debug("reading topics one by one, because their list has a damaged one", e);
         }
+    }
+
+    /** Holds topics that the caller has just listed, and reads no more. */
+    public NamedTopics(TopicAdmin topics, List<Topic> all) {
+        this.topics = topics;
+        this.isListed = true;
+        all.forEach(topic -> found.put(topic.name(), ResultOrError.of(topic)));
     }
 
     /** Works like {@link #get}. As in Kafka's requests for groups, an invalid name is just an unknown topic. */
     public ResultOrError<Topic> existing(String name) {
-        return TopicName.parse(name) instanceof ResultOrError.Success<TopicName> valid ? get(valid.value()) : unknown();
+        return TopicName.parse(name) instanceof ResultOrError.Success<TopicName> valid ? get(valid.value()) : unknown(name);
     }
 
     /** Returns the topic, or UNKNOWN_TOPIC_OR_PARTITION. */
     public ResultOrError<Topic> get(TopicName name) {
-        return found.computeIfAbsent(name, unread -> isListed ? unknown() : topics.describe(name));
+        return found.computeIfAbsent(name, unread -> isListed ? unknown(name.value()) : topics.describe(name));
     }
 
-    private static ResultOrError<Topic> unknown() {
-        return ResultOrError.failure(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "The topic does not exist.");
+    private static ResultOrError<Topic> unknown(String name) {
+        return ResultOrError.failure(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "There is no topic " + name + ".");
     }
 }

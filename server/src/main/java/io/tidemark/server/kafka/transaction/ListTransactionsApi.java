@@ -2,6 +2,7 @@ package io.tidemark.server.kafka.transaction;
 
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.Tidemark;
 import io.tidemark.server.kafka.network.ClientPattern;
 import io.tidemark.server.kafka.network.ClientRequestContext;
@@ -20,7 +21,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ListTransactionsRequest;
 import org.apache.kafka.common.requests.ListTransactionsResponse;
 
-/** Answers ListTransactions requests. */
+/** Answers ListTransactions requests. Clients ask all servers, so each lists only the ids that it coordinates. */
 public final class ListTransactionsApi {
     /**
      * Kafka's names for the states of transactions. If a client filters by another name, the response lists this name
@@ -39,9 +40,11 @@ public final class ListTransactionsApi {
     private static final int ENTRY_BYTES = 128;
 
     private final Tidemark tidemark;
+    private final ClusterMembership servers;
     private final Clock clock;
 
-    public ListTransactionsApi(Tidemark tidemark, Clock clock) {
+    public ListTransactionsApi(Tidemark tidemark, ClusterMembership servers, Clock clock) {
+        this.servers = servers;
         this.tidemark = tidemark;
         this.clock = clock;
     }
@@ -57,7 +60,7 @@ public final class ListTransactionsApi {
                 .toList());
         tidemark.forEachTransaction(transaction -> {
             String id = transaction.transactionalId();
-            if (source.entries().allowsQuietly(TRANSACTIONAL_ID, id) && others.test(transaction) && ids.test(id)) {
+            if (servers.transactionCoordinator(id).equals(servers.self()) && source.entries().allowsQuietly(TRANSACTIONAL_ID, id) && others.test(transaction) && ids.test(id)) {
                 source.responseSize().add(ENTRY_BYTES + 3L * id.length());
                 response.transactionStates().add(state(transaction));
             }
