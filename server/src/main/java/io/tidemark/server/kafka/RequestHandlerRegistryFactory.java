@@ -169,7 +169,9 @@ record RequestHandlerRegistryFactory(
         served.addBlocking(
                 ApiKeys.DESCRIBE_PRODUCERS, DescribeProducersRequest.class, new DescribeProducersApi(tidemark)::answer);
         served.addBlocking(
-                ApiKeys.DESCRIBE_LOG_DIRS, DescribeLogDirsRequest.class, new DescribeLogDirsApi(tidemark, servers)::answer);
+                ApiKeys.DESCRIBE_LOG_DIRS,
+                DescribeLogDirsRequest.class,
+                new DescribeLogDirsApi(tidemark, servers)::answer);
     }
 
     private void addTopics(RequestHandlerRegistry served) {

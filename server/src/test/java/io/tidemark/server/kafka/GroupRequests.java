@@ -1,22 +1,22 @@
 package io.tidemark.server.kafka;
 
-import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /** Sends the requests of group members without a client library, which would need threads for each member. */
@@ -44,8 +44,13 @@ record GroupRequests(RawClient client) {
     }
 
     static OffsetCommitRequestData commit(String group, TopicPartition partition, long offset) {
-        return new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(new OffsetCommitRequestTopic().setName(partition.topic())
-                .setPartitions(List.of(new OffsetCommitRequestPartition().setPartitionIndex(partition.partition()).setCommittedOffset(offset)))));
+        return new OffsetCommitRequestData()
+                .setGroupId(group)
+                .setTopics(List.of(new OffsetCommitRequestTopic()
+                        .setName(partition.topic())
+                        .setPartitions(List.of(new OffsetCommitRequestPartition()
+                                .setPartitionIndex(partition.partition())
+                                .setCommittedOffset(offset)))));
     }
 
     /** Joins a group of the new protocol. */
@@ -67,7 +72,8 @@ record GroupRequests(RawClient client) {
                 () -> {
                     AbstractResponse response = callOnce(RawClient.request(request, version));
                     if (response.errorCounts().containsKey(Errors.NOT_COORDINATOR)) {
-                        callOnce(RawClient.request(new FindCoordinatorRequestData().setCoordinatorKeys(List.of("any"))));
+                        callOnce(
+                                RawClient.request(new FindCoordinatorRequestData().setCoordinatorKeys(List.of("any"))));
                     }
                     return response;
                 },

@@ -63,8 +63,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends the requests of tools that watch a cluster. They ask each broker, and ask about everything. */
 final class MonitorsIT {
-    private static final List<TopicPartition> ORDERS =
-            IntStream.range(0, 16).mapToObj(number -> new TopicPartition("orders", number)).toList();
+    private static final List<TopicPartition> ORDERS = IntStream.range(0, 16)
+            .mapToObj(number -> new TopicPartition("orders", number))
+            .toList();
     private static final List<String> IDS = names("id-", 16);
 
     private static TestServer store;
@@ -74,13 +75,16 @@ final class MonitorsIT {
     /** Starts two servers. The bootstrap address leads to the first one. */
     @BeforeAll
     static void start() throws Exception {
-        store = new TestServer(new BrokerSettings(false, MultiServerGroupsIT.SHARED.maxTransactionTimeout(), Map.of(), false, Optional.empty()));
+        store = new TestServer(new BrokerSettings(
+                false, MultiServerGroupsIT.SHARED.maxTransactionTimeout(), Map.of(), false, Optional.empty()));
         int port = FreePort.find();
         BrokerSettings settings = TestServer.settingsWithBootstrapPort(port);
         servers = List.of(store.anotherAt(port, settings), store.anotherAt(0, settings));
         for (KafkaServer server : servers) {
             try (RawClient client = new RawClient(TestServer.port(server))) {
-                ConditionWaiter.until(() -> metadata(client).brokersById(), brokers -> brokers.containsKey(1) && brokers.containsKey(2));
+                ConditionWaiter.until(
+                        () -> metadata(client).brokersById(),
+                        brokers -> brokers.containsKey(1) && brokers.containsKey(2));
             }
         }
         value(store.process().topics().create(new NewTopic("orders", Optional.of(ORDERS.size()), Map.of())));
@@ -88,11 +92,14 @@ final class MonitorsIT {
         admin = Admin.create(address);
         try (KafkaProducer<String, String> producer = store.producer(address)) {
             for (TopicPartition partition : ORDERS) {
-                producer.send(new ProducerRecord<>("orders", partition.partition(), "key", "value")).get();
+                producer.send(new ProducerRecord<>("orders", partition.partition(), "key", "value"))
+                        .get();
             }
         }
         for (String id : IDS) {
-            admin.alterConsumerGroupOffsets(id, Map.of(ORDERS.get(0), new OffsetAndMetadata(0))).all().get();
+            admin.alterConsumerGroupOffsets(id, Map.of(ORDERS.get(0), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
         }
         admin.fenceProducers(IDS).all().get();
     }
@@ -107,7 +114,8 @@ final class MonitorsIT {
     @Test
     void exporterGetsTheLagOfEachGroupOnce() throws IOException {
         assertThat(scrape(TestServer.port(servers.get(1))))
-                .containsExactlyInAnyOrderElementsOf(IDS.stream().map(id -> id + " orders-0 1").toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        IDS.stream().map(id -> id + " orders-0 1").toList());
     }
 
     @ParameterizedTest
@@ -116,7 +124,8 @@ final class MonitorsIT {
             throws IOException {
         try (RawClient client = new RawClient(TestServer.port(servers.get(1)))) {
             client.call(RawClient.request(
-                    new ApiVersionsRequestData().setClientSoftwareName(library).setClientSoftwareVersion("1.0"), version));
+                    new ApiVersionsRequestData().setClientSoftwareName(library).setClientSoftwareVersion("1.0"),
+                    version));
 
             assertThat(metadata(client).brokersById().containsKey(0)).isEqualTo(getsIt);
         }
@@ -124,7 +133,8 @@ final class MonitorsIT {
 
     @Test
     void sizesOfAllServersAddUpToTheSizeOfTheTopic() throws Exception {
-        long size = store.process()
+        long size = store
+                .process()
                 .status(ORDERS.stream()
                         .map(each -> new io.tidemark.topic.TopicPartition(new TopicName("orders"), each.partition()))
                         .toList())
@@ -168,14 +178,17 @@ final class MonitorsIT {
             createTopics(server, 100);
             for (int i = 0; i < 30; i++) {
                 new GroupRequests(client)
-                        .call(GroupRequests.commit("group-" + i, new TopicPartition("topic-" + i, 0), 0), GroupRequests.COMMIT_WITH_NAMES);
+                        .call(
+                                GroupRequests.commit("group-" + i, new TopicPartition("topic-" + i, 0), 0),
+                                GroupRequests.COMMIT_WITH_NAMES);
             }
             clock.advance(Duration.ofSeconds(31));
             int before = calls.count();
 
             assertThat(scrape(server.port())).hasSize(30);
 
-            // Beside these, there are 8 partitions of __consumer_offsets. A timer lists the topics while groups are in use.
+            // Beside these, there are 8 partitions of __consumer_offsets. A timer lists the topics while groups are in
+            // use.
             assertThat(calls.calls().stream()
                             .skip(before)
                             .filter(call -> !isListOfTopics(call))
@@ -194,12 +207,18 @@ final class MonitorsIT {
             for (ApiMessage request : List.of(
                     new MetadataRequestData()
                             .setAllowAutoTopicCreation(false)
-                            .setTopics(names.stream().map(name -> new MetadataRequestTopic().setName(name)).toList()),
+                            .setTopics(names.stream()
+                                    .map(name -> new MetadataRequestTopic().setName(name))
+                                    .toList()),
                     new DescribeTopicPartitionsRequestData()
-                            .setTopics(names.stream().map(name -> new TopicRequest().setName(name)).toList()),
+                            .setTopics(names.stream()
+                                    .map(name -> new TopicRequest().setName(name))
+                                    .toList()),
                     new DescribeConfigsRequestData()
                             .setResources(names.stream()
-                                    .map(name -> new DescribeConfigsResource().setResourceType(ConfigResource.Type.TOPIC.id()).setResourceName(name))
+                                    .map(name -> new DescribeConfigsResource()
+                                            .setResourceType(ConfigResource.Type.TOPIC.id())
+                                            .setResourceName(name))
                                     .toList()))) {
                 AbstractResponse response = client.call(RawClient.request(request));
 
@@ -215,13 +234,19 @@ final class MonitorsIT {
         try (TestServer server = new TestServer(ManualClock.atSystemTime(), calls);
                 RawClient client = new RawClient(server.port())) {
             createTopics(server, 1_010);
-            List<String> last = names("topic-", 1_010).stream().sorted().skip(980).toList();
+            List<String> last =
+                    names("topic-", 1_010).stream().sorted().skip(980).toList();
 
             AbstractResponse response = client.call(RawClient.request(new DescribeTopicPartitionsRequestData()
-                    .setTopics(last.stream().map(name -> new TopicRequest().setName(name)).toList())));
+                    .setTopics(last.stream()
+                            .map(name -> new TopicRequest().setName(name))
+                            .toList())));
 
             assertThat(response.errorCounts()).containsOnlyKeys(Errors.NONE);
-            assertThat(calls.calls()).filteredOn(call -> call.kind() == CallType.GET && call.key().startsWith("T topic-")).hasSize(10);
+            assertThat(calls.calls())
+                    .filteredOn(
+                            call -> call.kind() == CallType.GET && call.key().startsWith("T topic-"))
+                    .hasSize(10);
         }
     }
 
@@ -243,7 +268,8 @@ final class MonitorsIT {
         List<String> lines = new ArrayList<>();
         for (Node broker : cluster.brokers()) {
             try (RawClient client = new RawClient(broker.port())) {
-                List<String> groups = ((ListGroupsResponse) new GroupRequests(client).call(new ListGroupsRequestData(), 0))
+                List<String> groups = ((ListGroupsResponse)
+                                new GroupRequests(client).call(new ListGroupsRequestData(), 0))
                         .data().groups().stream().map(ListedGroup::groupId).toList();
                 client.call(RawClient.request(new DescribeGroupsRequestData().setGroups(groups), 0));
                 for (String group : groups) {
@@ -269,25 +295,32 @@ final class MonitorsIT {
     private static long offset(RawClient client, TopicPartition partition, long time) throws IOException {
         ListOffsetsTopic topic = new ListOffsetsTopic()
                 .setName(partition.topic())
-                .setPartitions(List.of(new ListOffsetsPartition().setPartitionIndex(partition.partition()).setTimestamp(time)));
-        ListOffsetsResponse response = (ListOffsetsResponse)
-                client.call(RawClient.request(new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(topic)), 1));
+                .setPartitions(List.of(new ListOffsetsPartition()
+                        .setPartitionIndex(partition.partition())
+                        .setTimestamp(time)));
+        ListOffsetsResponse response = (ListOffsetsResponse) client.call(
+                RawClient.request(new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(topic)), 1));
         return response.topics().get(0).partitions().get(0).offset();
     }
 
-    private static Stream<String> lags(RawClient client, String group, Map<TopicPartition, Long> ends) throws IOException {
+    private static Stream<String> lags(RawClient client, String group, Map<TopicPartition, Long> ends)
+            throws IOException {
         OffsetFetchRequestData request = new OffsetFetchRequestData().setGroupId(group);
         ends.keySet().stream()
-                .collect(Collectors.groupingBy(TopicPartition::topic, Collectors.mapping(TopicPartition::partition, Collectors.toList())))
-                .forEach((topic, numbers) -> request.topics().add(new OffsetFetchRequestTopic().setName(topic).setPartitionIndexes(numbers)));
+                .collect(Collectors.groupingBy(
+                        TopicPartition::topic, Collectors.mapping(TopicPartition::partition, Collectors.toList())))
+                .forEach((topic, numbers) -> request.topics()
+                        .add(new OffsetFetchRequestTopic().setName(topic).setPartitionIndexes(numbers)));
         return ((OffsetFetchResponse) client.call(RawClient.request(request, 4)))
                 .data().topics().stream()
-                .flatMap(topic -> topic.partitions().stream()
-                        .filter(offset -> offset.committedOffset() >= 0)
-                        .map(offset -> {
-                            TopicPartition partition = new TopicPartition(topic.name(), offset.partitionIndex());
-                            return group + " " + partition + " " + (ends.getOrDefault(partition, -1L) - offset.committedOffset());
-                        }));
+                        .flatMap(topic -> topic.partitions().stream()
+                                .filter(offset -> offset.committedOffset() >= 0)
+                                .map(offset -> {
+                                    TopicPartition partition =
+                                            new TopicPartition(topic.name(), offset.partitionIndex());
+                                    return group + " " + partition + " "
+                                            + (ends.getOrDefault(partition, -1L) - offset.committedOffset());
+                                }));
     }
 
     private static boolean isListOfTopics(StoreCall call) {

@@ -177,6 +177,13 @@ public final class TestServer implements AutoCloseable {
         restart(() -> {});
     }
 
+    /** Starts a server at this port, and then stops the old one. The settings must let servers share the store. */
+    void replace(int port) {
+        KafkaServer next = anotherAt(port, settings);
+        server.close();
+        server = next;
+    }
+
     /** Returns how many bytes a queue or pool of the server holds. */
     long usedBytes(String pool) {
         return server.memory().stream()

@@ -7,15 +7,19 @@ import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
@@ -28,9 +32,14 @@ final class OffsetCommitsMatchKafkaIT {
     @AutoClose
     private final TestServer server = new TestServer();
 
-    /** The commits outside a transaction repeat one offset, because the server skips those that change nothing. */
+    /** The commits outside a transaction repeat two offsets, because the server skips those that change nothing. */
     private enum Step {
         RESET,
+        ADVANCE,
+        DELETE_OFFSET,
+        DELETE_GROUP,
+        /** Only Tidemark restarts. */
+        RESTART,
         BEGIN_WITH_OFFSET,
         COMMIT,
         ABORT,
@@ -45,14 +54,16 @@ final class OffsetCommitsMatchKafkaIT {
     void resetAfterACommittedTransactionIsStored() throws Exception {
         List<Step> steps = List.of(Step.RESET, Step.BEGIN_WITH_OFFSET, Step.COMMIT, Step.RESET, Step.READ);
 
-        assertThat(offsetsRead(server.bootstrapServers(), steps)).containsExactly(0L);
+        assertThat(offsetsRead(server.bootstrapServers(), server::restart, steps))
+                .containsExactly(0L);
     }
 
     @Test
     void resetDuringATransactionOutlastsIt() throws Exception {
         List<Step> steps = List.of(Step.RESET, Step.BEGIN_WITH_OFFSET, Step.RESET, Step.COMMIT, Step.READ);
 
-        assertThat(offsetsRead(server.bootstrapServers(), steps)).containsExactly(0L);
+        assertThat(offsetsRead(server.bootstrapServers(), server::restart, steps))
+                .containsExactly(0L);
     }
 
     @ParameterizedTest
@@ -60,22 +71,30 @@ final class OffsetCommitsMatchKafkaIT {
     void randomCommitsLeaveKafkasOffsets(long seed) throws Exception {
         List<Step> steps = randomSteps(new Random(seed));
 
-        assertThat(offsetsRead(server.bootstrapServers(), steps))
+        assertThat(offsetsRead(server.bootstrapServers(), server::restart, steps))
                 .as("%s", steps)
-                .isEqualTo(offsetsRead(KafkaBroker.running().bootstrapServers(), steps));
+                .isEqualTo(offsetsRead(KafkaBroker.running().bootstrapServers(), () -> {}, steps));
     }
 
     private static List<Step> randomSteps(Random random) {
         List<Step> steps = new ArrayList<>(List.of(Step.RESET));
         for (int transaction = 0; transaction < 10; transaction++) {
             steps.add(Step.BEGIN_WITH_OFFSET);
-            addSometimes(steps, Step.RESET, random);
+            addOthers(steps, random);
             steps.add(random.nextInt(3) == 0 ? Step.ABORT : Step.COMMIT);
-            addSometimes(steps, Step.RESET, random);
+            addOthers(steps, random);
             addSometimes(steps, Step.READ, random);
         }
         steps.add(Step.READ);
         return steps;
+    }
+
+    private static void addOthers(List<Step> steps, Random random) {
+        List<Step> rare = List.of(Step.ADVANCE, Step.DELETE_OFFSET, Step.DELETE_GROUP, Step.RESTART);
+        if (random.nextBoolean()) {
+            steps.add(rare.get(random.nextInt(rare.size())));
+        }
+        addSometimes(steps, Step.RESET, random);
     }
 
     private static void addSometimes(List<Step> steps, Step step, Random random) {
@@ -84,7 +103,7 @@ final class OffsetCommitsMatchKafkaIT {
         }
     }
 
-    private static List<Long> offsetsRead(String servers, List<Step> steps) throws Exception {
+    private static List<Long> offsetsRead(String servers, Runnable restart, List<Step> steps) throws Exception {
         String name = "commits-" + UUID.randomUUID();
         TopicPartition partition = new TopicPartition(name, 0);
         Map<String, Object> settings = Map.of(
@@ -106,6 +125,13 @@ final class OffsetCommitsMatchKafkaIT {
             for (Step step : steps) {
                 switch (step) {
                     case RESET -> consumer.commitSync(Map.of(partition, new OffsetAndMetadata(0)));
+                    case ADVANCE -> consumer.commitSync(Map.of(partition, new OffsetAndMetadata(1)));
+                    case DELETE_OFFSET ->
+                        ifGroupExists(admin.deleteConsumerGroupOffsets(name, Set.of(partition))
+                                .all());
+                    case DELETE_GROUP ->
+                        ifGroupExists(admin.deleteConsumerGroups(List.of(name)).all());
+                    case RESTART -> restart.run();
                     case BEGIN_WITH_OFFSET -> {
                         producer.beginTransaction();
                         producer.sendOffsetsToTransaction(
@@ -114,10 +140,21 @@ final class OffsetCommitsMatchKafkaIT {
                     case COMMIT -> producer.commitTransaction();
                     case ABORT -> producer.abortTransaction();
                     case READ ->
-                        consumer.committed(Set.of(partition)).values().forEach(each -> read.add(each.offset()));
+                        read.add(Optional.ofNullable(
+                                        consumer.committed(Set.of(partition)).get(partition))
+                                .map(OffsetAndMetadata::offset)
+                                .orElse(-1L));
                 }
             }
         }
         return read;
+    }
+
+    private static void ifGroupExists(KafkaFuture<Void> deletion) throws InterruptedException {
+        try {
+            deletion.get();
+        } catch (ExecutionException e) {
+            assertThat(e).hasCauseInstanceOf(GroupIdNotFoundException.class);
+        }
     }
 }

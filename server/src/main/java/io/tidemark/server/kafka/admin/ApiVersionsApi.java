@@ -1,6 +1,5 @@
 package io.tidemark.server.kafka.admin;
 
-import org.apache.kafka.server.common.MetadataVersion;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
@@ -12,6 +11,7 @@ import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.server.common.MetadataVersion;
 
 /** Answers ApiVersions requests. Each client sends one first, to learn which request versions the server supports. */
 public final class ApiVersionsApi {
@@ -65,7 +65,9 @@ public final class ApiVersionsApi {
         FEATURES.forEach((name, version) -> supported.put(name, new SupportedVersionRange((short) 0, version)));
         // Tools such as Kafka UI take this feature for the broker's release, and turn off what they think it lacks.
         short release = MetadataVersion.latestProduction().featureLevel();
-        supported.put(MetadataVersion.FEATURE_NAME, new SupportedVersionRange(MetadataVersion.MINIMUM_VERSION.featureLevel(), release));
+        supported.put(
+                MetadataVersion.FEATURE_NAME,
+                new SupportedVersionRange(MetadataVersion.MINIMUM_VERSION.featureLevel(), release));
         Map<String, Short> finalized = new HashMap<>(FEATURES);
         finalized.put(MetadataVersion.FEATURE_NAME, release);
         return new ApiVersionsResponse.Builder()

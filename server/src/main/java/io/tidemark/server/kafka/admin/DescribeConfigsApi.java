@@ -1,12 +1,12 @@
 package io.tidemark.server.kafka.admin;
 
-import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.admin.GroupStore;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
@@ -89,7 +89,12 @@ public final class DescribeConfigsApi {
 
     public AbstractResponse answer(DescribeConfigsRequest request, ClientRequestContext source) {
         DescribeConfigsResponseData response = new DescribeConfigsResponseData();
-        NamedTopics named = new NamedTopics(topics, request.data().resources().stream().filter(resource -> resource.resourceType() == ConfigResource.Type.TOPIC.id()).count(), source.responseSize());
+        NamedTopics named = new NamedTopics(
+                topics,
+                request.data().resources().stream()
+                        .filter(resource -> resource.resourceType() == ConfigResource.Type.TOPIC.id())
+                        .count(),
+                source.responseSize());
         for (DescribeConfigsResource resource :
                 new LinkedHashSet<>(request.data().resources())) {
             ConfigResource asked =
@@ -103,7 +108,10 @@ public final class DescribeConfigsApi {
     }
 
     private DescribeConfigsResult describe(
-            DescribeConfigsResource resource, DescribeConfigsRequestData request, NamedTopics named, ClientRequestContext source) {
+            DescribeConfigsResource resource,
+            DescribeConfigsRequestData request,
+            NamedTopics named,
+            ClientRequestContext source) {
         ResultOrError<List<DescribeConfigsResourceResult>> configs = configs(resource, named);
         DescribeConfigsResult result = result(resource, AdminErrors.of(configs));
         Set<String> wanted = new HashSet<>(Objects.requireNonNullElse(resource.configurationKeys(), List.of()));
@@ -135,7 +143,8 @@ public final class DescribeConfigsApi {
                 .setErrorMessage(error.message());
     }
 
-    private ResultOrError<List<DescribeConfigsResourceResult>> configs(DescribeConfigsResource resource, NamedTopics named) {
+    private ResultOrError<List<DescribeConfigsResourceResult>> configs(
+            DescribeConfigsResource resource, NamedTopics named) {
         ConfigResource.Type type = ConfigResource.Type.forId(resource.resourceType());
         String name = resource.resourceName();
         if (type == ConfigResource.Type.TOPIC) {

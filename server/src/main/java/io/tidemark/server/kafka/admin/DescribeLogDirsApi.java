@@ -1,18 +1,17 @@
 package io.tidemark.server.kafka.admin;
 
-import io.tidemark.server.kafka.cluster.ClusterMembership;
-import java.util.function.IntPredicate;
 import io.tidemark.Tidemark;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;

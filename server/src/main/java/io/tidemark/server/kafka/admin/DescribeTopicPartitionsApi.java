@@ -2,12 +2,12 @@ package io.tidemark.server.kafka.admin;
 
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
-import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import java.util.List;
@@ -44,7 +44,9 @@ public final class DescribeTopicPartitionsApi {
         DescribeTopicPartitionsResponseData response = new DescribeTopicPartitionsResponseData();
         List<Topic> all = asked.topics().isEmpty() ? source.responseSize().allTopics(topics) : List.of();
         List<String> names = names(asked.topics(), all, firstTopic, source);
-        NamedTopics named = asked.topics().isEmpty() ? new NamedTopics(topics, all) : new NamedTopics(topics, names.size(), source.responseSize());
+        NamedTopics named = asked.topics().isEmpty()
+                ? new NamedTopics(topics, all)
+                : new NamedTopics(topics, names.size(), source.responseSize());
         for (String name : names) {
             int from = name.equals(firstTopic)
                     ? cursor.map(DescribeTopicPartitionsRequestData.Cursor::partitionIndex)
@@ -78,7 +80,8 @@ public final class DescribeTopicPartitionsApi {
      * Returns the names of the requested topics in alphabetical order, without those before {@code first}. A request
      * without names asks for all topics that the caller may describe.
      */
-    private static List<String> names(List<TopicRequest> asked, List<Topic> all, String first, ClientRequestContext source) {
+    private static List<String> names(
+            List<TopicRequest> asked, List<Topic> all, String first, ClientRequestContext source) {
         List<String> names = asked.isEmpty()
                 ? all.stream()
                         .map(topic -> topic.name().value())

@@ -1,11 +1,10 @@
 package io.tidemark.server.kafka.admin;
 
-import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicName;
 import java.util.stream.Stream;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -34,7 +33,8 @@ public final class ElectLeadersApi {
         ElectLeadersResponseData response = new ElectLeadersResponseData();
         // A request for all partitions gets results only for those that needed an election.
         if (request.data().topicPartitions() != null) {
-            NamedTopics named = new NamedTopics(topics, request.data().topicPartitions().size(), source.responseSize());
+            NamedTopics named =
+                    new NamedTopics(topics, request.data().topicPartitions().size(), source.responseSize());
             request.data()
                     .topicPartitions()
                     .forEach(asked -> response.replicaElectionResults().add(elect(asked, named)));

@@ -2,8 +2,6 @@ package io.tidemark.server.kafka.admin;
 
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
-import io.tidemark.server.kafka.network.ClientSoftware;
-import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
@@ -13,6 +11,8 @@ import io.tidemark.server.kafka.cluster.Broker;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.cluster.Lanes;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.network.ClientSoftware;
+import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -74,7 +74,12 @@ public final class MetadataApi {
                     new MetadataResponseTopicCollection(request.data().topics().size() + 1));
             // Describe each topic only once. Otherwise a small request could ask for a huge response.
             Set<Object> seen = new HashSet<>();
-            NamedTopics named = new NamedTopics(topics, request.data().topics().stream().filter(asked -> asked.topicId().equals(Uuid.ZERO_UUID)).count(), source.responseSize());
+            NamedTopics named = new NamedTopics(
+                    topics,
+                    request.data().topics().stream()
+                            .filter(asked -> asked.topicId().equals(Uuid.ZERO_UUID))
+                            .count(),
+                    source.responseSize());
             for (MetadataRequestTopic asked : request.data().topics()) {
                 Object nameOrId = asked.topicId().equals(Uuid.ZERO_UUID) ? asked.name() : asked.topicId();
                 if (seen.add(nameOrId)) {
@@ -124,7 +129,8 @@ public final class MetadataApi {
             MetadataRequest request, MetadataRequestTopic asked, NamedTopics named, ClientRequestContext source) {
         // A lookup by topic id has a null name. If the id is unknown, Java clients expect the name "" in the response.
         String name = Optional.ofNullable(asked.name()).orElse("");
-        ResultOrError<Topic> found = source.entries().topic(name, asked.topicId(), () -> lookUp(name, asked.topicId(), named));
+        ResultOrError<Topic> found =
+                source.entries().topic(name, asked.topicId(), () -> lookUp(name, asked.topicId(), named));
         if (isUnknown(found) && request.allowAutoTopicCreation() && settings.createsTopics()) {
             found = source.topicCreation().topic(name).then(allowed -> create(name, source));
         }

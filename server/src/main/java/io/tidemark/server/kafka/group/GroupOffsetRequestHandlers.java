@@ -3,14 +3,13 @@ package io.tidemark.server.kafka.group;
 import static org.apache.kafka.common.resource.ResourceType.GROUP;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
-import java.util.stream.Collectors;
-import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.admin.TopicAdmin;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.group.EmbeddedGroupCoordinator.RunningCoordinator;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaExceptionConverter;
+import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -165,12 +165,14 @@ final class GroupOffsetRequestHandlers {
      */
     static ResultOrError<Topic> lookUpForCommit(
             TopicAdmin topics, boolean hasOffsets, String name, List<Integer> partitions) {
-        return TopicName.parse(name).then(valid -> hasOffsets ? topics.find(valid, partitions) : topics.describe(valid));
+        return TopicName.parse(name)
+                .then(valid -> hasOffsets ? topics.find(valid, partitions) : topics.describe(valid));
     }
 
     /** Finds a topic by name from the cache. Returns empty for an unknown topic. */
     private Optional<Topic> topic(String name, List<Integer> partitions) {
-        return TopicName.parse(name).then(valid -> topics.find(valid, partitions)) instanceof ResultOrError.Success<Topic> success
+        return TopicName.parse(name).then(valid -> topics.find(valid, partitions))
+                        instanceof ResultOrError.Success<Topic> success
                 ? Optional.of(success.value())
                 : Optional.empty();
     }
@@ -182,7 +184,8 @@ final class GroupOffsetRequestHandlers {
      *
      * @param withOffsets the names of the requested topics for which the group has offsets
      */
-    private ResultOrError<Topic> lookUpCurrent(OffsetFetchRequestTopics topic, Set<String> withOffsets, NamedTopics current) {
+    private ResultOrError<Topic> lookUpCurrent(
+            OffsetFetchRequestTopics topic, Set<String> withOffsets, NamedTopics current) {
         if (!topic.topicId().equals(Uuid.ZERO_UUID)) {
             return topics.find(TopicNameResolver.id(topic.topicId()));
         }
@@ -267,7 +270,8 @@ final class GroupOffsetRequestHandlers {
                         .topic(
                                 topic.name(),
                                 topic.topicId(),
-                                () -> find(coordinator, topic.name(), () -> lookUpCurrent(topic, withOffsets, current)));
+                                () -> find(
+                                        coordinator, topic.name(), () -> lookUpCurrent(topic, withOffsets, current)));
                 Errors error = error(found);
                 // An unknown name is no error: the group just has no offsets for it.
                 if (error == Errors.TOPIC_AUTHORIZATION_FAILED || (error != Errors.NONE && hasIds)) {

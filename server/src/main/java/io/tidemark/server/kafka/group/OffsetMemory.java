@@ -1,8 +1,8 @@
 package io.tidemark.server.kafka.group;
 
-import java.util.List;
 import io.tidemark.concurrent.MemoryBudget;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;

@@ -14,7 +14,6 @@ import io.tidemark.server.kafka.network.RetriedErrors;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.server.kafka.records.TopicNameResolver;
 import io.tidemark.topic.Topic;
-import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,7 +115,11 @@ final class TxnOffsetCommitApi {
             }
             Optional<Topic> found = coordinator
                     .topicUpdater()
-                    .find(() -> GroupOffsetRequestHandlers.lookUpForCommit(tidemark.topics(), memory.hasAny(group, asked.name(), partitions), asked.name(), partitions));
+                    .find(() -> GroupOffsetRequestHandlers.lookUpForCommit(
+                            tidemark.topics(),
+                            memory.hasAny(group, asked.name(), partitions),
+                            asked.name(),
+                            partitions));
             found.ifPresent(topic -> topicIds.put(asked.name(), TopicNameResolver.uuid(topic.id())));
             TxnOffsetCommitRequestTopic valid = new TxnOffsetCommitRequestTopic().setName(asked.name());
             for (TxnOffsetCommitRequestPartition partition : asked.partitions()) {

@@ -1,19 +1,19 @@
 package io.tidemark.server.kafka.records;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.tidemark.record.UnreadableDataException;
-import java.util.List;
-import io.tidemark.admin.TopicListPage;
-import java.util.Optional;
 import io.tidemark.admin.TopicAdmin;
+import io.tidemark.admin.TopicListPage;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.kafka.network.ResponseSize;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the topics that one request names, as they are now. A few are read one by one. For more, it reads the list of
@@ -57,7 +57,9 @@ public final class NamedTopics {
 
     /** Works like {@link #get}. As in Kafka's requests for groups, an invalid name is just an unknown topic. */
     public ResultOrError<Topic> existing(String name) {
-        return TopicName.parse(name) instanceof ResultOrError.Success<TopicName> valid ? get(valid.value()) : unknown(name);
+        return TopicName.parse(name) instanceof ResultOrError.Success<TopicName> valid
+                ? get(valid.value())
+                : unknown(name);
     }
 
     /** Returns the topic, or UNKNOWN_TOPIC_OR_PARTITION. */

@@ -2,8 +2,8 @@ package io.tidemark.server.kafka.transaction;
 
 import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 
-import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.Tidemark;
+import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientPattern;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.transaction.TransactionDescription;
@@ -60,7 +60,10 @@ public final class ListTransactionsApi {
                 .toList());
         tidemark.forEachTransaction(transaction -> {
             String id = transaction.transactionalId();
-            if (servers.transactionCoordinator(id).equals(servers.self()) && source.entries().allowsQuietly(TRANSACTIONAL_ID, id) && others.test(transaction) && ids.test(id)) {
+            if (servers.transactionCoordinator(id).equals(servers.self())
+                    && source.entries().allowsQuietly(TRANSACTIONAL_ID, id)
+                    && others.test(transaction)
+                    && ids.test(id)) {
                 source.responseSize().add(ENTRY_BYTES + 3L * id.length());
                 response.transactionStates().add(state(transaction));
             }
