@@ -24,6 +24,11 @@ public interface ParsedSchema {
         return normalForm();
     }
 
+    /** Returns the loose form without the order of all that clients reorder. It is never stored, so it may change. */
+    default Bytes lookupForm() {
+        return looseForm();
+    }
+
     /** Returns whether the schema has this import even without a reference. */
     default boolean isBuiltIn(String referenceName) {
         return false;

@@ -87,8 +87,8 @@ record FieldParser(Tokens tokens, String syntax) {
         return rest(type());
     }
 
-    /** Adds a map as protoc does: a repeated field, and a nested message with a key and a value. */
-    void addMap(DescriptorProto.Builder message) {
+    /** Adds a map as protoc does, as a repeated field. Returns the nested message with the key and the value. */
+    DescriptorProto addMap(DescriptorProto.Builder message) {
         tokens.expect("map");
         tokens.expect("<");
         FieldDescriptorProto.Builder key = type().setName("key").setNumber(1);
@@ -107,11 +107,12 @@ record FieldParser(Tokens tokens, String syntax) {
             }
         }
         message.addField(field.setTypeName(entryName(field.getName())));
-        message.addNestedType(DescriptorProto.newBuilder()
+        return DescriptorProto.newBuilder()
                 .setName(entryName(field.getName()))
                 .addField(key)
                 .addField(value)
-                .setOptions(MessageOptions.newBuilder().setMapEntry(true)));
+                .setOptions(MessageOptions.newBuilder().setMapEntry(true))
+                .build();
     }
 
     private FieldDescriptorProto.Builder type() {

@@ -12,6 +12,7 @@ import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
 import com.google.protobuf.DescriptorProtos.SymbolVisibility;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,15 +25,26 @@ final class ProtoPrinter {
     private static final int MAX_INDENT = 16;
 
     private final FileDescriptorProto file;
+    private final boolean hidesAllEntries;
     private final StringBuilder text = new StringBuilder();
     private int depth;
 
-    private ProtoPrinter(FileDescriptorProto file) {
+    private ProtoPrinter(FileDescriptorProto file, boolean hidesAllEntries) {
         this.file = file;
+        this.hidesAllEntries = hidesAllEntries;
     }
 
     static String print(FileDescriptorProto file) {
-        ProtoPrinter printer = new ProtoPrinter(file);
+        return print(file, /* hidesAllEntries= */ false);
+    }
+
+    /** Returns the text that releases up to 0.4.0 have stored for a descriptor. It can number the messages wrongly. */
+    static String printAsEarlierReleases(FileDescriptorProto file) {
+        return print(file, /* hidesAllEntries= */ true);
+    }
+
+    private static String print(FileDescriptorProto file, boolean hidesAllEntries) {
+        ProtoPrinter printer = new ProtoPrinter(file, hidesAllEntries);
         printer.header();
         file.getMessageTypeList().forEach(message -> printer.message(message, file.getPackage()));
         file.getEnumTypeList().forEach(printer::enumeration);
@@ -82,7 +94,12 @@ final class ProtoPrinter {
         Set<DescriptorProto> unwritten = new LinkedHashSet<>(message.getNestedTypeList());
         Map<String, DescriptorProto> entries = unwritten.stream()
                 .filter(ProtoPrinter::isMapEntry)
-                .collect(Collectors.toMap(entry -> "." + fullName + "." + entry.getName(), entry -> entry));
+                .collect(Collectors.toMap(
+                        entry -> "." + fullName + "." + entry.getName(), entry -> entry, (a, b) -> a, HashMap::new));
+        if (!hidesAllEntries && !endsWithItsMaps(message, entries)) {
+            // The short form of a map would give the later messages other numbers.
+            entries.clear();
+        }
         for (FieldDescriptorProto field : message.getFieldList()) {
             DescriptorProto entry = entries.get(field.getTypeName());
             if (isInOneof(field)) {
@@ -101,6 +118,18 @@ final class ProtoPrinter {
             }
         }
         unwritten.forEach(nested -> message(nested, fullName));
+    }
+
+    private static boolean endsWithItsMaps(DescriptorProto message, Map<String, DescriptorProto> entries) {
+        List<DescriptorProto> ofMaps = message.getFieldList().stream()
+                .flatMap(field ->
+                        Optional.ofNullable(entries.get(field.getTypeName()))
+                                .filter(entry -> isMap(field, entry))
+                                .stream())
+                .toList();
+        List<DescriptorProto> nested = message.getNestedTypeList();
+        return nested.subList(Math.max(0, nested.size() - ofMaps.size()), nested.size())
+                .equals(ofMaps);
     }
 
     private static boolean isInOneof(FieldDescriptorProto field) {

@@ -1,6 +1,7 @@
 package io.tidemark.schemas.protobuf;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.ExtensionRegistry;
 import io.tidemark.record.Bytes;
@@ -76,8 +77,38 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public String text() {
-        return givenText.orElseGet(
-                () -> ProtoPrinter.print(DescriptorTree.read(descriptor, Symbols.extensionsFor(file))));
+        return givenText.orElseGet(() -> ProtoPrinter.print(withOptions()));
+    }
+
+    /** Returns the text that was stored with this descriptor, unless an earlier release has printed it wrongly. */
+    public String corrected(String storedText) {
+        boolean isWrong =
+                hasMapBesideMessage() && storedText.equals(ProtoPrinter.printAsEarlierReleases(withOptions()));
+        return isWrong ? ProtoPrinter.print(withOptions()) : storedText;
+    }
+
+    private FileDescriptorProto withOptions() {
+        return DescriptorTree.read(descriptor, Symbols.extensionsFor(file));
+    }
+
+    /** Returns whether the numbers of the messages can depend on the spelling of a map. */
+    public boolean hasMapBesideMessage() {
+        return file.getMessageTypes().stream().anyMatch(ProtobufSchema::hasMapBesideMessage);
+    }
+
+    private static boolean hasMapBesideMessage(Descriptor message) {
+        List<Descriptor> nested = message.getNestedTypes();
+        return nested.stream()
+                                .map(type -> type.getOptions().getMapEntry())
+                                .distinct()
+                                .count()
+                        == 2
+                || nested.stream().anyMatch(ProtobufSchema::hasMapBesideMessage);
+    }
+
+    @Override
+    public Bytes lookupForm() {
+        return Bytes.wrap(ProtoOrder.sorted(withOptions()).toByteArray());
     }
 
     @Override

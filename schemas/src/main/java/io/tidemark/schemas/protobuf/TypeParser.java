@@ -72,18 +72,22 @@ final class TypeParser {
         if (++depth > SchemaLimits.MAX_DEPTH) {
             throw SchemaLimits.tooDeep();
         }
+        List<DescriptorProto> mapEntries = new ArrayList<>();
         tokens.block(() -> {
             if (!options.acceptStatement(option -> message.getOptionsBuilder().addUninterpretedOption(option))
                     && !acceptDeclaration(message::addNestedType, message::addEnumType, message::addExtension)) {
-                messageStatement(message);
+                messageStatement(message, mapEntries);
             }
         });
+        // Records name a message by its place, and clients count only those that the text declares. So unlike with
+        // protoc, the types of maps come last.
+        message.addAllNestedType(mapEntries);
         depth--;
         addOneofsOfOptionalFields(message);
         return message.build();
     }
 
-    private void messageStatement(DescriptorProto.Builder message) {
+    private void messageStatement(DescriptorProto.Builder message, List<DescriptorProto> mapEntries) {
         if (tokens.accept("oneof")) {
             oneof(message);
         } else if (tokens.accept("reserved")) {
@@ -96,7 +100,7 @@ final class TypeParser {
         } else if (tokens.accept("extensions")) {
             extensionRanges(message);
         } else if (tokens.isAt("map") && tokens.isFollowedBy("<")) {
-            fields.addMap(message);
+            mapEntries.add(fields.addMap(message));
         } else {
             message.addField(fields.field());
         }

@@ -60,7 +60,8 @@ public final class Registrar {
                 .or(() -> definition
                         .inheriting(subject, lookup)
                         .flatMap(heir -> subject.liveVersionOf(
-                                candidateOf(heir).content().fingerprint())));
+                                candidateOf(heir).content().fingerprint())))
+                .or(() -> new Spellings(lookup, definition, candidate).storedEarlierIn(subject.liveVersions()));
     }
 
     private RegistryStore.Change<SubjectVersion> addChecked(Subject subject, Candidate candidate) {

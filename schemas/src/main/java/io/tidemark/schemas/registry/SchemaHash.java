@@ -7,6 +7,7 @@ import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.ParsedSchema;
 import io.tidemark.subject.SchemaContent;
 import io.tidemark.subject.SchemaReference;
+import io.tidemark.subject.SchemaType;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -30,6 +31,11 @@ record SchemaHash(SchemaDefinition definition, List<SchemaContent.Link> links, I
     /** Returns the hash without what code generators add, and without references that the parser does not need. */
     Bytes loose(ParsedSchema parsed) {
         return hash(parsed.looseForm(), name -> !parsed.isBuiltIn(name));
+    }
+
+    /** Returns the hash that a lookup tries last. The form of an Avro schema has all that it refers to. */
+    Bytes ofLookup(ParsedSchema parsed) {
+        return hash(parsed.lookupForm(), name -> parsed.type() != SchemaType.AVRO && !parsed.isBuiltIn(name));
     }
 
     private Bytes hash(Bytes form, Predicate<String> countsReference) {

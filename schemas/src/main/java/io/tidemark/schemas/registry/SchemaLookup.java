@@ -111,9 +111,11 @@ public final class SchemaLookup {
 
     /** Returns the text of a stored schema. A large Protobuf schema is stored without one. */
     public String text(StoredSchema schema) {
-        return schema.content().text().isEmpty()
-                ? parsed(schema).text()
-                : schema.content().text();
+        String text = schema.content().text();
+        if (schema.content().type() == SchemaType.PROTOBUF && text.contains("map<")) {
+            return ((ProtobufSchema) parsed(schema)).corrected(text);
+        }
+        return text.isEmpty() ? parsed(schema).text() : text;
     }
 
     /** Returns the descriptor of a Protobuf schema in base64, and the text of any other schema. */

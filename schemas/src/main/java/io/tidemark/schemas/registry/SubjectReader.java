@@ -67,21 +67,26 @@ public final class SubjectReader {
 
     /**
      * Returns the newest version that has this schema. If there is none, ignores what code generators add, and then tries
-     * the metadata that a registration would inherit.
+     * the metadata that a registration would inherit, and other {@link Spellings}.
      *
      * @throws SchemaException if there is no such subject or version
      */
     public SubjectVersion find(String name, SchemaDefinition definition, boolean includeDeleted) {
         Subject subject = existing(name, includeDeleted);
         List<SubjectVersion> versions = subject.versions(includeDeleted);
-        return find(versions, definition)
-                .or(() -> definition.inheriting(subject, lookup).flatMap(heir -> find(versions, heir)))
+        Candidate candidate = candidateOf(definition);
+        return find(versions, candidate)
+                .or(() -> definition.inheriting(subject, lookup).flatMap(heir -> find(versions, candidateOf(heir))))
+                .or(() -> new Spellings(lookup, definition, candidate).reorderedIn(versions))
                 .orElseThrow(() -> SchemaError.NO_SCHEMA.exception(
                         "The subject " + SchemaException.quoted(name) + " has no version with this schema."));
     }
 
-    private Optional<SubjectVersion> find(List<SubjectVersion> versions, SchemaDefinition definition) {
-        Candidate candidate = Candidate.of(definition, /* allowsDeleted= */ true, lookup);
+    private Candidate candidateOf(SchemaDefinition definition) {
+        return Candidate.of(definition, /* allowsDeleted= */ true, lookup);
+    }
+
+    private static Optional<SubjectVersion> find(List<SubjectVersion> versions, Candidate candidate) {
         return newest(versions, SubjectVersion::fingerprint, candidate.content().fingerprint())
                 .or(() -> newest(versions, SubjectVersion::looseFingerprint, candidate.looseFingerprint()));
     }
@@ -114,8 +119,7 @@ public final class SubjectReader {
             List<SubjectVersion> versions, Function<SubjectVersion, UUID> fingerprintOf, UUID wanted) {
         return versions.stream()
                 .filter(version -> fingerprintOf.apply(version).equals(wanted))
-                .max(Comparator.comparing((SubjectVersion version) -> !version.deleted())
-                        .thenComparingInt(SubjectVersion::number));
+                .max(Spellings.PREFERRED);
     }
 
     /** Returns the versions of all subjects. */

@@ -106,9 +106,9 @@ final class ProtobufSchemaTest {
 
                 message Order {
                   optional string id = 1;
-                  map<string, .shop.Order.Line> lines = 2;
                   message Line {
                   }
+                  map<string, .shop.Order.Line> lines = 2;
                 }
                 """);
     }

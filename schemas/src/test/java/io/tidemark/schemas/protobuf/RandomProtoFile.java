@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /** Builds a valid file with protobuf-java's builders, in the form that protoc gives it. */
-final class RandomProtoFile {
+public final class RandomProtoFile {
     private static final List<FieldDescriptorProto.Type> SCALARS = List.copyOf(EnumSet.complementOf(EnumSet.of(
             FieldDescriptorProto.Type.TYPE_GROUP,
             FieldDescriptorProto.Type.TYPE_MESSAGE,
@@ -35,12 +35,12 @@ final class RandomProtoFile {
     private final List<String> enums = new ArrayList<>();
     private int names;
 
-    RandomProtoFile(long seed) {
+    public RandomProtoFile(long seed) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.syntax = pick(random, List.of("proto2", "proto3", "editions"));
     }
 
-    FileDescriptorProto file() {
+    public FileDescriptorProto file() {
         FileDescriptorProto.Builder file =
                 FileDescriptorProto.newBuilder().setName("default").setPackage("shop.v1");
         if (!syntax.equals("proto2")) {

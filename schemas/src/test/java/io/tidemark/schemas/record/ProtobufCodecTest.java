@@ -50,7 +50,11 @@ final class ProtobufCodecTest {
           enum Colour { RED = 0; BLUE = 1; }
           message Item { int32 price = 1; repeated int32 sizes = 2; }
         }
-        message Second { map<string, string> tags = 1; message Inner { string s = 1; } }"""), List.of());
+        message Second {
+          repeated TagsEntry tags = 1;
+          message TagsEntry { option map_entry = true; string key = 1; string value = 2; }
+          message Inner { string s = 1; }
+        }"""), List.of());
     private static final TestCodec CODEC = TestCodec.of(ALL);
     private static final Descriptor TYPE = ALL.file().getMessageTypes().get(0);
     private static final JsonFormat.TypeRegistry TYPES =

@@ -1,0 +1,80 @@
+package io.tidemark.schemas.registry;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.schemas.format.ParsedSchema;
+import io.tidemark.schemas.protobuf.ProtobufSchema;
+import io.tidemark.subject.SchemaContent;
+import io.tidemark.subject.SchemaType;
+import io.tidemark.subject.StoredSchema;
+import io.tidemark.subject.SubjectVersion;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Finds the version that has a candidate in another spelling. The stored fingerprints can never change, so this parses the
+ * texts of the versions again, as a client gets them. Use it only after the fingerprints have found nothing.
+ */
+record Spellings(SchemaLookup lookup, SchemaDefinition definition, Candidate candidate) {
+    /** Prefers a live version, and then a newer one. */
+    static final Comparator<SubjectVersion> PREFERRED = Comparator.comparing(
+                    (SubjectVersion version) -> !version.deleted())
+            .thenComparingInt(SubjectVersion::number);
+
+    /** Ignores the order that Protobuf clients change, and whether Avro's references are written out. */
+    Optional<SubjectVersion> reorderedIn(List<SubjectVersion> versions) {
+        boolean hasLinks = !candidate.content().links().isEmpty();
+        return find(
+                versions.stream()
+                        .filter(version -> switch (definition.type()) {
+                            case PROTOBUF -> true;
+                            case AVRO -> hasLinks || !version.referencedIds().isEmpty();
+                            case JSON -> false;
+                        })
+                        .toList(),
+                SchemaHash::ofLookup);
+    }
+
+    /** Releases up to 0.4.0 gave a text with a map before a message another fingerprint. Such a text is no new version. */
+    Optional<SubjectVersion> storedEarlierIn(List<SubjectVersion> versions) {
+        boolean mayDiffer = definition.type() == SchemaType.PROTOBUF
+                && !versions.isEmpty()
+                && candidate.source().withParsed(parsed -> ((ProtobufSchema) parsed).hasMapBesideMessage());
+        return mayDiffer ? find(versions, SchemaHash::exact) : Optional.empty();
+    }
+
+    private Optional<SubjectVersion> find(
+            List<SubjectVersion> versions, BiFunction<SchemaHash, ParsedSchema, Bytes> hashOf) {
+        if (versions.isEmpty()) {
+            return Optional.empty();
+        }
+        Bytes wanted =
+                candidate.source().withParsed(parsed -> hashOf.apply(hash(definition, candidate.content()), parsed));
+        return versions.stream()
+                .sorted(PREFERRED.reversed())
+                .filter(version -> has(lookup.existing(version.id()), wanted, hashOf))
+                .findFirst();
+    }
+
+    private boolean has(StoredSchema stored, Bytes wanted, BiFunction<SchemaHash, ParsedSchema, Bytes> hashOf) {
+        SchemaContent content = stored.content();
+        if (content.type() != definition.type()) {
+            return false;
+        }
+        // A client that sends no metadata does not know what its schema has inherited.
+        SchemaDefinition other = new SchemaDefinition(
+                content.type(),
+                lookup.text(stored),
+                List.of(),
+                definition.metadata().flatMap(any -> content.metadata()));
+        return lookup.source(other.type(), other.text(), Bytes.EMPTY, content.links())
+                .withParsed(parsed -> hashOf.apply(hash(other, content), parsed))
+                .equals(wanted);
+    }
+
+    private SchemaHash hash(SchemaDefinition schema, SchemaContent content) {
+        return new SchemaHash(
+                schema, content.links(), id -> lookup.existing(id).content().hash());
+    }
+}
