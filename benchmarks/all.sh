@@ -27,6 +27,7 @@ measure() {
     benchmarks/kafka-clients.sh "$pairs" 100000 synced
     benchmarks/kafka-clients.sh "$pairs" 200000 tls
     benchmarks/kafka-clients.sh "$pairs" 200000 lookups
+    benchmarks/share-consumers.sh "$pairs"
     for row in 1 100 loaded; do
         benchmarks/first-lookups.sh "$row" "$pairs"
     done

@@ -67,6 +67,13 @@ abstract class ApacheKafkaTestRunner {
             Map.entry("testClassicConsumerCoordinatorFailover", TAKEOVER),
             Map.entry("testAsyncConsumeCoordinatorFailover", TAKEOVER),
             Map.entry("testDescribeConsumerGroupWithoutLeaders", NO_LEADER),
+            Map.entry("testConsumerCloseOnBrokerShutdown", BROKER_OBJECT),
+            Map.entry("testLeaderRestartWithoutLeadershipChangeExplicitAcknowledgementSync", BROKER_OBJECT),
+            Map.entry("testLeaderRestartWithoutLeadershipChangeExplicitAcknowledgementAsync", BROKER_OBJECT),
+            Map.entry("testLeaderRestartWithoutLeadershipChangeImplicitAcknowledgement", BROKER_OBJECT),
+            Map.entry("testShareConsumerAfterCoordinatorMovement", BROKER_OBJECT),
+            Map.entry("testSharePartitionLagOnGroupCoordinatorMovement", BROKER_OBJECT),
+            Map.entry("testSharePartitionLagOnShareCoordinatorMovement", BROKER_OBJECT),
             Map.entry("testResetOffsetsWithPartitionNoneLeader", NO_LEADER),
             Map.entry("testResetOffsetsWithOfflinePartitionNotInResetTarget", NO_LEADER));
 

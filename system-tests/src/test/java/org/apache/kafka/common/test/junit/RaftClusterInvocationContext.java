@@ -1,8 +1,12 @@
 package org.apache.kafka.common.test.junit;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.group.GroupId;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.TestServer;
+import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -13,17 +17,20 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaBroker;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.test.ClusterInstance;
 import org.apache.kafka.common.test.api.ClusterConfig;
 import org.apache.kafka.common.test.api.Type;
@@ -143,6 +150,24 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             all.putIfAbsent("group.id", "group_" + UUID.randomUUID());
             all.putIfAbsent("bootstrap.servers", bootstrapServers());
             return new KafkaConsumer<>(all);
+        }
+
+        /** Tidemark has some settings of a broker only for each group. So the consumer's group gets them, unless it has its own. */
+        @Override
+        public <K, V> ShareConsumer<K, V> shareConsumer(
+                Map<String, Object> configs, Deserializer<K> keys, Deserializer<V> values) {
+            List<TopicConfigChange> defaults = Stream.of("share.record.lock.duration.ms", "share.delivery.count.limit")
+                    .flatMap(name -> Stream.ofNullable(config.serverProperties().get("group." + name))
+                            .map(value -> TopicConfigChange.set(name, value)))
+                    .toList();
+            assertThat(server.orElseThrow()
+                            .process()
+                            .groups()
+                            .change(new GroupId(String.valueOf(configs.get("group.id"))), group -> group.config()
+                                    .altered(group.config().notSetAmong(defaults))
+                                    .map(group::withConfig)))
+                    .isInstanceOf(ResultOrError.Success.class);
+            return ClusterInstance.super.shareConsumer(configs, keys, values);
         }
 
         /** Creates a topic. For {@code __consumer_offsets}, waits until the server has created and loaded it. */
