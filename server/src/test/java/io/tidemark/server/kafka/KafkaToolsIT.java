@@ -145,6 +145,26 @@ final class KafkaToolsIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            consumer.ConsoleShareConsumer | --max-messages 3 | Processed a total of 3 messages
+            ShareConsumerPerformance | --num-records 3 --threads 2 --timeout 120000 | ', 3, '
+            """)
+    void shareConsumerToolReadsAndAcceptsAllRecords(String tool, String arguments, String expected) throws Exception {
+        try (TestServer own = TestServer.withBrokerConfigs(Map.of())) {
+            String address = "--bootstrap-server " + own.bootstrapServers();
+            printedBy("ProducerPerformance", address + " --topic jobs --num-records 3 --record-size 9 --throughput -1");
+            printedBy(
+                    "kafka.admin.ConfigCommand",
+                    address + " --alter --group packers --add-config share.auto.offset.reset=earliest");
+
+            assertThat(printedBy(tool, address + " --topic jobs --group packers " + arguments)).contains(expected);
+
+            assertThat(printedBy("consumer.group.ShareGroupCommand", address + " --describe --group packers"))
+                    .containsPattern("jobs +0 +3 +0");
+        }
+    }
+
     @Test
     void abortEndsTheTransactionInAllItsPartitions() throws Exception {
         try (Admin admin = server.admin();

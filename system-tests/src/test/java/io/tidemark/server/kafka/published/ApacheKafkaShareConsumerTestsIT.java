@@ -37,7 +37,6 @@ final class ApacheKafkaShareConsumerTestsIT extends ApacheKafkaTestRunner {
     }
 
     private static boolean isSelected(Method method) {
-        if (System.getProperty("only") != null) return method.getName().matches(System.getProperty("only"));
         return SeededTestRunner.THOROUGH ? Modifier.isPublic(method.getModifiers()) && method.getName().startsWith("test") : QUICK.contains(method.getName());
     }
 

@@ -38,6 +38,12 @@ abstract class ApacheKafkaTestRunner {
             "stops a broker and expects partitions without a leader; here every server can serve all partitions";
     private static final String TIERED_STORAGE = "moves data to a second storage tier, which Tidemark does not have";
 
+    // These are rows in docs/differences-from-kafka.md.
+    private static final String SHARED_LOCK = "expects a released record while others of its fetch are not acknowledged";
+    private static final String KNOWN_START = "expects no start offset before the first record; a queue always has one";
+    private static final String NO_HALVING = "expects that repeated deliveries halve their batch";
+    private static final String SESSION_LIMIT = "lowers the limit of share sessions; ShareSessionsIT tests the fixed one";
+
     private static final String BROKER_DEFAULT =
             "writes records of the far future to topics of Kafka Streams; a broker allows it for all topics at once";
 
@@ -74,6 +80,13 @@ abstract class ApacheKafkaTestRunner {
             Map.entry("testShareConsumerAfterCoordinatorMovement", BROKER_OBJECT),
             Map.entry("testSharePartitionLagOnGroupCoordinatorMovement", BROKER_OBJECT),
             Map.entry("testSharePartitionLagOnShareCoordinatorMovement", BROKER_OBJECT),
+            Map.entry("testShareGroupShareSessionCacheIsFull", SESSION_LIMIT),
+            Map.entry("testExplicitOverrideAcknowledgeCorruptedMessage", SHARED_LOCK),
+            Map.entry("testDescribeShareGroupOffsetsForEmptySharePartition", KNOWN_START),
+            Map.entry("testFetchWithThrottledDelivery", NO_HALVING),
+            Map.entry("testFetchWithThrottledDeliveryBatchesWithIncreasedDeliveryLimit", NO_HALVING),
+            Map.entry("testFetchWithThrottledDeliveryBatchesWithDecreasedDeliveryLimit", NO_HALVING),
+            Map.entry("testFetchWithThrottledDeliveryValidateDeliveryCount", NO_HALVING),
             Map.entry("testResetOffsetsWithPartitionNoneLeader", NO_LEADER),
             Map.entry("testResetOffsetsWithOfflinePartitionNotInResetTarget", NO_LEADER));
 
