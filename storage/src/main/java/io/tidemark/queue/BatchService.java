@@ -63,6 +63,7 @@ public final class BatchService {
             QueueFinder queues,
             QueueAdmin admin,
             ShareStore shares,
+            ShareCache cache,
             DeadLetterWriter deadLetters,
             RuntimeEnvironment environment) {
         this.queues = queues;
@@ -71,7 +72,7 @@ public final class BatchService {
         this.deadLetters = deadLetters;
         this.watcher = log.watcher();
         this.environment = environment;
-        this.cache = new ShareCache(environment.clock());
+        this.cache = cache;
         this.reader = new BatchReader(log.fetcher(), log.heads(), watcher);
         this.updates = new JoinedUpdates(queues, shares, cache, reader, environment);
     }

@@ -44,6 +44,7 @@ public final class QueueAdmin {
     private final QueueFinder queues;
     private final ShareStore shares;
     private final WorkFinder work;
+    private final ShareCache cache;
     private final RuntimeEnvironment environment;
 
     /** @param isNew false if the queue existed before */
@@ -54,12 +55,14 @@ public final class QueueAdmin {
             QueueFinder queues,
             ShareStore shares,
             WorkFinder work,
+            ShareCache cache,
             RuntimeEnvironment environment) {
         this.topics = log.topics();
         this.groups = log.groups();
         this.queues = queues;
         this.shares = shares;
         this.work = work;
+        this.cache = cache;
         this.environment = environment;
     }
 
@@ -166,6 +169,7 @@ public final class QueueAdmin {
     private QueueStatus restart(OpenQueue queue, Map<Integer, Long> offsets) {
         queues.restart(queue, offsets);
         work.forget(queue);
+        cache.forget(queue);
         return status(queue);
     }
 
@@ -224,6 +228,7 @@ public final class QueueAdmin {
                 queue.partitions(),
                 partition -> shares.delete(queue, partition));
         work.forget(queue);
+        cache.forget(queue);
         return queue.name();
     }
 

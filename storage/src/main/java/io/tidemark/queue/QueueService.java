@@ -70,8 +70,9 @@ public final class QueueService {
         this.work = new WorkFinder(items, shares, clock, environment.random());
         DeadLetterWriter deadLetters = new DeadLetterWriter(log.fetcher(), log.deadLetterTopics(), clock);
         this.receiver = new PartitionReceiver(shares, log.fetcher(), deadLetters);
-        this.admin = new QueueAdmin(log, queues, shares, work, environment);
-        this.batches = new BatchService(log, queues, admin, shares, deadLetters, environment);
+        ShareCache cache = new ShareCache(environment.clock());
+        this.admin = new QueueAdmin(log, queues, shares, work, cache, environment);
+        this.batches = new BatchService(log, queues, admin, shares, cache, deadLetters, environment);
         this.environment = environment;
     }
 

@@ -69,6 +69,12 @@ final class ShareCache {
         items.remove(partition);
     }
 
+    void forget(OpenQueue queue) {
+        queue.partitions()
+                .forEach(number ->
+                        forget(new QueuePartition(queue.name(), queue.topic().partition(number))));
+    }
+
     /** Lets {@link #wake} complete the future, until somebody else has completed it. */
     void await(Collection<QueuePartition> partitions, CompletableFuture<Boolean> consumer) {
         List<QueuePartition> awaited = List.copyOf(partitions);

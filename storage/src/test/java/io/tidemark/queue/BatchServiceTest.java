@@ -334,6 +334,19 @@ final class BatchServiceTest {
     }
 
     @Test
+    void seekOfThisProcessIsSeenAtOnceAndThatOfAnotherAfterThirtySeconds() {
+        appendBatches(1, 2);
+        exchange(Optional.empty(), say(ACCEPT, exchange(about(2))));
+
+        value(log.admin.seek(QUEUE, 0, 1));
+        assertThat(ready()).isEqualTo(1);
+
+        value(log.env.process().queues().admin().seek(QUEUE, 0, 0));
+        log.env.passes(Duration.ofSeconds(30));
+        assertThat(ready()).isEqualTo(2);
+    }
+
+    @Test
     void lockOfADeletedQueueSettlesNothingInTheNextOne() {
         log.configure("share.auto.offset.reset", "earliest");
         appendBatches(1, 2);

@@ -158,7 +158,8 @@ final class KafkaToolsIT {
                     "kafka.admin.ConfigCommand",
                     address + " --alter --group packers --add-config share.auto.offset.reset=earliest");
 
-            assertThat(printedBy(tool, address + " --topic jobs --group packers " + arguments)).contains(expected);
+            assertThat(printedBy(tool, address + " --topic jobs --group packers " + arguments))
+                    .contains(expected);
 
             assertThat(printedBy("consumer.group.ShareGroupCommand", address + " --describe --group packers"))
                     .containsPattern("jobs +0 +3 +0");

@@ -24,10 +24,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -225,6 +231,32 @@ final class ShareSessionsIT {
         append(0, 1);
 
         assertThat(RawShareConsumer.outline(consumer.client.receive(waiting))).containsExactly("0: 0-0 x1");
+    }
+
+    @Test
+    void fetchDoesNotSpinOnAReleasedRecordThatItMayNoLongerRead() throws Exception {
+        try (KafkaProducer<String, String> producer = server.producer(Map.of("transactional.id", "open"));
+                Admin admin = server.admin()) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("orders", 0, "key", "undecided")).get();
+            RawShareConsumer consumer = connect();
+            assertThat(consumer.fetch(consumer.fetching(5))).containsExactly("0: 0-0 x1");
+            AlterConfigOp committed = new AlterConfigOp(
+                    new ConfigEntry("share.isolation.level", "read_committed"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, GROUP), List.of(committed)))
+                    .all()
+                    .get();
+
+            assertThat(consumer.fetch(consumer.fetching(5, batch(0, 0, RELEASE)).setMaxWaitMs(500)))
+                    .isEmpty();
+
+            // The claim; then two writes in each of three rounds at once, and of five after a pause.
+            assertThat(shareUpdates()).isLessThanOrEqualTo(1 + 2 * (3 + 5));
+            producer.commitTransaction();
+            assertThat(waitForRecords(consumer)).contains("0: 0-0 x2");
+        }
     }
 
     @Test

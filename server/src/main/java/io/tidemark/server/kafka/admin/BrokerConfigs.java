@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerConfigs {
     private static final Map<String, ConfigKey> DEFINITIONS = definitions();
 
-    /** The settings of the group coordinator that apply. There are no share groups and no files. */
+    /** The settings of the group coordinator that apply. Share groups have their own configs, and there are no files. */
     private static final Pattern GROUP_SETTING = Pattern.compile(
             "group\\.(consumer|streams|initial|min|max)\\..*|offset\\.metadata\\.max\\.bytes|offsets\\.(retention\\..*|topic\\.num\\.partitions)");
 

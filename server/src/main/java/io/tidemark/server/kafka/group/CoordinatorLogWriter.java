@@ -207,6 +207,7 @@ final class CoordinatorLogWriter implements PartitionWriter {
 
     @Override
     public CompletableFuture<Void> deleteRecords(TopicPartition tp, long deleteBeforeOffset) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("only share groups delete records"));
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException("only Kafka's share coordinator deletes records"));
     }
 }

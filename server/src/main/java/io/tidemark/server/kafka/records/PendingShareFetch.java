@@ -54,7 +54,11 @@ final class PendingShareFetch {
     /** Nothing wakes a fetch when a lock expires, so it looks again after this time. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-    private static final Duration MEMORY_PAUSE = Duration.ofMillis(100);
+    /** Work can look ready and give no record, again and again. After so many such rounds, a fetch pauses before each. */
+    private static final int MAX_ROUNDS_IN_VAIN = 3;
+
+    /** How long a fetch pauses if it must not try again at once. */
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private static final ApiError NOT_HELD = new ApiError(
             Errors.INVALID_RECORD_STATE,
@@ -76,6 +80,7 @@ final class PendingShareFetch {
     private final Map<QueuePartition, List<Acknowledgement>> unsent = new LinkedHashMap<>();
     private Duration lockTime = Duration.ZERO;
     private boolean hasRecords;
+    private int roundsInVain;
 
     /** The objects that all requests share. */
     record ShareServices(
@@ -182,7 +187,8 @@ final class PendingShareFetch {
                 return;
             }
             reserved.release();
-            await(leftNanos, !mayAcquire || reserved.lacksRoom());
+            roundsInVain = candidates.isEmpty() ? 0 : roundsInVain + 1;
+            await(leftNanos, !mayAcquire || reserved.lacksRoom() || roundsInVain >= MAX_ROUNDS_IN_VAIN);
         } catch (RuntimeException | Error e) {
             reserved.release();
             throw e;
@@ -192,7 +198,7 @@ final class PendingShareFetch {
     private void await(long leftNanos, boolean isHeldBack) {
         Runnable next = () -> guarded(() -> round(true));
         if (isHeldBack) {
-            services.workers().schedule(Duration.ofNanos(Math.min(leftNanos, MEMORY_PAUSE.toNanos())), next);
+            services.workers().schedule(Duration.ofNanos(Math.min(leftNanos, RETRY_PAUSE.toNanos())), next);
             return;
         }
         CompletableFuture<?> unused = services.environment()

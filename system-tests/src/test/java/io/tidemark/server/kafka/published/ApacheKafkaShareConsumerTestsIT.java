@@ -37,7 +37,9 @@ final class ApacheKafkaShareConsumerTestsIT extends ApacheKafkaTestRunner {
     }
 
     private static boolean isSelected(Method method) {
-        return SeededTestRunner.THOROUGH ? Modifier.isPublic(method.getModifiers()) && method.getName().startsWith("test") : QUICK.contains(method.getName());
+        return SeededTestRunner.THOROUGH
+                ? Modifier.isPublic(method.getModifiers()) && method.getName().startsWith("test")
+                : QUICK.contains(method.getName());
     }
 
     /**
@@ -54,7 +56,8 @@ final class ApacheKafkaShareConsumerTestsIT extends ApacheKafkaTestRunner {
                 .make()
                 .getBytes();
         try {
-            return MethodHandles.privateLookupIn(ShareConsumer.class, MethodHandles.lookup()).defineClass(changed);
+            return MethodHandles.privateLookupIn(ShareConsumer.class, MethodHandles.lookup())
+                    .defineClass(changed);
         } catch (IllegalAccessException e) {
             throw new AssertionError(e);
         }

@@ -39,10 +39,12 @@ abstract class ApacheKafkaTestRunner {
     private static final String TIERED_STORAGE = "moves data to a second storage tier, which Tidemark does not have";
 
     // These are rows in docs/differences-from-kafka.md.
-    private static final String SHARED_LOCK = "expects a released record while others of its fetch are not acknowledged";
+    private static final String SHARED_LOCK =
+            "expects a released record while others of its fetch are not acknowledged";
     private static final String KNOWN_START = "expects no start offset before the first record; a queue always has one";
     private static final String NO_HALVING = "expects that repeated deliveries halve their batch";
-    private static final String SESSION_LIMIT = "lowers the limit of share sessions; ShareSessionsIT tests the fixed one";
+    private static final String SESSION_LIMIT =
+            "lowers the limit of share sessions; ShareSessionsIT tests the fixed one";
 
     private static final String BROKER_DEFAULT =
             "writes records of the far future to topics of Kafka Streams; a broker allows it for all topics at once";

@@ -163,9 +163,11 @@ public final class RaftClusterInvocationContext implements TestTemplateInvocatio
             assertThat(server.orElseThrow()
                             .process()
                             .groups()
-                            .change(new GroupId(String.valueOf(configs.get("group.id"))), group -> group.config()
-                                    .altered(group.config().notSetAmong(defaults))
-                                    .map(group::withConfig)))
+                            .change(
+                                    new GroupId(String.valueOf(configs.get("group.id"))),
+                                    group -> group.config()
+                                            .altered(group.config().notSetAmong(defaults))
+                                            .map(group::withConfig)))
                     .isInstanceOf(ResultOrError.Success.class);
             return ClusterInstance.super.shareConsumer(configs, keys, values);
         }
