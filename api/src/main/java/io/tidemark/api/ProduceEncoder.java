@@ -10,6 +10,7 @@ import io.tidemark.api.json.NewPayload;
 import io.tidemark.api.json.SchemaChoice;
 import io.tidemark.api.schemas.LoggedRegistration;
 import io.tidemark.api.schemas.SubjectRights;
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
@@ -63,6 +64,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
             throw new HttpErrorException(HttpError.unavailable(
                     "There was not enough time to encode the records. Send fewer in one request."));
         }
+        CpuBudget.check("Send fewer records in one request.");
         try {
             Chosen schema = chosen.computeIfAbsent(choice, any -> choose(choice, where));
             Bytes encoded = encode(schema, json, where);

@@ -17,6 +17,7 @@ import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.api.route.HttpLambdaFunction;
+import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.functions.invocation.LambdaCalls;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +71,7 @@ public abstract class HttpEventHandler implements RequestStreamHandler {
         }
         // If a caller sends the JSON value null as event, the event is a null reference.
         GatewayEvent fields = fields(Optional.ofNullable(event).orElse(EMPTY_EVENT));
-        return api.answer(fields.head(function), fields::content, invocation);
+        return CpuLimit.UNSHARED.call(() -> api.answer(fields.head(function), fields::content, invocation));
     }
 
     private static GatewayEvent fields(APIGatewayV2HTTPEvent event) {

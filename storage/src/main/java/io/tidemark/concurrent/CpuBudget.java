@@ -80,7 +80,8 @@ public final class CpuBudget {
     }
 
     public static boolean isLong() {
-        return current().filter(meter -> meter.read() > meter.budget.shortNanos).isPresent();
+        Meter meter = METER.get();
+        return meter != null && meter.read() > meter.budget.shortNanos;
     }
 
     /** Counts a cost that the clock does not show, such as a request to a store. */

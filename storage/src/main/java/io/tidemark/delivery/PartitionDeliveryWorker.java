@@ -1,5 +1,6 @@
 package io.tidemark.delivery;
 
+import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeliveryRetryPolicy.Decision;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
@@ -280,13 +281,13 @@ final class PartitionDeliveryWorker {
                 SubscriptionCursor cursor,
                 RecordFilter filter,
                 DeliveryMemory.Reservation forRecords) {
-            Supplier<RecordsToDeliver> records = () -> RecordsToDeliver.of(
+            Supplier<RecordsToDeliver> records = () -> CpuLimit.UNSHARED.call(() -> RecordsToDeliver.of(
                     subscription,
                     name,
                     cursor,
                     ahead.orElseThrow(),
                     reader.decoders().get(),
-                    filter);
+                    filter));
             Optional<RecordsToDeliver> next = Optional.of(records.get());
             // A call that needed all the memory would wait for ever while small calls overlap.
             long sizeBytes = Math.min(next.get().sizeBytes(), HeapShare.DELIVERED_RECORDS.bytes() / 2);

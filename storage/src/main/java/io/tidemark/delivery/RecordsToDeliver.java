@@ -1,5 +1,6 @@
 package io.tidemark.delivery;
 
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.RecordFilter.Verdict;
@@ -36,7 +37,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
 
     /**
      * Selects the fetched records that the subscriber function gets in its next invocation. Stops at the subscription's
-     * batch size, or when the function's payload is full.
+     * batch size, when the function's payload is full, or when the {@link CpuBudget} is used up.
      *
      * @param decoder is used if the subscription has filters, or asks for JSON. It throws if the store fails.
      */
@@ -140,7 +141,7 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
         }
 
         private boolean goOnAfter(StoredRecord record) {
-            return !filter.isExhausted() || cut(record.offset() + 1);
+            return !(filter.isExhausted() || CpuBudget.isUsedUp()) || cut(record.offset() + 1);
         }
 
         private static boolean fitsAlone(DeliveredRecord decoded) {

@@ -1,5 +1,6 @@
 package io.tidemark.log;
 
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.log.OffsetFinder.Answer;
 import io.tidemark.partition.ParallelTaskRunner;
@@ -89,7 +90,7 @@ final class LookupRound {
         together(lookups, this::readHeads);
         each(unanswered(Lookup::needsReads), MAX_LOOKUPS, LookupRound::findPlace);
         together(unanswered(lookup -> lookup.place.isPresent()), this::readPlaces);
-        each(unanswered(Lookup::needsReads), MAX_AT_ONCE, this::search);
+        each(unanswered(Lookup::needsReads), MAX_AT_ONCE, this::searchInTime);
         unanswered(lookup -> true).forEach(this::search);
         return inOrder.stream()
                 .map(entry -> entry.then(lookup -> lookup.result.orElseThrow()))
@@ -122,6 +123,11 @@ final class LookupRound {
             Lookup lookup = placed.get(i);
             lookup.finder = Optional.of(lookup.finder.orElseThrow().withMatch(matches.get(i)));
         }
+    }
+
+    private void searchInTime(Lookup lookup) {
+        CpuBudget.check("Look up fewer partitions in one request.");
+        search(lookup);
     }
 
     /** Answers from what is known. Reads what is missing, and starts again if maintenance has moved the data. */

@@ -1,5 +1,6 @@
 package io.tidemark.partition;
 
+import io.tidemark.concurrent.CpuBudget;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class ParallelTaskRunner {
         }
         List<FutureTask<R>> tasks = new ArrayList<>(elements.size());
         for (T element : elements) {
-            tasks.add(new FutureTask<>(() -> call.apply(element)));
+            tasks.add(new FutureTask<>(CpuBudget.shared(() -> call.apply(element))::get));
         }
         for (int i = 1; i < tasks.size(); i++) {
             submit(executor, tasks.get(i));

@@ -1,5 +1,6 @@
 package io.tidemark.partition;
 
+import io.tidemark.concurrent.CpuLimitException;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
@@ -54,6 +55,9 @@ public final class PartitionErrorConverter {
         if (failure instanceof CorruptBatchException e) {
             LOG.error("damaged batch, topic={} partition={}", topic, number, e);
             return new KafkaErrorDetails(e.error(), String.valueOf(e.getMessage()));
+        }
+        if (failure instanceof CpuLimitException) {
+            return new KafkaErrorDetails(KafkaError.REQUEST_TIMED_OUT, String.valueOf(failure.getMessage()));
         }
         if (failure instanceof UnreadableItemException) {
             LOG.error("unreadable item, topic={} partition={}", topic, number, failure);

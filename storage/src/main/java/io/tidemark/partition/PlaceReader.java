@@ -1,5 +1,6 @@
 package io.tidemark.partition;
 
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.StoredBatch;
@@ -62,7 +63,8 @@ record PlaceReader(ItemStore items, BatchLoader loader, Executor executor) {
             for (int leftBytes = place.range().sizeBytes(); leftBytes > 0; next++) {
                 leftBytes -= batches.get(next).sizeBytes();
             }
-            matches.add(place.matchIn(batches.subList(first, next)));
+            // A place without a match is left to the search, which has the error for this case.
+            matches.add(CpuBudget.isUsedUp() ? Optional.empty() : place.matchIn(batches.subList(first, next)));
         }
         return matches;
     }

@@ -1,5 +1,6 @@
 package io.tidemark.produce;
 
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.partition.PartitionErrorConverter;
@@ -177,6 +178,10 @@ public final class BatchProduceService {
     }
 
     private ResultOrError<PendingBatch> validate(ProduceRequest request, PartitionBatch batch) {
+        // A batch of 2 KB can unpack to 64 MiB, and a request can have thousands.
+        if (request.batches().size() > 1) {
+            CpuBudget.check("Send the batches with this error again.");
+        }
         PendingBatch.Client client = new PendingBatch.Client(
                 request.transactionalId(), request.addsPartitions(), request.deadline(), request.leader());
         ResultOrError<ResolvedPartition> partition = request.leader().isPresent()

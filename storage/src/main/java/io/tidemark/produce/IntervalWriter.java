@@ -1,5 +1,6 @@
 package io.tidemark.produce;
 
+import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.concurrent.Scheduler;
 import io.tidemark.pacing.ClientPace;
@@ -40,6 +41,10 @@ public final class IntervalWriter {
 
     private static final int MAX_IDLE_CONNECTIONS = 2_000;
 
+    /** A quarter of the threads that a server has for appends. */
+    private static final int MAX_LONG_REQUESTS = 64;
+
+    private final CpuLimit cpu = new CpuLimit(MAX_LONG_REQUESTS);
     private final BatchProduceService append;
     private final FlushQueue queue;
     private final CommitMarkerQueue markers;
@@ -230,7 +235,7 @@ public final class IntervalWriter {
         QueuedRequest request;
         boolean isUrgent;
         try {
-            request = parts.next(scheduler);
+            request = cpu.call(() -> parts.next(scheduler));
             isUrgent = schedule.mayWait(received.scheduled())
                     && (parts.hasSeveral() || hasImmediateTopic(request.batches()) || !binder.bind(request.batches()));
         } catch (RuntimeException | Error e) {

@@ -1,5 +1,6 @@
 package io.tidemark.queue;
 
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -158,7 +159,7 @@ final class LeaseReader {
             if (sizeBytes > maxRecordBytes && !isTooLarge) {
                 return take(batch, StoredRecord.withoutContent(next, record.timestampMs()), true);
             }
-            isOver = usedBytes > 0 && usedBytes + sizeBytes > limits.maxBytes();
+            isOver = usedBytes > 0 && (usedBytes + sizeBytes > limits.maxBytes() || CpuBudget.isUsedUp());
             if (!isOver) {
                 records.add(new RangeRecord(partition.number(), record, batch.timestampType(), false, isTooLarge));
                 usedBytes += sizeBytes;

@@ -54,7 +54,8 @@ final class HistogramCounter {
             doubtful.addAll(survey.doubtful());
         }
         doubtful.sort(byDoubt.reversed());
-        for (Iterator<UnreadRange> left = doubtful.iterator(); left.hasNext() && !budget.isUsedUp(); ) {
+        for (Iterator<UnreadRange> left = doubtful.iterator();
+                left.hasNext() && !budget.isUsedUp() && !budget.isOutOfCpuTime(); ) {
             snapshots.inParallel(nextGroup(left), ranges -> read(ranges, total)).forEach(total::addAll);
         }
         return total.histogram();
@@ -126,8 +127,14 @@ final class HistogramCounter {
                 .toList();
         BucketCounts correction = total.emptyCopy();
         try {
-            UnreadRange.readTimestamps(
-                    unread.get(0).stretch(), ranges, selection.isolation(), timeMs -> correction.add(timeMs, 1));
+            if (!UnreadRange.readTimestamps(
+                    unread.get(0).stretch(),
+                    ranges,
+                    selection.isolation(),
+                    budget,
+                    timeMs -> correction.add(timeMs, 1))) {
+                return total.emptyCopy();
+            }
         } catch (StalePartitionHeadException e) {
             // Maintenance has deleted an object since the survey. The bounds of the survey are still true.
             return total.emptyCopy();

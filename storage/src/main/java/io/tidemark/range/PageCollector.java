@@ -1,6 +1,9 @@
 package io.tidemark.range;
 
+import io.tidemark.concurrent.CpuBudget;
+import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.partition.ParallelTaskRunner;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +24,7 @@ final class PageCollector {
     private final Queue<PartitionScanner> waiting;
     private final List<RangeRecord> records = new ArrayList<>();
     private long sizeBytes;
+    private Optional<Duration> measuringEnd = Optional.empty();
 
     /** A page that neither has a record nor moves a cursor would be requested again for ever. */
     private boolean hasAdvanced;
@@ -40,13 +44,34 @@ final class PageCollector {
     List<RangeRecord> collect(List<PartitionScanner> scanners) {
         scanners.forEach(this::enqueue);
         while (!waiting.isEmpty() && records.size() < limits.maxRecords()) {
-            Optional<PartitionScanner.Match> match = waiting.element().peek();
-            if (match.isPresent() ? !fits(match.get()) : hasAdvanced && (budget.isUsedUp() || query.isFilterSpent())) {
+            PartitionScanner next = waiting.element();
+            if (next.peek().isEmpty()) {
+                if (hasAdvanced && hasReadEnough()) {
+                    break;
+                }
+                search();
+            } else if ((next.peek().get().isMeasured() || mayMeasure()) && fits(next.measureNext())) {
+                take(next.measureNext());
+            } else {
                 break;
             }
-            match.ifPresentOrElse(this::take, this::search);
         }
         return records;
+    }
+
+    private boolean hasReadEnough() {
+        return budget.isUsedUp() || budget.isOutOfCpuTime() || query.isFilterSpent();
+    }
+
+    /** A search that has used up the CPU time would be in vain, if its matches did not get a little more. */
+    private boolean mayMeasure() {
+        if (measuringEnd.isEmpty() && budget.isOutOfCpuTime()) {
+            measuringEnd = Optional.of(CpuBudget.used().plus(CpuLimit.SHORT));
+        }
+        return records.isEmpty()
+                || measuringEnd
+                        .filter(end -> CpuBudget.used().compareTo(end) > 0)
+                        .isEmpty();
     }
 
     private boolean fits(PartitionScanner.Match match) {

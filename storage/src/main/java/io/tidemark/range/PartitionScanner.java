@@ -8,6 +8,8 @@ import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.StalePartitionHeadException;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
@@ -24,6 +26,9 @@ import java.util.function.Supplier;
 final class PartitionScanner {
     /** One step reads small neighbouring batches together, up to this many and up to the size of a block. */
     private static final int MAX_RANGES_PER_STEP = 128;
+
+    /** About the memory for a header without its content. */
+    private static final int HEADER_BYTES = 160;
 
     private final int partition;
     private final RangeQuery query;
@@ -54,15 +59,22 @@ final class PartitionScanner {
     private int staleSnapshots;
     private boolean hasStarted;
 
-    record Match(RangeRecord record, long sizeBytes) {}
+    /**
+     * A record that belongs on a page.
+     *
+     * @param isMeasured false while {@code sizeBytes} counts only its stored bytes. To measure a record can mean to
+     *     decode it. So a partition that is not first leaves that until the page takes the record.
+     */
+    record Match(RangeRecord record, long sizeBytes, boolean isMeasured) {}
 
     /**
      * The part of a page that falls to one partition.
      *
      * @param records how many records the scanner reads at first
      * @param bytes how many bytes of matches it may keep while other partitions are ahead of it
+     * @param emptyRecordBytes what a record without content needs in the page
      */
-    record Share(long records, long bytes) {}
+    record Share(long records, long bytes, long emptyRecordBytes) {}
 
     /**
      * Creates a scanner, without reading anything.
@@ -120,6 +132,16 @@ final class PartitionScanner {
     /** Returns the next match, or empty if {@link #step} must find it first. */
     Optional<Match> peek() {
         return Optional.ofNullable(found.peek());
+    }
+
+    /** Returns the next match with its size in the page. */
+    Match measureNext() {
+        if (!found.element().isMeasured()) {
+            Match stored = found.remove();
+            found.addFirst(measured(stored.record()));
+            foundBytes += found.element().sizeBytes() - stored.sizeBytes();
+        }
+        return found.element();
     }
 
     void removeMatch() {
@@ -250,7 +272,30 @@ final class PartitionScanner {
         return Math.max(SegmentOrPage.NO_TIMESTAMP, match.record().record().timestampMs());
     }
 
-    /** Adds the matches of one batch to {@link #found}, until the scanner's share is full or the filter is spent. */
+    /** A record that is too large for a page loses its content. */
+    private Match measured(RangeRecord match) {
+        StoredRecord record = match.record();
+        long sizeBytes = limits.sizeOf().applyAsLong(record);
+        if (sizeBytes <= limits.maxBytes() || match.isTooLarge()) {
+            return new Match(match, sizeBytes, /* isMeasured= */ true);
+        }
+        StoredRecord empty = StoredRecord.withoutContent(record.offset(), record.timestampMs());
+        return measured(new RangeRecord(partition, empty, match.timestampType(), match.isAborted(), true));
+    }
+
+    private long storedSize(StoredRecord record) {
+        long size = share.emptyRecordBytes() + sizeOf(record.key()) + sizeOf(record.value());
+        for (RecordHeader header : record.headers()) {
+            size += HEADER_BYTES + header.name().length() + sizeOf(header.value());
+        }
+        return size;
+    }
+
+    private static long sizeOf(Optional<Bytes> bytes) {
+        return bytes.orElse(Bytes.EMPTY).size();
+    }
+
+    /** Adds the matches of one batch to {@link #found}, until the scanner's share is full or the page must end. */
     private final class MatchCollector implements StoredBatch.RecordVisitor {
         private final LogStretch current;
         private final TimestampType timestampType;
@@ -273,7 +318,7 @@ final class PartitionScanner {
             if (record.offset() < scanned || !current.contains(record.offset())) {
                 return true;
             }
-            if (scanned > stepStart && query.isFilterSpent()) {
+            if (scanned > stepStart && (query.isFilterSpent() || budget.isOutOfCpuTime())) {
                 isFull = true;
                 return false;
             }
@@ -283,11 +328,8 @@ final class PartitionScanner {
                 scanned = record.offset() + 1;
                 return true;
             }
-            long sizeBytes = limits.sizeOf().applyAsLong(record);
-            if (sizeBytes > limits.maxBytes() && !isTooLarge) {
-                return visit(StoredRecord.withoutContent(record.offset(), record.timestampMs()), true);
-            }
-            return add(new Match(new RangeRecord(partition, record, timestampType, isAborted, isTooLarge), sizeBytes));
+            RangeRecord inRange = new RangeRecord(partition, record, timestampType, isAborted, isTooLarge);
+            return add(isFirst ? measured(inRange) : new Match(inRange, storedSize(record), /* isMeasured= */ false));
         }
 
         private boolean add(Match match) {

@@ -2,6 +2,7 @@ package io.tidemark.range;
 
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.record.StoredRecord;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class RangeReader {
     private final PageLimits limits;
     private final List<Integer> partitions;
     private final ReadBudget budget;
+    private final long emptyRecordBytes;
 
     RangeReader(TopicSnapshots snapshots, RangeQuery query, PageLimits limits, Clock clock) {
         this.snapshots = snapshots;
@@ -27,6 +29,7 @@ final class RangeReader {
         this.limits = limits;
         this.partitions = query.selection().partitionsOf(snapshots.topic());
         this.budget = new ReadBudget(clock, limits.deadline(), partitions.size());
+        this.emptyRecordBytes = limits.sizeOf().applyAsLong(StoredRecord.withoutContent(0, 0));
     }
 
     RangePage firstPage() {
@@ -70,7 +73,9 @@ final class RangeReader {
     private PartitionScanner scanner(PartitionCursor cursor, Optional<PartitionSnapshot> snapshot) {
         int sharing = query.order() == RangeQuery.Order.TIME ? partitions.size() : 1;
         PartitionScanner.Share share = new PartitionScanner.Share(
-                (limits.maxRecords() - 1) / sharing + 1, Math.min(limits.maxBytes(), WAITING_BYTES / sharing));
+                (limits.maxRecords() - 1) / sharing + 1,
+                Math.min(limits.maxBytes(), WAITING_BYTES / sharing),
+                emptyRecordBytes);
         Supplier<PartitionSnapshot> fresh = () -> snapshots.read(cursor.partition(), Function.identity());
         return new PartitionScanner(cursor, snapshot, fresh, query, limits, share, budget);
     }

@@ -1,5 +1,6 @@
 package io.tidemark.range;
 
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.record.RequestDeadline;
 import java.time.Clock;
@@ -31,8 +32,15 @@ final class ReadBudget {
     }
 
     boolean isUsedUp() {
-        return bytesLeft.get() <= 0
-                || deadline.hasPassed(clock)
-                || clock.instant().isAfter(end);
+        return bytesLeft.get() <= 0 || isLate();
+    }
+
+    /** Returns whether to stop even within bytes that are downloaded. A slow store alone is no reason for that. */
+    boolean isOutOfCpuTime() {
+        return CpuBudget.isLong() && (CpuBudget.isUsedUp() || isLate());
+    }
+
+    private boolean isLate() {
+        return deadline.hasPassed(clock) || clock.instant().isAfter(end);
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.range;
 
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.partition.PartitionSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,7 +65,10 @@ final class TimeSpanFinder {
         ranges.addAll(firstWithoutMinimum);
         ranges.sort(OLDEST_FIRST);
         for (UnreadRange unread : ranges) {
-            UnreadRange.readTimestamps(unread.stretch(), List.of(unread.range()), selection.isolation(), this::accept);
+            if (!UnreadRange.readTimestamps(
+                    unread.stretch(), List.of(unread.range()), selection.isolation(), budget, this::accept)) {
+                CpuBudget.check("Give the time at which the histogram begins.");
+            }
             budget.spend(unread.range().sizeBytes());
             readBytes += unread.range().sizeBytes();
             if (readBytes >= maxBytes || budget.isUsedUp()) {

@@ -3,8 +3,10 @@ package io.tidemark.range;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.record.StoredBatch;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -34,19 +36,33 @@ record UnreadRange(LogStretch stretch, BatchByteRange range) {
         return Math.max(0, end - next);
     }
 
-    /** Reads ranges of one stretch, and passes on the timestamp of each record that a reader gets. */
-    static void readTimestamps(
-            LogStretch stretch, List<BatchByteRange> ranges, IsolationLevel isolation, LongConsumer timestamps) {
-        stretch.read(
-                ranges,
-                batches -> batches.forEach(batch -> {
-                    if (isolation == IsolationLevel.READ_UNCOMMITTED || !stretch.isAborted(batch)) {
-                        batch.readTimestamps(record -> {
-                            if (stretch.contains(record.offset())) {
-                                timestamps.accept(record.timestampMs());
-                            }
-                        });
-                    }
-                }));
+    /**
+     * Reads ranges of one stretch, and passes on the timestamp of each record that a reader gets.
+     *
+     * @return false if it has left out batches, because the CPU time was used up
+     */
+    static boolean readTimestamps(
+            LogStretch stretch,
+            List<BatchByteRange> ranges,
+            IsolationLevel isolation,
+            ReadBudget budget,
+            LongConsumer timestamps) {
+        AtomicBoolean isComplete = new AtomicBoolean(true);
+        stretch.read(ranges, batches -> {
+            for (StoredBatch batch : batches) {
+                if (budget.isOutOfCpuTime()) {
+                    isComplete.set(false);
+                    return;
+                }
+                if (isolation == IsolationLevel.READ_UNCOMMITTED || !stretch.isAborted(batch)) {
+                    batch.readTimestamps(record -> {
+                        if (stretch.contains(record.offset())) {
+                            timestamps.accept(record.timestampMs());
+                        }
+                    });
+                }
+            }
+        });
+        return isComplete.get();
     }
 }

@@ -58,7 +58,7 @@ final class FuzzedParsersIT {
 
     @ParameterizedTest
     @MethodSource("parsers")
-    void noInputCausesAnUnexpectedExceptionAHangOrAHugeAllocation(FuzzedParser parser) throws Exception {
+    void noInputCausesAnUnexpectedExceptionAHangOrAHugeCost(FuzzedParser parser) throws Exception {
         Path corpus = writeExamples(parser);
         Path log = directory.resolve("log");
         Process jazzer = new ProcessBuilder(

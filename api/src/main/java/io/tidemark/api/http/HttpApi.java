@@ -6,6 +6,7 @@ import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
+import io.tidemark.concurrent.CpuLimitException;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
@@ -151,6 +152,10 @@ public final class HttpApi {
         }
         if (failure instanceof SchemaException e) {
             return new HttpError(e.error().code(), e.getMessage());
+        }
+        if (failure instanceof CpuLimitException e) {
+            String message = String.valueOf(e.getMessage());
+            return e.isBusy() ? HttpError.unavailable(message) : new HttpError(41300, message);
         }
         if (failure instanceof UnreadableDataException e) {
             LOG.log(Level.ERROR, "Stored data cannot be read, path=" + head.path(), e);

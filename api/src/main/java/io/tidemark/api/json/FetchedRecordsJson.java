@@ -3,6 +3,7 @@ package io.tidemark.api.json;
 import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.range.RangeRecord;
@@ -121,6 +122,11 @@ public final class FetchedRecordsJson {
         return Bytes.concat(parts);
     }
 
+    private boolean hasWorkedEnough() {
+        return (hasSkipped || !entries.isEmpty())
+                && (CpuBudget.isUsedUp() || search.filter(RecordFilter::isSpent).isPresent());
+    }
+
     /** Adds the records of one batch to the response. Stops at the first record that does not fit. */
     private final class RecordJsonWriter implements StoredBatch.RecordSink {
         private final StoredBatch batch;
@@ -134,7 +140,7 @@ public final class FetchedRecordsJson {
             if (record.offset() < request.offset()) {
                 return true;
             }
-            if (entries.size() == limit || search.filter(RecordFilter::isSpent).isPresent()) {
+            if (entries.size() == limit || hasWorkedEnough()) {
                 return cut(record.offset());
             }
             if (search.isPresent() && !search.get().matches(record)) {

@@ -37,9 +37,6 @@ public final class RecordSearch implements RecordFilter {
     private final String id;
     private final SearchText text;
     private final Scope scope;
-    private final SchemaLookup schemas;
-
-    /** Not the decoder of the answer: records that do not match must not use up its limits. */
     private final RecordDecoder decoder;
 
     private final AtomicLong searchedBytes = new AtomicLong();
@@ -48,7 +45,6 @@ public final class RecordSearch implements RecordFilter {
         this.id = scope + " " + text;
         this.text = new SearchText(text, ignoresCase);
         this.scope = scope;
-        this.schemas = schemas;
         this.decoder = new RecordDecoder(schemas);
     }
 
@@ -85,16 +81,10 @@ public final class RecordSearch implements RecordFilter {
 
     @Override
     public boolean isSpent() {
-        return decoder.hasReachedLimit() || searchedBytes.get() > MAX_SEARCHED_BYTES;
+        return searchedBytes.get() > MAX_SEARCHED_BYTES;
     }
 
-    /** A decoder at its limit leaves records undecoded, which would hide a match. So the last ones get their own. */
     private DecodedParts decode(StoredRecord record) {
-        DecodedParts decoded = decode(record, decoder);
-        return decoder.hasReachedLimit() ? decode(record, new RecordDecoder(schemas)) : decoded;
-    }
-
-    private static DecodedParts decode(StoredRecord record, RecordDecoder decoder) {
         return new DecodedParts(decoder.decode(RecordPart.KEY, record), decoder.decode(RecordPart.VALUE, record));
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.subject.SchemaContent;
 import io.tidemark.subject.SchemaType;
@@ -64,6 +65,7 @@ record SchemaReplies(SchemaLookup lookup, RegistryRequest request) {
         list.write('[');
         long sizeBytes = "[]".length();
         while (wanted.hasNext()) {
+            SchemaLimits.checkCpuTime("Ask for a part of the list, with the parameters offset and limit.");
             Bytes entry = Bytes.utf8((list.size() > 1 ? "," : "") + StrictJsonMapper.text(toJson.apply(wanted.next())));
             sizeBytes += GatewayResponse.sizeOf(entry);
             if (sizeBytes > HttpLimits.MAX_CARRIED_BYTES) {

@@ -317,27 +317,45 @@ abstract class SchemaRecordsTest {
     }
 
     @Test
+    void recordsThatFailAfterMegabytesEndTheirAnswerAndKeepTheirOwnError() {
+        register("wide", WIDE);
+        for (int i = 0; i < 14; i++) {
+            append(Optional.empty(), tagged(1, "46" + "00".repeat(35)));
+        }
+
+        for (String path : List.of(FETCH, RECORDS)) {
+            JsonNode page = api.get(path).json();
+            assertThat(page.path("data").size()).isBetween(1, 12);
+            assertThat(page.path("data").findValuesAsText("error")).allMatch(error -> error.contains("ends too early"));
+            assertThat(page.has("next_page_token")
+                            || page.path("next_offset").intValue()
+                                    == page.path("data").size())
+                    .isTrue();
+        }
+    }
+
+    @Test
     void matchAfterMoreFailuresThanOneAnswerDecodesIsFound() {
         register("wide", WIDE);
         register("orders-value", ORDER);
-        for (int i = 0; i < 12; i++) {
+        for (int i = 0; i < 13; i++) {
             append(Optional.empty(), tagged(1, "46" + "00".repeat(35)));
         }
         post("{'value':{'type':'AVRO','data':{'id':4711}}}");
 
         assertThat(api.get(RECORDS + "?search=4711").json().path("data")).isEmpty();
-        assertThat(search("4711", "")).isEqualTo("12");
+        assertThat(search("4711", "")).isEqualTo("13");
     }
 
     @Test
     void matchAfterMoreUnknownSchemasThanOneAnswerAsksForIsFound() {
         register("orders-value", ORDER);
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 130; i++) {
             append(Optional.empty(), Bytes.wrap(HexFormat.of().parseHex("01%032x00".formatted(i))));
         }
         append(Optional.empty(), tagged(1, "ce49"));
 
-        assertThat(search("4711", "")).isEqualTo("30");
+        assertThat(search("4711", "")).isEqualTo("130");
     }
 
     @Test

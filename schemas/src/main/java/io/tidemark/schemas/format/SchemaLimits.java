@@ -1,5 +1,8 @@
 package io.tidemark.schemas.format;
 
+import io.tidemark.concurrent.CpuBudget;
+import io.tidemark.concurrent.CpuLimitException;
+
 /** The limits of the registry. */
 public final class SchemaLimits {
     /** For the text and the metadata of one schema. */
@@ -26,6 +29,19 @@ public final class SchemaLimits {
 
     public static SchemaException tooDeep() {
         return SchemaError.TOO_LARGE.exception("The schema is nested more than " + MAX_DEPTH + " levels deep.");
+    }
+
+    /**
+     * Refuses a request whose {@link CpuBudget} is used up.
+     *
+     * @throws SchemaException if the request itself is the cause
+     */
+    public static void checkCpuTime(String advice) {
+        try {
+            CpuBudget.check(advice);
+        } catch (CpuLimitException e) {
+            throw e.isBusy() ? e : SchemaError.TOO_LARGE.exception(String.valueOf(e.getMessage()));
+        }
     }
 
     /** @throws SchemaException if the name is longer than {@link #MAX_NAME_CHARS} */

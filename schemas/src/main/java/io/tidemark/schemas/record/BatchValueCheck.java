@@ -1,59 +1,50 @@
 package io.tidemark.schemas.record;
 
+import io.tidemark.concurrent.CpuBudget;
+import io.tidemark.concurrent.CpuLimit;
+import io.tidemark.concurrent.CpuLimitException;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ValueCheck;
 import io.tidemark.schemas.registry.RegisteredSchema;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** Checks that the values of one batch fit live versions of a subject. Used by one thread. */
 final class BatchValueCheck implements ValueCheck {
-    /** Each value has its own limits, but a batch can have a million values. */
-    static final Duration TIME_LIMIT = Duration.ofSeconds(10);
-
-    /** After this many values that have used up their limits, the rest of the batch is refused unseen. */
-    static final int MAX_COSTLY_VALUES = 5;
-
-    private static final int VALUES_PER_LOOK_AT_THE_CLOCK = 8;
+    /** If the request has used less time before this batch, the batch alone is too costly. */
+    private static final Duration LITTLE = CpuLimit.MAX.dividedBy(10);
 
     private final String subject;
     private final RecordSchemas subjects;
     private final SchemaFinder schemas;
-    private final Clock clock;
-    private final long endMs;
+    private final boolean hasWholeBudget = CpuBudget.used().compareTo(LITTLE) < 0;
     private Optional<RecordSchemas.LiveVersions> live;
     private boolean hasReadSubject;
     private Optional<Accepted> last = Optional.empty();
-    private int values;
-    private int costlyValues;
 
     /** A schema that belongs to the subject. Most batches have only one. */
     private record Accepted(SchemaTag tag, int id, Codec codec) {}
 
-    BatchValueCheck(String subject, RecordSchemas subjects, SchemaFinder schemas, Clock clock) {
+    BatchValueCheck(String subject, RecordSchemas subjects, SchemaFinder schemas) {
         this.subject = subject;
         this.subjects = subjects;
         this.schemas = schemas;
-        this.clock = clock;
-        this.endMs = clock.millis() + TIME_LIMIT.toMillis();
         this.live = subjects.cached(subject);
     }
 
     @Override
     public Optional<KafkaErrorDetails> refusal(Bytes value, List<RecordHeader> headers) {
-        if (++values % VALUES_PER_LOOK_AT_THE_CLOCK == 0 && clock.millis() > endMs) {
-            return Optional.of(new KafkaErrorDetails(
-                    KafkaError.MESSAGE_TOO_LARGE,
-                    "the batch takes more than " + TIME_LIMIT.toSeconds()
-                            + " seconds to validate; send smaller batches"));
-        }
-        if (costlyValues == MAX_COSTLY_VALUES) {
-            return invalid("the value was not validated, because earlier ones have exceeded the limits");
+        try {
+            CpuBudget.check("Send smaller batches: their values take long to validate.");
+        } catch (CpuLimitException e) {
+            // A batch must not fail for good because of other batches.
+            KafkaError error =
+                    hasWholeBudget && !e.isBusy() ? KafkaError.MESSAGE_TOO_LARGE : KafkaError.REQUEST_TIMED_OUT;
+            return Optional.of(new KafkaErrorDetails(error, String.valueOf(e.getMessage())));
         }
         return TaggedBytes.find(RecordPart.VALUE, value, headers)
                 .map(this::refusal)
@@ -62,9 +53,9 @@ final class BatchValueCheck implements ValueCheck {
 
     private Optional<KafkaErrorDetails> refusal(TaggedBytes data) {
         if (last.isEmpty() || !last.get().tag().equals(data.tag())) {
-            Optional<RegisteredSchema> schema = schemas.find(RecordPart.VALUE, data.tag());
+            Optional<RegisteredSchema> schema = schemas.find(data.tag());
             if (schema.isEmpty()) {
-                return invalid("the registry has no schema with the " + data.tag());
+                return invalid(schemas.causeOfMiss(data.tag()));
             }
             if (!isLive(schema.get())) {
                 return invalid("the schema with the " + data.tag() + " is not a live version of " + subject);
@@ -75,7 +66,6 @@ final class BatchValueCheck implements ValueCheck {
             last.get().codec().check(data);
             return Optional.empty();
         } catch (MisfitException e) {
-            costlyValues += e.isCostly() ? 1 : 0;
             return invalid("the value does not fit schema " + last.get().id() + ": " + e.getMessage());
         }
     }

@@ -1,20 +1,26 @@
 package io.tidemark.schemas.record;
 
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.RegisteredSchema;
 import io.tidemark.schemas.registry.SchemaLookup;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
-/** Decodes the records of one answer, or of one call to a subscriber. Thread-safe. */
+/**
+ * Decodes the records of one answer, or of one call to a subscriber. The caller ends these when the {@link CpuBudget} is
+ * used up. Thread-safe.
+ */
 public final class RecordDecoder {
-    /** A record of a few bytes can fail after megabytes of JSON. Without this limit, such records would block a read. */
-    private static final long MAX_WASTED_BYTES = 8L * RecordLimits.MAX_BYTES;
+    /**
+     * A record of a few bytes can fail after megabytes of JSON. It takes no room in its page, and a page decodes it
+     * twice. So such JSON counts in the {@link CpuBudget} with a high price: about ten such records end a page.
+     */
+    private static final Duration COST_OF_WASTED_BYTE = Duration.ofNanos(250);
 
     private final SchemaFinder schemas;
-    private final AtomicLong wastedBytes = new AtomicLong();
 
     public RecordDecoder(SchemaLookup lookup) {
         this.schemas = new SchemaFinder(lookup);
@@ -28,12 +34,7 @@ public final class RecordDecoder {
     public Optional<Decoded> decode(RecordPart part, StoredRecord record) {
         return part.of(record)
                 .flatMap(bytes -> TaggedBytes.find(part, bytes, record.headers()))
-                .flatMap(data -> schemas.find(part, data.tag()).map(schema -> decode(schema, data)));
-    }
-
-    /** Returns whether a limit for the sum of all records may have left one undecoded, or may leave the next one. */
-    public boolean hasReachedLimit() {
-        return wastedBytes.get() > MAX_WASTED_BYTES || schemas.hasReachedLimit();
+                .flatMap(data -> schemas.find(data.tag()).map(schema -> decode(schema, data)));
     }
 
     /** Returns the record with the JSON of each part that can be decoded. */
@@ -57,15 +58,12 @@ public final class RecordDecoder {
 
     private Bytes json(RegisteredSchema schema, TaggedBytes data) {
         data.requireDecodableSize();
-        if (wastedBytes.get() > MAX_WASTED_BYTES) {
-            throw new MisfitException("too many records before this one have failed: read it alone");
-        }
         Codec codec = schemas.codecOf(schema);
         try (ByteOutput out = new ByteOutput(2 * data.data().size())) {
             try {
                 JsonValues.write(out, json -> codec.decode(data, json));
             } catch (MisfitException e) {
-                wastedBytes.addAndGet(out.size());
+                CpuBudget.charge(COST_OF_WASTED_BYTE.multipliedBy(out.size()));
                 throw e;
             }
             return out.toBytes();

@@ -46,7 +46,7 @@ public final class RecordSchemas {
     }
 
     ValueCheck newCheck(TopicName topic) {
-        return new BatchValueCheck(Subject.forValuesOf(topic), this, new SchemaFinder(lookup), clock);
+        return new BatchValueCheck(Subject.forValuesOf(topic), this, new SchemaFinder(lookup));
     }
 
     Optional<LiveVersions> cached(String subject) {

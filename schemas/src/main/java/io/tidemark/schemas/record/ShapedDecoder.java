@@ -8,8 +8,8 @@ import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.Optional;
 
 /**
- * Decodes values for a caller that keeps the result for good, such as a table. Unlike with {@link RecordDecoder}, the
- * result for a record never depends on the records before it. Not thread-safe.
+ * Decodes values for a caller that keeps the result for good, such as a table. Unlike {@link RecordDecoder}, it serves
+ * any number of records. Not thread-safe.
  */
 public final class ShapedDecoder {
     private static final int MAX_MISSES = 1_000;

@@ -12,6 +12,7 @@ import io.tidemark.subject.SubjectVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 
 /** Adds versions to subjects. A registration commits with one conditional write of its subject. Thread-safe. */
 public final class Registrar {
@@ -20,6 +21,7 @@ public final class Registrar {
     private final SubjectSettings settings;
     private final SubjectQuota quota;
     private final SchemaIds ids;
+    private final Semaphore slowCheck = new Semaphore(1);
 
     /** What a schema is called in the registry that it is imported from. Without a version, it gets the next one. */
     public record Origin(int id, Optional<Integer> version, Optional<UUID> guid) {}
@@ -70,7 +72,7 @@ public final class Registrar {
             throw SubjectSettings.wrongMode(
                     subject.name(), effective.modeOrDefault(), "A new schema without an id needs the mode READWRITE.");
         }
-        CompatibilityCheck check = new CompatibilityCheck(lookup, effective);
+        CompatibilityCheck check = new CompatibilityCheck(lookup, effective, slowCheck);
         List<String> messages = check.messages(candidate, check.relevantVersions(subject));
         if (!messages.isEmpty()) {
             throw SchemaError.INCOMPATIBLE.exception("The schema is incompatible with the subject "
@@ -132,7 +134,7 @@ public final class Registrar {
         if (version.isEmpty() && known(subject, definition, candidate).isPresent()) {
             return List.of();
         }
-        CompatibilityCheck check = new CompatibilityCheck(lookup, settings.effective(subject.settings()));
+        CompatibilityCheck check = new CompatibilityCheck(lookup, settings.effective(subject.settings()), slowCheck);
         return check.messages(candidate, version.map(List::of).orElseGet(() -> check.relevantVersions(subject)));
     }
 

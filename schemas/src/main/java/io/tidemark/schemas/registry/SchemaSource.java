@@ -58,6 +58,11 @@ record SchemaSource(SchemaType type, String text, Bytes descriptor, List<Referen
         return WorkMemory.PROCESS.call((long) WORK_BYTES_PER_BYTE * size(), () -> use.apply(parse()));
     }
 
+    /** Returns whether it needs so much memory that few such schemas can be parsed at the same time. */
+    boolean isLarge() {
+        return (long) WORK_BYTES_PER_BYTE * size() > WorkMemory.PROCESS.budget().limitBytes() / 4;
+    }
+
     private ParsedSchema parse() {
         return switch (type) {
             case AVRO -> AvroSchema.parse(text, references);

@@ -2,6 +2,7 @@ package io.tidemark.schemas.registry;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.format.ParsedSchema;
+import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.schemas.protobuf.ProtobufSchema;
 import io.tidemark.subject.SchemaContent;
 import io.tidemark.subject.SchemaType;
@@ -58,6 +59,7 @@ record Spellings(SchemaLookup lookup, SchemaDefinition definition, Candidate can
     }
 
     private boolean has(StoredSchema stored, Bytes wanted, BiFunction<SchemaHash, ParsedSchema, Bytes> hashOf) {
+        SchemaLimits.checkCpuTime("The subject has many large versions to compare with: delete old ones.");
         SchemaContent content = stored.content();
         if (content.type() != definition.type()) {
             return false;

@@ -5,6 +5,7 @@ import io.tidemark.registry.RegistryStore;
 import io.tidemark.schemas.format.JsonText;
 import io.tidemark.schemas.format.SchemaError;
 import io.tidemark.schemas.format.SchemaException;
+import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.subject.SchemaContent;
 import io.tidemark.subject.Subject;
 import io.tidemark.subject.SubjectVersion;
@@ -110,6 +111,7 @@ public final class SubjectReader {
     }
 
     private static boolean has(JsonNode stored, Map<String, String> wanted) {
+        SchemaLimits.checkCpuTime("The subject has many versions with large metadata: delete old ones.");
         return wanted.entrySet().stream()
                 .allMatch(entry -> stored.hasNonNull(entry.getKey())
                         && stored.get(entry.getKey()).asText().equals(entry.getValue()));

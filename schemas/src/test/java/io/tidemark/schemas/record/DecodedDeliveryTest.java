@@ -21,6 +21,7 @@ import io.tidemark.subject.SchemaType;
 import io.tidemark.topic.SubscriptionAndPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -106,6 +107,27 @@ final class DecodedDeliveryTest {
                                 .map(record -> record.decodedValue().isPresent())
                                 .toList()))
                 .containsExactly(List.of(true), List.of(true, false));
+    }
+
+    @Test
+    void recordAfterManyCostlyOnesIsDecodedInALaterCall() {
+        int wide = env.register(
+                "wide",
+                SchemaType.AVRO,
+                "{'type':'array','items':{'type':'enum','name':'E','symbols':['" + "S".repeat(100_000) + "']}}");
+        Bytes[] values = new Bytes[13];
+        Arrays.fill(values, tagged(wide, "64" + "00".repeat(51)));
+        values[12] = tagged(id, "02");
+        subscribe(true);
+        append(values);
+
+        deliver();
+
+        assertThat(calls).hasSizeGreaterThan(1);
+        assertThat(calls.stream().flatMap(List::stream))
+                .hasSize(13)
+                .last()
+                .satisfies(last -> assertThat(last.decodedValue()).isPresent());
     }
 
     @Test

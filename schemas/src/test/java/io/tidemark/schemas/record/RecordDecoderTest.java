@@ -4,6 +4,8 @@ import static io.tidemark.schemas.record.RegistryEnvironment.ORDER;
 import static io.tidemark.schemas.record.RegistryEnvironment.tagged;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.concurrent.CountedCpu;
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
@@ -71,19 +73,31 @@ final class RecordDecoderTest {
     }
 
     @Test
-    void unknownGuidsCostAtMost20RequestsOfWhichKeysGetHalf() {
-        assertThat(env.requestsOf(() -> decodeUnknownGuids(RecordPart.KEY))).isEqualTo(10);
-        assertThat(json(tagged(id, "02"))).isPresent();
-        assertThat(env.requestsOf(() -> decodeUnknownGuids(RecordPart.VALUE))).isEqualTo(9);
+    void unknownGuidsUseUpTheBudgetAndHideNoSchema() {
+        CountedCpu.charged(1).call(() -> {
+            assertThat(env.requestsOf(this::decodeUnknownGuidsWhileTheBudgetLasts))
+                    .isEqualTo(101);
+            return assertThat(json(tagged(id, "02"))).isPresent();
+        });
     }
 
-    private void decodeUnknownGuids(RecordPart part) {
-        for (int i = 0; i < 100; i++) {
-            Bytes guid = Bytes.wrap(
-                    TestCodec.hex("01%016x%016x".formatted(part.header().length(), i)));
-            assertThat(decoder.decode(part, record(Bytes.EMPTY, new RecordHeader(part.header(), Optional.of(guid)))))
+    private void decodeUnknownGuidsWhileTheBudgetLasts() {
+        for (int i = 0; i < 1_000 && !CpuBudget.isUsedUp(); i++) {
+            Bytes guid = Bytes.wrap(TestCodec.hex("01%032x".formatted(i)));
+            assertThat(json(Bytes.EMPTY, new RecordHeader("__value_schema_id", Optional.of(guid))))
                     .isEmpty();
         }
+    }
+
+    @Test
+    void recordsThatAlternateBetweenMoreSchemasThanTheCacheHoldsAreAllDecoded() {
+        List<Integer> ids = env.registerMoreThanTheCacheHolds("large");
+
+        long requests = env.requestsOf(() -> IntStream.range(0, 1_500)
+                .forEach(i ->
+                        assertThat(json(tagged(ids.get(i % ids.size()), "02"))).contains("{\"id\":1}")));
+
+        assertThat(requests).isEqualTo(ids.size());
     }
 
     @Test
@@ -106,21 +120,21 @@ final class RecordDecoderTest {
     }
 
     @Test
-    void recordsThatFailAfterMegabytesSoonEndTheDecodingOfTheirAnswer() {
+    void recordsThatFailAfterMegabytesSoonUseUpTheBudgetAndKeepTheirOwnError() {
         int wide = env.register(
                 "wide",
                 SchemaType.AVRO,
                 "{'type':'array','items':{'type':'enum','name':'E','symbols':['" + "S".repeat(100_000) + "']}}");
         StoredRecord costly = record(tagged(wide, "64" + "00".repeat(51)));
 
-        List<String> errors = IntStream.range(0, 12)
-                .mapToObj(i -> decoder.decode(RecordPart.VALUE, costly)
-                        .flatMap(Decoded::error)
-                        .orElseThrow())
-                .toList();
-
-        assertThat(errors.get(0)).endsWith("the result has more than 4 MiB");
-        assertThat(errors.get(11)).endsWith("read it alone");
+        CountedCpu.charged(1).call(() -> {
+            for (int i = 0; i < 12; i++) {
+                assertThat(CpuBudget.isUsedUp()).isEqualTo(i > 9);
+                assertThat(decoder.decode(RecordPart.VALUE, costly).flatMap(Decoded::error))
+                        .hasValueSatisfying(error -> assertThat(error).endsWith("the result has more than 4 MiB"));
+            }
+            return assertThat(json(tagged(id, "02"))).isPresent();
+        });
     }
 
     @Test

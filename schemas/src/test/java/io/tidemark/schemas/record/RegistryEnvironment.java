@@ -1,6 +1,7 @@
 package io.tidemark.schemas.record;
 
 import io.tidemark.Tidemark;
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.schemas.registry.SchemaDefinition;
@@ -11,6 +12,7 @@ import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.subject.SchemaType;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /** A log whose process counts its store calls, and a second process that registers schemas. */
 final class RegistryEnvironment {
@@ -30,6 +32,16 @@ final class RegistryEnvironment {
         return other.registrar()
                 .register(subject, new SchemaDefinition(type, TestCodec.quoted(schema), List.of()))
                 .id();
+    }
+
+    /** Returns the ids of compatible versions of {@link #ORDER}. */
+    List<Integer> registerMoreThanTheCacheHolds(String subject) {
+        int docChars = 280_000;
+        long bytesOfEach = 24L * docChars;
+        return LongStream.rangeClosed(0, HeapShare.SCHEMAS.bytes() / bytesOfEach + 1)
+                .mapToObj(i -> ORDER.replace("'fields'", "'doc':'" + i + "d".repeat(docChars) + "','fields'"))
+                .map(text -> register(subject, SchemaType.AVRO, text))
+                .toList();
     }
 
     static boolean isForRegistry(StoreCall call) {

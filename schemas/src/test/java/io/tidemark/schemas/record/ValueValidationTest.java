@@ -5,6 +5,8 @@ import static io.tidemark.schemas.record.RegistryEnvironment.tagged;
 import static io.tidemark.simulation.TopicEnvironment.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.concurrent.CountedCpu;
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -12,7 +14,6 @@ import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.NewRecord;
-import io.tidemark.record.RecordError;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.ValueCheck;
@@ -25,9 +26,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ValueValidationTest {
     private static final String SUBJECT = "orders-value";
@@ -116,25 +120,42 @@ final class ValueValidationTest {
     }
 
     @Test
-    void valuesAfterFiveThatExceedALimitAreRefusedUnseen() {
+    void validValueAfterManyThatExceedALimitIsNotBlamed() {
         env.other.deleter().deleteSubject(SUBJECT, false);
-        int circle = env.register(SUBJECT, SchemaType.JSON, "{'$ref':'#'}");
+        int circle = env.register(SUBJECT, SchemaType.JSON, "{'anyOf':[{'const':2},{'$ref':'#'}]}");
+        Bytes[] values = Collections.nCopies(8, tagged(circle, "31")).toArray(Bytes[]::new);
+        values[7] = tagged(circle, "32");
 
-        List<RecordError> errors = refusal(
-                        Collections.nCopies(7, tagged(circle, "31")).toArray(Bytes[]::new))
-                .recordErrors();
-
-        assertThat(errors.get(4).message()).contains("nested keywords");
-        assertThat(errors.get(5).message()).contains("was not validated");
+        assertThat(refusal(values).recordErrors())
+                .hasSize(7)
+                .allSatisfy(error -> assertThat(error.message()).contains("nested keywords"));
     }
 
     @Test
-    void batchThatTakesTooLongMustBeSplit() {
-        env.faults.beforeFirst(RegistryEnvironment::isForRegistry, () -> env.log.passes(Duration.ofSeconds(11)));
+    void valuesThatAlternateBetweenMoreSchemasThanTheCacheHoldsAreStored() {
+        List<Integer> ids = env.registerMoreThanTheCacheHolds(SUBJECT);
+        Bytes[] values = IntStream.range(0, 1_500)
+                .mapToObj(i -> tagged(ids.get(i % ids.size()), "02"))
+                .toArray(Bytes[]::new);
 
-        assertThat(refusal(Collections.nCopies(20, tagged(id, "02")).toArray(Bytes[]::new))
-                        .error())
-                .isEqualTo(KafkaError.MESSAGE_TOO_LARGE);
+        TestEnvironment.value(
+                CountedCpu.charged(1).call(() -> TopicEnvironment.produce(env.process, 0, batch(values))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, MESSAGE_TOO_LARGE", "9, 1, REQUEST_TIMED_OUT", "0, 0, REQUEST_TIMED_OUT"})
+    void batchFailsForGoodOnlyIfItAloneUsesUpTheTime(int secondsBefore, int longRequests, KafkaError error) {
+        env.faults.beforeFirst(
+                RegistryEnvironment::isForRegistry,
+                () -> CpuBudget.charge(Duration.ofSeconds(longRequests == 0 ? 1 : 11)));
+
+        KafkaErrorDetails refusal = CountedCpu.charged(longRequests).call(() -> {
+            CpuBudget.charge(Duration.ofSeconds(secondsBefore));
+            return refusal(tagged(id, "02"), tagged(id, "02"));
+        });
+
+        assertThat(refusal.error()).isEqualTo(error);
+        assertThat(refusal.message()).contains("CPU time");
     }
 
     @Test

@@ -7,10 +7,16 @@ import static io.tidemark.schemas.registry.TestRegistry.listOf;
 import static io.tidemark.schemas.registry.TestRegistry.record;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.tidemark.concurrent.CountedCpu;
+import io.tidemark.concurrent.CpuLimit;
+import io.tidemark.concurrent.CpuLimitException;
 import io.tidemark.registry.RegistryStore;
 import io.tidemark.schemas.avro.AvroSchema;
 import io.tidemark.schemas.format.SchemaError;
+import io.tidemark.schemas.format.SchemaException;
 import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
@@ -21,6 +27,7 @@ import io.tidemark.subject.SchemaReference;
 import io.tidemark.subject.SchemaType;
 import io.tidemark.subject.Subject;
 import io.tidemark.subject.SubjectVersion;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -58,6 +65,63 @@ final class RegistrarTest {
                 "s", new SchemaDefinition(list.type(), list.text(), list.references(), Optional.of("{\"a\":1}")));
 
         assertThat(version.fingerprint()).hasToString("597f6c36-2842-12aa-6e46-ed5b849922e6");
+    }
+
+    @Test
+    void comparisonsWithAllVersionsShareOneBudget() {
+        registerTransitiveVersions(8);
+
+        assertThatThrownBy(() -> CountedCpu.secondPerLook(1).call(() -> register("s", record("a", "new?"))))
+                .isInstanceOfSatisfying(
+                        SchemaException.class, e -> assertThat(e.error()).isEqualTo(SchemaError.TOO_LARGE))
+                .hasMessageContaining("10 seconds of CPU time. Compare with fewer versions");
+        assertThat(registry.lookup().subject("s").versions()).hasSize(8);
+    }
+
+    @Test
+    void longCheckBesideTooManyOthersIsRefusedForNow() {
+        registerTransitiveVersions(2);
+
+        assertThatThrownBy(() -> CountedCpu.secondPerLook(0).call(() -> register("s", record("a", "new?"))))
+                .isInstanceOf(CpuLimitException.class)
+                .hasMessageContaining("Send this one again");
+    }
+
+    @Test
+    void slowCheckBesideAnotherIsRefusedForNowButAQuickOnePasses() {
+        registerTransitiveVersions(2);
+        register("quick", record("a"));
+        CpuLimit cpu = CountedCpu.secondPerLook(2);
+        List<Throwable> refusals = new ArrayList<>();
+        FaultInjector reads = new FaultInjector();
+        Registrar registrar = stores.process(reads).registrar();
+        reads.beforeFirst(call -> call.toString().matches("get RS .*1"), () -> {
+            refusals.add(catchThrowable(() -> cpu.call(() -> registrar.register("s", record("a", "second?")))));
+            cpu.call(() -> registrar.register("quick", record("a", "b?")));
+        });
+
+        cpu.call(() -> registrar.register("s", record("a", "first?")));
+
+        assertThat(refusals).singleElement().isInstanceOf(CpuLimitException.class);
+        assertThat(cpu.call(() -> registrar.register("s", record("a", "second?")))
+                        .number())
+                .isEqualTo(4);
+    }
+
+    @Test
+    void checkInSeveralTurnsFindsTheConflictWithTheOldestVersion() {
+        registerTransitiveVersions(2);
+
+        assertThatThrownBy(() -> CountedCpu.secondPerLook(1).call(() -> register("s", record("a", "f1"))))
+                .hasMessageContaining("cannot read data of version 1")
+                .hasMessageNotContaining("version 2");
+    }
+
+    private void registerTransitiveVersions(int count) {
+        registry.settings().configure("s", Optional.of(Level.BACKWARD_TRANSITIVE), Optional.empty());
+        for (int i = 0; i < count; i++) {
+            register("s", record("a", "f" + i + "?"));
+        }
     }
 
     @Test

@@ -282,8 +282,7 @@ final class HttpExchange {
     private void work(Supplier<ApiReply> answer) {
         enter(State.WORKING);
         try {
-            CompletableFuture<?> unused = CompletableFuture.supplyAsync(
-                            () -> whileLoggedIn(answer), requests.threads(isLarge))
+            CompletableFuture<?> unused = requests.work(isLarge, () -> whileLoggedIn(answer))
                     .exceptionally(failure -> failed(failure).toReply())
                     .thenAccept(reply -> onEventLoop(() -> answered(reply)));
         } catch (RejectedExecutionException e) {

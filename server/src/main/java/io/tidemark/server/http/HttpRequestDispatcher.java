@@ -12,6 +12,7 @@ import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.InvocationRunner;
+import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.MemoryBudget;
 import io.tidemark.record.Bytes;
 import io.tidemark.server.access.CertificateFiles;
@@ -21,9 +22,10 @@ import io.tidemark.server.runtime.ServerHeap;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 
 /**
  * What all HTTP requests of a server share: the API, its threads, and the limits. Small and large requests have
@@ -51,6 +53,9 @@ public final class HttpRequestDispatcher implements AutoCloseable {
     private final ExecutorService small;
     private final ExecutorService large;
 
+    private final CpuLimit smallCpu = new CpuLimit(SMALL_THREADS / 4);
+    private final CpuLimit largeCpu;
+
     /** @param jobs the jobs that the Invoke route can start */
     public HttpRequestDispatcher(
             HandlerDependencies service, List<Job> jobs, ServerHeap heap, ServerEnvironment environment) {
@@ -65,6 +70,7 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         this.environment = environment;
         this.small = Executors.newFixedThreadPool(SMALL_THREADS, environment.threads("http-small"));
         this.large = Executors.newFixedThreadPool(capacity.largeThreads(), environment.threads("http-large"));
+        this.largeCpu = new CpuLimit(Math.max(1, capacity.largeThreads() * 3 / 4));
         api.add(new UiAndMonitoringEndpoints(metrics).byId()).add(new LambdaInvokeApi(api, jobs).byId());
     }
 
@@ -102,8 +108,10 @@ public final class HttpRequestDispatcher implements AutoCloseable {
         return invocations.run("http", call, invocation -> api.answer(head, () -> body, invocation));
     }
 
-    Executor threads(boolean isLarge) {
-        return isLarge ? large : small;
+    /** Makes a reply on a worker thread, with a budget of CPU time. */
+    CompletableFuture<ApiReply> work(boolean isLarge, Supplier<ApiReply> answer) {
+        CpuLimit cpu = isLarge ? largeCpu : smallCpu;
+        return CompletableFuture.supplyAsync(() -> cpu.call(answer), isLarge ? large : small);
     }
 
     /** Returns the event streams, or the long polls. */

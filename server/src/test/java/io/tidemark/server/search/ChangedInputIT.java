@@ -9,10 +9,16 @@ import io.tidemark.server.kafka.ChangedKafkaRequests;
 import io.tidemark.server.search.Findings.Outcome;
 import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +34,7 @@ final class ChangedInputIT {
     Path directory;
 
     @Test
-    void changedInputCausesNoUnexpectedErrorNoHangAndNoHugeAllocation() throws InterruptedException {
+    void changedInputCausesNoUnexpectedErrorNoHangAndNoHugeCost() throws InterruptedException {
         SeededTestRunner.forEach(1, 2, seed -> {
             try {
                 search(seed);
@@ -48,6 +54,29 @@ final class ChangedInputIT {
 
             assertThat(findings.all()).isEmpty();
             assertReachesTheHandlers(findings.takeOutcomes());
+        }
+    }
+
+    @Test
+    void inputThatKeepsAnotherThreadBusyIsAFinding() {
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        try (Findings findings = new Findings(Duration.ofMillis(10))) {
+            findings.check(
+                    "the input",
+                    () -> CompletableFuture.supplyAsync(
+                                    () -> {
+                                        while (threads.getCurrentThreadCpuTime() < 30_000_000) {
+                                            Thread.onSpinWait();
+                                        }
+                                        return Outcome.ACCEPTED;
+                                    },
+                                    thread)
+                            .join());
+
+            assertThat(findings.all()).singleElement().asString().contains("ms of CPU time", "after the input");
+        } finally {
+            thread.shutdown();
         }
     }
 

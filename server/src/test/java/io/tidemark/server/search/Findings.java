@@ -4,6 +4,7 @@ import com.sun.management.ThreadMXBean;
 import io.tidemark.server.LoggedErrors;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.logging.LogRecord;
 import java.util.stream.Collectors;
 
@@ -19,12 +22,17 @@ public final class Findings implements AutoCloseable {
     /** Four times the largest limit, which is that of a batch after decompression. Garbage counts too. */
     public static final long MAX_ALLOCATED_BYTES = 256L << 20;
 
+    /** For all threads of the server. Time in which a thread waits for a core does not count, so load hardly changes it. */
+    public static final Duration MAX_CPU_TIME = Duration.ofSeconds(5);
+
     private static final int MAX_SHOWN_CHARS = 1_500;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private final LoggedErrors log = new LoggedErrors();
     private final List<String> found = new ArrayList<>();
     private final Map<Outcome, Integer> outcomes = new TreeMap<>();
+
+    private final Duration maxCpuTime;
 
     public enum Outcome {
         ACCEPTED,
@@ -39,9 +47,18 @@ public final class Findings implements AutoCloseable {
         Outcome run() throws IOException;
     }
 
+    public Findings() {
+        this(MAX_CPU_TIME);
+    }
+
+    Findings(Duration maxCpuTime) {
+        this.maxCpuTime = maxCpuTime;
+    }
+
     /** Runs the exchange, and notes each problem together with the input. A hang ends the search. */
     public Outcome check(String input, Exchange exchange) {
-        Map<Long, Long> before = allocatedByThread();
+        LongSupplier allocatedBytes = growthOf(THREADS::getThreadAllocatedBytes);
+        LongSupplier cpuNanos = growthOf(ids -> THREADS.getThreadCpuTime(ids));
         List<String> problems = new ArrayList<>();
         Outcome outcome = Outcome.REFUSED;
         try {
@@ -51,11 +68,13 @@ public final class Findings implements AutoCloseable {
         } catch (IOException e) {
             throw new AssertionError("no answer to " + shortened(input) + "\nearlier findings: " + found, e);
         }
-        long allocated = allocatedByThread().entrySet().stream()
-                .mapToLong(thread -> Math.max(0, thread.getValue() - before.getOrDefault(thread.getKey(), 0L)))
-                .sum();
+        long allocated = allocatedBytes.getAsLong();
         if (allocated > MAX_ALLOCATED_BYTES) {
             problems.add("allocated " + (allocated >> 20) + " MiB");
+        }
+        Duration cpuTime = Duration.ofNanos(cpuNanos.getAsLong());
+        if (cpuTime.compareTo(maxCpuTime) > 0) {
+            problems.add("used " + cpuTime.toMillis() + " ms of CPU time");
         }
         // The server's own admin client logs an error for each request that is refused.
         log.take().stream()
@@ -68,16 +87,23 @@ public final class Findings implements AutoCloseable {
         return outcome;
     }
 
-    /** Leaves out the thread of the test. */
-    private static Map<Long, Long> allocatedByThread() {
+    /** Returns by how much a counter has grown since this call, in all threads but that of the test. */
+    private static LongSupplier growthOf(UnaryOperator<long[]> counters) {
+        Map<Long, Long> before = byThread(counters);
+        return () -> byThread(counters).entrySet().stream()
+                .mapToLong(thread -> Math.max(0, thread.getValue() - before.getOrDefault(thread.getKey(), 0L)))
+                .sum();
+    }
+
+    private static Map<Long, Long> byThread(UnaryOperator<long[]> counters) {
         long[] ids = THREADS.getAllThreadIds();
-        long[] bytes = THREADS.getThreadAllocatedBytes(ids);
-        Map<Long, Long> allocated = new HashMap<>();
+        long[] counts = counters.apply(ids);
+        Map<Long, Long> byId = new HashMap<>();
         for (int i = 0; i < ids.length; i++) {
-            allocated.put(ids[i], bytes[i]);
+            byId.put(ids[i], counts[i]);
         }
-        allocated.remove(Thread.currentThread().getId());
-        return allocated;
+        byId.remove(Thread.currentThread().getId());
+        return byId;
     }
 
     private static String describe(LogRecord error) {

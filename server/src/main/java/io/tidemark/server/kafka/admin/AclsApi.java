@@ -1,12 +1,14 @@
 package io.tidemark.server.kafka.admin;
 
 import io.tidemark.access.AccessValidation;
+import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.server.access.AccessRules;
 import io.tidemark.server.access.AclHosts;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
@@ -76,9 +78,10 @@ public final class AclsApi {
 
     public AbstractResponse delete(DeleteAclsRequest request, ClientRequestContext source) {
         // Each filter lists all its matches, also those that another filter has.
-        request.filters()
-                .forEach(filter ->
-                        source.responseSize().add((long) rules.acls(filter).size() * ACL_BYTES));
+        for (AclBindingFilter filter : request.filters()) {
+            CpuBudget.check("Send fewer filters in one request.");
+            source.responseSize().add((long) rules.acls(filter).size() * ACL_BYTES);
+        }
         DeleteAclsResponseData response = new DeleteAclsResponseData();
         for (List<AclBinding> removed : rules.removeAcls(source.address(), request.filters())) {
             response.filterResults()
