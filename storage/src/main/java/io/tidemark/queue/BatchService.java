@@ -17,6 +17,7 @@ import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * relies on caches. Other processes may work on the same queues at any time. Thread-safe.
  */
 public final class BatchService {
+    /** A look reads so many share items of a topic, in one request. The next looks read the others. */
+    private static final int MAX_READS_OF_LOOK = 50;
+
     private static final Logger LOG = LoggerFactory.getLogger(BatchService.class);
 
     private final QueueFinder queues;
@@ -98,26 +102,18 @@ public final class BatchService {
 
     private Map<QueuePartition, ResultOrError<Backlog>> look(OpenQueue queue, List<QueuePartition> partitions) {
         reader.prepare(partitions);
-        Map<Integer, ShareItem> recent = new HashMap<>();
-        partitions.forEach(each -> cache.recent(queue, each).ifPresent(item -> recent.put(each.number(), item)));
-        List<Integer> old = partitions.stream()
-                .map(QueuePartition::number)
-                .filter(number -> !recent.containsKey(number))
-                .toList();
         Map<Integer, ShareStore.Stored> read = new HashMap<>();
-        shares.read(queue, old).forEach(stored -> read.put(stored.number(), stored));
+        shares.read(queue, someOld(queue, partitions)).forEach(stored -> read.put(stored.number(), stored));
 
         Map<QueuePartition, ResultOrError<Backlog>> backlogs = new HashMap<>();
         for (QueuePartition partition : partitions) {
             try {
-                ShareItem item = Optional.ofNullable(recent.get(partition.number()))
-                        .orElseGet(() -> cache.remember(
-                                partition,
-                                queues.partition(Objects.requireNonNull(read.get(partition.number())))
-                                        .share()));
-                PartitionOffsets offsets = reader.offsets(partition);
-                long unclaimed = offsets.end(queue.isolation()) - Math.max(item.next(), offsets.logStartOffset());
-                Backlog backlog = new Backlog(shares.plan(queue, item, offsets).acquirable(), Math.max(0, unclaimed));
+                Backlog backlog = Optional.ofNullable(read.get(partition.number()))
+                        .map(stored -> cache.remember(
+                                partition, queues.partition(stored).share()))
+                        .or(() -> cache.lastSeen(queue, partition))
+                        .map(item -> backlog(queue, item, reader.offsets(partition)))
+                        .orElse(new Backlog(0, 0));
                 backlogs.put(partition, ResultOrError.of(backlog));
             } catch (UnreadableItemException e) {
                 backlogs.put(
@@ -126,6 +122,24 @@ public final class BatchService {
             }
         }
         return backlogs;
+    }
+
+    /** Chooses the items to read. If the cache is too small, each look would otherwise read them all. */
+    private List<Integer> someOld(OpenQueue queue, List<QueuePartition> partitions) {
+        List<Integer> old = partitions.stream()
+                .filter(each -> !cache.isRecent(queue, each))
+                .map(QueuePartition::number)
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (old.size() <= MAX_READS_OF_LOOK) {
+            return old;
+        }
+        Collections.rotate(old, environment.random().nextInt(old.size()));
+        return old.subList(0, MAX_READS_OF_LOOK);
+    }
+
+    private Backlog backlog(OpenQueue queue, ShareItem item, PartitionOffsets offsets) {
+        long unclaimed = offsets.end(queue.isolation()) - Math.max(item.next(), offsets.logStartOffset());
+        return new Backlog(shares.plan(queue, item, offsets).acquirable(), Math.max(0, unclaimed));
     }
 
     /**

@@ -48,11 +48,11 @@ final class ShareCache {
         return find(queue, partition).map(Seen::item);
     }
 
-    /** Returns the item if it is young enough to tell a consumer that there is no work. */
-    Optional<ShareItem> recent(OpenQueue queue, QueuePartition partition) {
+    /** Returns whether there is an item that need not be read again yet. */
+    boolean isRecent(OpenQueue queue, QueuePartition partition) {
         return find(queue, partition)
                 .filter(seen -> seen.isRecent(clock.millis()))
-                .map(Seen::item);
+                .isPresent();
     }
 
     private Optional<Seen> find(OpenQueue queue, QueuePartition partition) {

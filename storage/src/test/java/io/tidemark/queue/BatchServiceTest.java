@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -331,6 +332,27 @@ final class BatchServiceTest {
         assertThat(log.faults.count()).isEqualTo(before);
         log.env.passes(Duration.ofSeconds(2));
         assertThat(ready()).isEqualTo(2);
+    }
+
+    @Test
+    void looksAtManyPartitionsReadFiftyItemsEachAndThenNone() {
+        QueueTestLog wide = new QueueTestLog(120).created();
+        List<QueuePartition> all = IntStream.range(0, 120)
+                .mapToObj(number -> new QueuePartition(QUEUE, wide.env.topic().partition(number)))
+                .toList();
+        all.forEach(each -> wide.append(each.number(), 1));
+        wide.process.status(all.stream().map(QueuePartition::topicPartition).toList());
+        List<Long> ready = new ArrayList<>();
+        int before = wide.faults.count();
+
+        for (int look = 0; look < 5; look++) {
+            ready.add(wide.queues.batches().look(all).values().stream()
+                    .mapToLong(found -> value(found).ready())
+                    .sum());
+        }
+
+        assertThat(ready).containsExactly(50L, 100L, 120L, 120L, 120L);
+        assertThat(wide.faults.count() - before).isEqualTo(3);
     }
 
     @Test
