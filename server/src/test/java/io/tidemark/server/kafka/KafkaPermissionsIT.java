@@ -27,6 +27,7 @@ import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.RuntimeEnvironment;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -68,6 +69,7 @@ import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -77,6 +79,7 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
 import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.ShareGroupHeartbeatResponse;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -434,6 +437,23 @@ final class KafkaPermissionsIT {
     }
 
     /** Adds a user with one permission. */
+    @Test
+    void shareGroupIsHiddenFromAUserWhoMayNotDescribeAnAssignedTopic() throws IOException {
+        GroupRequests requests = new GroupRequests(admin);
+        ConditionWaiter.until(
+                () -> ((ShareGroupHeartbeatResponse) requests.call(GroupRequests.sharing("sharers", orders))).data(),
+                member -> member.assignment() != null
+                        && !member.assignment().topicPartitions().isEmpty());
+        ApiMessage describe = new ShareGroupDescribeRequestData().setGroupIds(List.of("sharers"));
+
+        try (RawClient client =
+                RawClient.loggedIn(server, user("watcher", AclOperation.DESCRIBE, ResourceType.GROUP, "sharers"))) {
+            assertThat(errors(client, describe)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
+            server.allow("watcher", AclOperation.DESCRIBE, ResourceType.TOPIC, orders);
+            assertThat(errors(client, describe)).isEmpty();
+        }
+    }
+
     private static String user(String name, AclOperation operation, ResourceType type, String resource) {
         server.addUser(name);
         server.allow(name, operation, type, resource);
