@@ -60,6 +60,7 @@ record Spellings(SchemaLookup lookup, SchemaDefinition definition, Candidate can
 
     private boolean has(StoredSchema stored, Bytes wanted, BiFunction<SchemaHash, ParsedSchema, Bytes> hashOf) {
         SchemaLimits.checkCpuTime("The subject has many large versions to compare with: delete old ones.");
+        SchemaLimits.checkCpuTime("Give the schema as the registry has it, or delete old versions of the subject.");
         SchemaContent content = stored.content();
         if (content.type() != definition.type()) {
             return false;
