@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Refuses the file at its first bad row or doubt. It names and counts them instead: bad rows with --skip-bad, and doubts
+ * Refuses the file at its first bad row or doubt. It names and counts them instead: bad rows with --skip-bad, and both
  * after a {@link Decision}. Used for one pass.
  */
 final class BadRows {
@@ -26,7 +26,7 @@ final class BadRows {
     private Consumer<String> newRows = row -> {};
 
     BadRows(InputOptions options) {
-        this.skips = options.skipsBad;
+        this.skips = options.leavesOutBadRows();
         this.isSettled = options.decision.isPresent();
     }
 

@@ -60,7 +60,7 @@ final class FileText extends Reader {
             if (text.read() != BYTE_ORDER_MARK) {
                 text.reset();
             }
-            return new FileText(text, encoding, options.skipsBad);
+            return new FileText(text, encoding, options.leavesOutBadRows());
         } catch (IOException | RuntimeException e) {
             bytes.close();
             throw e;

@@ -27,7 +27,7 @@ final class FormatDetector {
         if (firstLine.strip().startsWith("{")) {
             // With --skip-bad, the first line can be a bad one.
             boolean hasLines = JsonRecordParser.isObject(firstLine)
-                    || (options.skipsBad && beginning.lines().limit(3).anyMatch(FormatDetector::isJsonLine));
+                    || (options.leavesOutBadRows() && beginning.lines().limit(3).anyMatch(FormatDetector::isJsonLine));
             return hasLines ? InputFormat.JSONL : InputFormat.JSON;
         }
         String name = fileName.toLowerCase(Locale.ROOT).replaceAll("(\\.\\d+)?(\\.(gz|zstd?))?$", "");

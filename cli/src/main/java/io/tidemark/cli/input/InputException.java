@@ -49,7 +49,7 @@ public class InputException extends RuntimeException {
     }
 
     /** Thrown if one row, object or line cannot become a record. The rest of the file may be good. */
-    static final class BadRow extends InputException {
+    public static final class BadRow extends InputException {
         private static final long serialVersionUID = 1L;
 
         private final String problem;

@@ -63,8 +63,8 @@ public final class InputFile {
         }
 
         static Pass of(Source source, InputOptions options, Reading reading, boolean checksRecords) {
-            TimeParser times = new TimeParser(options, source.clock(), reading, source.above());
             BadRows badRows = new BadRows(options);
+            TimeParser times = new TimeParser(options, source.clock(), reading, source.above(), badRows);
             TimeAndKeyFields fields = new TimeAndKeyFields(options, times, badRows, checksRecords);
             String beginning = source.beginning();
             RecordParser parser = switch (source.format()) {
@@ -184,22 +184,23 @@ public final class InputFile {
 
     /** Reads the checked bytes again, and gives each record to the action. */
     public void read(Consumer<InputRecord> action) {
-        parse(source, source.file().open(), Pass.of(source, reading, false).parser(), action);
+        parse(source.options(), source.file().open(), Pass.of(source, reading, false).parser(), action);
     }
 
     /**
      * Reads the file again, and goes on with what is appended to it.
      *
-     * @param skippedRows gets a message for each appended row that --skip-bad leaves out, and for doubts
+     * @param skippedRows gets a message for each appended row that is left out, and for doubts
      * @param awaitMore is called when all bytes are read. It gets the last record if more lines can belong to it; the
      *     action has not got that one yet. The reading ends only with an exception.
      */
     public void follow(
             Consumer<InputRecord> action, Consumer<String> skippedRows, Consumer<Optional<InputRecord>> awaitMore) {
-        Pass pass = Pass.of(source, source.options().keeping(decision), reading, true);
+        InputOptions ofFeed = source.options().keeping(decision);
+        Pass pass = Pass.of(source, ofFeed, reading, true);
         pass.badRows().announceAfter(badRows, skippedRows);
         RecordParser parser = pass.parser();
-        parse(source, source.file().follow(() -> awaitMore.accept(parser.openRecord())), parser, action);
+        parse(ofFeed, source.file().follow(() -> awaitMore.accept(parser.openRecord())), parser, action);
     }
 
     /** If both orders of day and month fail, the one that came further has the better message. */
@@ -236,7 +237,7 @@ public final class InputFile {
 
     private static InputFile run(Source source, Pass pass) {
         InputSummary.Builder builder = new InputSummary.Builder();
-        parse(source, source.file().open(), pass.parser(), builder.andThen(source.progress()));
+        parse(source.options(), source.file().open(), pass.parser(), builder.andThen(source.progress()));
         Reading reading = pass.times().finish();
         List<String> notes = new ArrayList<>(pass.parser().notes());
         notes.addAll(pass.times().notes());
@@ -249,8 +250,8 @@ public final class InputFile {
         return new InputFile(source, reading, summary, pass);
     }
 
-    private static void parse(Source source, InputStream bytes, RecordParser parser, Consumer<InputRecord> records) {
-        try (FileText text = FileText.open(bytes, source.options())) {
+    private static void parse(InputOptions options, InputStream bytes, RecordParser parser, Consumer<InputRecord> records) {
+        try (FileText text = FileText.open(bytes, options)) {
             parser.parse(text, records);
         } catch (IOException e) {
             throw new InputException(Archives.describe(e));

@@ -120,6 +120,11 @@ public final class InputOptions implements Cloneable {
         return copy;
     }
 
+    /** A feed must not end at one bad row. */
+    boolean leavesOutBadRows() {
+        return skipsBad || decision.isPresent();
+    }
+
     private InputOptions copy() {
         try {
             return (InputOptions) super.clone();

@@ -48,13 +48,15 @@ final class RepeatedHours {
 
     private final Optional<InputOptions.Dst> choice;
     private final Findings known;
+    private final BadRows badRows;
     private final Map<Long, Order> found = new HashMap<>();
     private final List<Walk> walks = ORDERS.stream().map(Walk::new).toList();
     private @Nullable Run run;
     private long steps;
     private long lastLine;
 
-    RepeatedHours(Optional<InputOptions.Dst> choice, Findings known) {
+    RepeatedHours(Optional<InputOptions.Dst> choice, Findings known, BadRows badRows) {
+        this.badRows = badRows;
         this.choice = choice;
         this.known = known;
     }
@@ -84,8 +86,8 @@ final class RepeatedHours {
         if (choice.equals(Optional.of(InputOptions.Dst.LATER))) {
             return laterMs;
         }
-        // Lines that are appended to a file come in the order of their times.
-        return line > known.lastLine() ? walks.get(0).chosenMs : earlierMs;
+        // Lines that are appended to a file come in the order of their times. So do all lines of a feed.
+        return choice.isEmpty() || line > known.lastLine() ? walks.get(0).chosenMs : earlierMs;
     }
 
     /** Call this after the last time. */
@@ -111,12 +113,12 @@ final class RepeatedHours {
         Optional<Order> order = decidingOrder(ended).filter(any -> found.size() < MAX_DECIDED_RUNS);
         order.ifPresent(deciding -> found.put(ended.firstLine(), deciding));
         if (order.isEmpty() && choice.isEmpty()) {
-            throw new TimeDoubt(
+            badRows.doubt(new TimeDoubt(
                     ended.firstLine(),
                     ended.text(),
                     TimeDoubt.Cause.CLOCK_CHANGE,
                     "was repeated when the clocks changed in " + ended.zone() + ", and the order of the lines does not"
-                            + " show which one it is. Give --dst earlier or --dst later, or another --zone.");
+                            + " show which one it is. Give --dst earlier or --dst later, or another --zone."));
         }
     }
 
@@ -132,7 +134,7 @@ final class RepeatedHours {
         return isOnly && fitting.get(0).hasTurned ? Optional.of(fitting.get(0).order) : Optional.empty();
     }
 
-    /** Follows the times as if the file had one order. Of two meanings it takes the first that keeps this order. */
+    /** Follows the times as if the file had one order. Of two meanings it takes the first, unless that breaks this order. */
     private final class Walk {
         private final Order order;
         private long furthest = Long.MIN_VALUE / 2;
@@ -149,7 +151,7 @@ final class RepeatedHours {
             long first = Math.min(order.direction() * earlierMs, order.direction() * laterMs);
             long second = Math.max(order.direction() * earlierMs, order.direction() * laterMs);
             long lowest = furthest - order.toleranceMs();
-            long chosen = first < lowest && second >= lowest ? second : first;
+            long chosen = first < lowest ? second : first;
             hasTurned |= chosen != first;
             if (chosen < lowest) {
                 lastWrongStep = steps;

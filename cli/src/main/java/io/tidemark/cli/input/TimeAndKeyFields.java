@@ -186,7 +186,16 @@ final class TimeAndKeyFields {
                     "has no zone, but the name of its field has "
                             + zoneInName.get().name() + ". Give the --zone.");
         }
-        return times.parse(line, time);
+        try {
+            return times.parse(line, time);
+        } catch (TimeDoubt e) {
+            // While the order of day and month is open, another pass tries the other one.
+            if (times.orderMatters().isPresent() && options.decision.flatMap(Decision::isDayFirst).isEmpty()) {
+                throw e;
+            }
+            badRows.doubt(e);
+            throw new BadRow(line, "its time is not clear.");
+        }
     }
 
     /** Returns the text of the time, which is empty if one of its fields is. */

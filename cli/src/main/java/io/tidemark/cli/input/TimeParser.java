@@ -48,6 +48,7 @@ final class TimeParser {
     private final Optional<Instant> above;
     private final TimeSpellings spellings;
     private final RepeatedHours repeatedHours;
+    private final BadRows badRows;
 
     private ZoneId zone;
     private long latestNumberMs;
@@ -62,21 +63,22 @@ final class TimeParser {
     private boolean usedZone;
 
     TimeParser(InputOptions options, Clock clock, Reading reading) {
-        this(options, clock, reading, Optional.empty());
+        this(options, clock, reading, Optional.empty(), new BadRows(options));
     }
 
     /**
      * @param clock gives the time of day and the zone of this machine
      * @param above the time of a line before the first one. It counts more than --year and --date.
      */
-    TimeParser(InputOptions options, Clock clock, Reading reading, Optional<Instant> above) {
+    TimeParser(InputOptions options, Clock clock, Reading reading, Optional<Instant> above, BadRows badRows) {
+        this.badRows = badRows;
         this.above = above;
         this.options = options;
         this.clock = clock;
         this.reading = reading;
         this.zone = options.zone.orElse(clock.getZone());
         this.spellings = new TimeSpellings(options, new ZoneSpellings(zone), LocalDate.now(clock));
-        this.repeatedHours = new RepeatedHours(options.dst, reading.repeatedHours());
+        this.repeatedHours = new RepeatedHours(options.dst, reading.repeatedHours(), badRows);
     }
 
     TimeSpellings spellings() {
@@ -245,13 +247,15 @@ final class TimeParser {
         if (change.isOverlap()) {
             return repeatedHours.choose(line, time.text(), change, where.getId(), before);
         }
-        InputOptions.Dst choice = options.dst.orElseThrow(() -> new TimeDoubt(
+        if (options.dst.isEmpty()) {
+ badRows.doubt(new TimeDoubt(
                 line,
                 time.text(),
                 TimeDoubt.Cause.CLOCK_CHANGE,
                 "was skipped when the clocks changed in " + where
                         + ". Give --dst earlier or --dst later, or another --zone."));
-        return choice == InputOptions.Dst.LATER
+        }
+        return options.dst.equals(Optional.of(InputOptions.Dst.LATER))
                 ? before
                 : local.toInstant(change.getOffsetAfter()).toEpochMilli();
     }

@@ -61,8 +61,8 @@ final class WellQuotedRows extends Reader {
         State state = State.FIELD_START;
         long chars = 0;
         do {
-            String line = ahead.isEmpty() ? source.readLine() : ahead.removeFirst();
-            if (line == null) {
+            String line = ahead.isEmpty() ? readLine() : ahead.removeFirst();
+            if (line.isEmpty()) {
                 break;
             }
             taken.add(line);
@@ -79,7 +79,22 @@ final class WellQuotedRows extends Reader {
             return "\n";
         }
         lines += taken.size();
-        return taken.isEmpty() ? "" : String.join("\n", taken) + "\n";
+        return String.join("", taken);
+    }
+
+    /** Keeps the end of the line, so that a field has the same text as in a pass that refuses bad rows. */
+    private String readLine() throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int next = source.read(); next >= 0; next = source.read()) {
+            line.append((char) next);
+            source.mark(1);
+            boolean ends = next == '\n' || (next == '\r' && source.read() != '\n');
+            source.reset();
+            if (ends) {
+                break;
+            }
+        }
+        return line.toString();
     }
 
     private State next(State state, char character) {

@@ -148,7 +148,8 @@ final class Follower {
         } catch (InputException.NoRecords e) {
             return Optional.empty();
         } catch (InputException e) {
-            if (!file.isYoung() || e instanceof InputException.TwoTimes) {
+            boolean hasOnlyBadRows = isSettled && e instanceof InputException.BadRow;
+            if (!(file.isYoung() || hasOnlyBadRows) || e instanceof InputException.TwoTimes) {
                 throw e;
             }
             warnOnce(e.getMessage() + " Waiting for more lines.");
@@ -224,6 +225,11 @@ final class Follower {
             load(check(file, FirstPass::checkEnded));
         } catch (InputException.NoRecords e) {
             // A log that got no line before its rotation is as it should be.
+        } catch (InputException.BadRow e) {
+            if (!isSettled) {
+                throw e;
+            }
+            warnOnce(e.getMessage() + " The file has no good row.");
         }
     }
 

@@ -168,14 +168,14 @@ public final class LoadCommand implements Callable<Integer> {
         return equalRows.equals(Optional.of(EqualRows.NEW));
     }
 
-    /** A file without times can be a loaded one that has grown, or the next snapshot. Lines grow, but tables are replaced. */
+    /** A file without times can be a loaded one that has grown, or the next snapshot. Lines grow, but a table is replaced unless its notes show that it grows. */
     private CheckedFile identified(CheckedFile file, Loader loader) {
-        boolean isKnownLog =
-                file.logName().endsWith(".log") && loader.notes().history().knows(file.logName());
+        LoadHistory history = loader.notes().history();
+        boolean isKnownLog = file.logName().endsWith(".log") && history.knows(file.logName());
         boolean mayGrow = equalRows.isEmpty()
                 && !file.source().isPipe()
-                && List.of(InputFormat.LOG, InputFormat.JSONL)
-                        .contains(file.summary().format());
+                && (List.of(InputFormat.LOG, InputFormat.JSONL).contains(file.summary().format())
+                        || history.wasContinued(file.logName()));
         if (equalRows.map(EqualRows.LOADED::equals).orElse(isKnownLog) || !loader.hasEqualRows(file, mayGrow)) {
             return file;
         }

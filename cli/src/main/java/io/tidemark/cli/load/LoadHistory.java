@@ -327,6 +327,13 @@ final class LoadHistory {
                 .orElse(firstSeen.containsKey(name) && !loadedNames.contains(name));
     }
 
+    /** Returns whether a file of this log has got further records after its first load. */
+    boolean wasContinued(String logName) {
+        return outerNotes.values().stream()
+                .filter(note -> note.has("from"))
+                .anyMatch(note -> RotatedFiles.logName(note.path("file").asText()).equals(logName));
+    }
+
     boolean knows(String file) {
         return lastLoads.containsKey(file) || firstSeen.containsKey(file);
     }

@@ -62,10 +62,11 @@ final class RotatedFiles {
 
     /** Returns the absolute path that a file had before its rotation. */
     static Path logOf(Path file) {
-        String name = SourceFile.name(file);
-        return file.toAbsolutePath()
-                .normalize()
-                .resolveSibling(SIGNS_OF_ROTATION.matcher(name).replaceAll(""));
+        return file.toAbsolutePath().normalize().resolveSibling(logName(SourceFile.name(file)));
+    }
+
+    static String logName(String file) {
+        return SIGNS_OF_ROTATION.matcher(file).replaceAll("");
     }
 
     private static int age(Path file) {

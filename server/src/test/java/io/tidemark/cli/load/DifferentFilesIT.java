@@ -123,12 +123,18 @@ class DifferentFilesIT {
     }
 
     @Test
-    void tableWithoutTimesIsContinuedOnRequest() {
+    void tableWithoutTimesThatWasContinuedOnceGoesOnAlsoInItsNextFile() {
         rig.append("a.csv", TWO_ROWS);
         rig.load("a.csv", NOW);
         rig.append("a.csv", "c,3\n");
 
         assertThat(rig.load("a.csv", NOW, "--equal-rows=loaded").out()).contains("Wrote 1 record");
+        rig.append("a.csv", "d,4\n");
+        assertThat(rig.load("a.csv", NOW).out()).contains("Wrote 1 record");
+        rig.overwrite("a.csv", "item,count\nx,1\n");
+        rig.load("a.csv", NOW);
+        rig.append("a.csv", "y,2\n");
+        assertThat(rig.load("a.csv", NOW).out()).contains("Wrote 1 record");
     }
 
     @Test

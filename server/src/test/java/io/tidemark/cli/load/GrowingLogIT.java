@@ -579,21 +579,6 @@ class GrowingLogIT {
     }
 
     @Test
-    void followerWritesTheRowsAboveABadOneAndFails() {
-        rig.append("a.csv", "t,v\n2024-03-09,1\n");
-
-        CommandResult result = rig.follow(
-                pause -> {
-                    rig.append("a.csv", "2024-03-10,2\nsoon,3\n");
-                    return pause < 10;
-                },
-                "a.csv");
-
-        assertThat(result.err()).contains("a.csv: line 4");
-        assertThat(rig.values()).hasSize(2);
-    }
-
-    @Test
     void restartedFollowerLoadsTheRotationsThatItMissedButNoOlderOnes() {
         rig.append("app.log.3", text(90, 91));
         rig.append(LOG, "");

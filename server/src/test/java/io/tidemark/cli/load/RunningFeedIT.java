@@ -1,5 +1,6 @@
 package io.tidemark.cli.load;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cli.CommandResult;
@@ -7,11 +8,13 @@ import io.tidemark.testing.TidemarkServer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A followed log goes on as it began, whatever its later lines look like. */
@@ -84,6 +87,54 @@ class RunningFeedIT {
         assertThat(times()).containsExactly("2024-03-31T08:00:00Z", "2024-04-01T08:00:00Z");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"soon,3", "2024-03-10,3,4", "2024-03-10,\"3\"4", "2024-03-10,\u00ff", "2024-03-10 08:00 IST,3"})
+    void badRowIsLeftOutWithAWarningAlsoAfterARestart(String bad) {
+        rig.append("a.csv", "t,v\n2024-03-09,\"1\r1\"\r\n");
+
+        CommandResult first = followWhile("a.csv", () -> rig.append("a.csv", (bad + "\n2024-03-11,2\n").getBytes(ISO_8859_1)));
+        followWhile("a.csv", () -> rig.append("a.csv", "2024-03-12,3\n"));
+
+        assertThat(first.err()).contains("skipped line 4").endsWith("killed");
+        assertThat(times()).map(time -> time.substring(8, 10)).containsExactly("09", "11", "12");
+    }
+
+    @Test
+    void fileWithOnlyABadRowDoesNotEndTheFeed() {
+        rig.append(LOG, json(1, false));
+
+        CommandResult result = rig.follow(
+                pause -> {
+                    if (pause % 20 == 2 && pause < 50) {
+                        rig.rename(LOG, "moved-" + pause);
+                        rig.append(LOG, pause == 2 ? "{\"at\":\"soon\"}\n" : "{cut\n" + json(pause / 10, false));
+                    }
+                    return pause < 80;
+                },
+                LOG);
+
+        assertThat(result.err()).contains("no good row", "skipped bad rows: 1").endsWith("killed");
+        assertThat(times()).containsExactly(time(1), time(2), time(4));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2024-03-31, 02:10 02:20 03:30, 00:10 00:20 01:30",
+        "2024-10-27, 02:10 02:20 03:30, 00:10 00:20 02:30",
+        "2024-10-27, 02:50 02:10 02:05, 00:50 01:10 01:05"
+    })
+    void changeOfTheClocksIsOnlyAWarningAlsoAfterARestart(String day, String local, String inUtc) {
+        rig.append(LOG, day + " 01:00:00 a\n");
+        StringBuilder warnings = new StringBuilder();
+
+        for (String time : local.split(" ", -1)) {
+            warnings.append(followWhile(LOG, () -> rig.append(LOG, day + " " + time + ":00 b\n"), "--zone=Europe/Berlin").err());
+        }
+
+        assertThat(warnings).contains("the clocks changed", "goes on").endsWith("killed");
+        assertThat(times().stream().skip(1).map(time -> time.substring(11, 16))).containsExactly(inUtc.split(" ", -1));
+    }
+
     @Test
     void timesThatStayUnclearEndTheCommand() {
         rig.append(LOG, "Nov 30 08:00:00 a\n");
@@ -100,6 +151,10 @@ class RunningFeedIT {
     }
 
     private CommandResult followWhile(Runnable change) {
+        return followWhile(LOG, change);
+    }
+
+    private CommandResult followWhile(String file, Runnable change, String... options) {
         return rig.follow(
                 pause -> {
                     if (pause == 2) {
@@ -107,7 +162,7 @@ class RunningFeedIT {
                     }
                     return pause < 40;
                 },
-                LOG);
+                Stream.concat(Stream.of(file), Stream.of(options)).toArray(String[]::new));
     }
 
     private static String time(int second) {
