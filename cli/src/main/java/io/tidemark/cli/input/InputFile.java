@@ -184,7 +184,11 @@ public final class InputFile {
 
     /** Reads the checked bytes again, and gives each record to the action. */
     public void read(Consumer<InputRecord> action) {
-        parse(source.options(), source.file().open(), Pass.of(source, reading, false).parser(), action);
+        parse(
+                source.options(),
+                source.file().open(),
+                Pass.of(source, reading, false).parser(),
+                action);
     }
 
     /**
@@ -250,7 +254,8 @@ public final class InputFile {
         return new InputFile(source, reading, summary, pass);
     }
 
-    private static void parse(InputOptions options, InputStream bytes, RecordParser parser, Consumer<InputRecord> records) {
+    private static void parse(
+            InputOptions options, InputStream bytes, RecordParser parser, Consumer<InputRecord> records) {
         try (FileText text = FileText.open(bytes, options)) {
             parser.parse(text, records);
         } catch (IOException e) {

@@ -29,11 +29,6 @@ public record InputSummary(
         badRows = List.copyOf(badRows);
     }
 
-    /** Returns a hash of all records. It is the same for two files, or options, that give the same records. */
-    public String fingerprint() {
-        return hashes.all();
-    }
-
     /** Adds up the records of one pass. */
     public static final class Builder implements Consumer<InputRecord> {
         private final LongSummaryStatistics timestamps = new LongSummaryStatistics();

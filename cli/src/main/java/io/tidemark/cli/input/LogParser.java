@@ -140,7 +140,8 @@ final class LogParser implements RecordParser {
         try {
             return timeOfNewRecord(number, line);
         } catch (InputException e) {
-            if ((e instanceof BadRow && options.skipsBad) || (e instanceof TimeDoubt && ++unclearTimes > MAX_UNCLEAR_TIMES)) {
+            if ((e instanceof BadRow && options.skipsBad)
+                    || (e instanceof TimeDoubt && ++unclearTimes > MAX_UNCLEAR_TIMES)) {
                 throw e;
             }
             badRows.doubt(e);

@@ -190,7 +190,8 @@ final class TimeAndKeyFields {
             return times.parse(line, time);
         } catch (TimeDoubt e) {
             // While the order of day and month is open, another pass tries the other one.
-            if (times.orderMatters().isPresent() && options.decision.flatMap(Decision::isDayFirst).isEmpty()) {
+            if (times.orderMatters().isPresent()
+                    && options.decision.flatMap(Decision::isDayFirst).isEmpty()) {
                 throw e;
             }
             badRows.doubt(e);

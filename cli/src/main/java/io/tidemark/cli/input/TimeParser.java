@@ -248,12 +248,12 @@ final class TimeParser {
             return repeatedHours.choose(line, time.text(), change, where.getId(), before);
         }
         if (options.dst.isEmpty()) {
- badRows.doubt(new TimeDoubt(
-                line,
-                time.text(),
-                TimeDoubt.Cause.CLOCK_CHANGE,
-                "was skipped when the clocks changed in " + where
-                        + ". Give --dst earlier or --dst later, or another --zone."));
+            badRows.doubt(new TimeDoubt(
+                    line,
+                    time.text(),
+                    TimeDoubt.Cause.CLOCK_CHANGE,
+                    "was skipped when the clocks changed in " + where
+                            + ". Give --dst earlier or --dst later, or another --zone."));
         }
         return options.dst.equals(Optional.of(InputOptions.Dst.LATER))
                 ? before

@@ -26,19 +26,29 @@ final class Comparison {
 
     /** Reads the file, unless the notes show that no loaded file has anything to do with it. */
     static Comparison of(CheckedFile file, LoadHistory history) {
-        Comparison comparison = new Comparison(file, history);
+        return of(file, history, history.lastLoad(file.source().path()));
+    }
+
+    /** Returns whether the file is a loaded one, or its continuation. Its path does not matter for that. */
+    static boolean isKnownLog(CheckedFile file, LoadHistory history) {
+        return history.isFinished(file.hashes().all())
+                || of(file, history, Optional.empty()).beginsLikeALog();
+    }
+
+    private static Comparison of(CheckedFile file, LoadHistory history, Optional<LoadHistory.LastLoad> last) {
+        history.recall(OldFiles.keysOf(file.hashes()));
+        Comparison comparison = new Comparison(file, history, last);
         return comparison.loaded.filter(history::completeAfter).isPresent()
-                ? new Comparison(file, history)
+                ? new Comparison(file, history, last)
                 : comparison;
     }
 
-    private Comparison(CheckedFile file, LoadHistory history) {
+    private Comparison(CheckedFile file, LoadHistory history, Optional<LoadHistory.LastLoad> last) {
         this.file = file;
         this.history = history;
         this.hashes = new RecordHashes(file.hashes().salt());
         this.candidates = candidates();
         this.wholeFiles = Map.copyOf(history.wholeFiles());
-        Optional<LoadHistory.LastLoad> last = history.lastLoad(file.source().path());
         this.namesake = last.flatMap(LoadHistory.LastLoad::part);
         this.timesOfNamesake = last.flatMap(LoadHistory.LastLoad::times);
         this.isNameKnown = last.isPresent();
@@ -122,8 +132,8 @@ final class Comparison {
                 .toList();
     }
 
-    /** Returns whether the file is a loaded one, or its continuation. Other files can have a few equal first lines. */
-    boolean isKnownLog() {
+    /** Other files can have a few equal first lines. */
+    private boolean beginsLikeALog() {
         return loaded.filter(part -> part.sharesBeginningWith(file.hashes())
                                 || history.childCount(Optional.of(part.to())) == 0
                                 || newRecords().records() == 0)

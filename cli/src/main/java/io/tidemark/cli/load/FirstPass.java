@@ -149,12 +149,12 @@ record FirstPass(
                 .map(UndatedLogs.Start::time)
                 .filter(start -> !start.equals(TimeSpan.of(asNew.hashes()).first()))
                 .toList();
-        if (otherStarts.isEmpty() || Comparison.of(asNew, history).isKnownLog()) {
+        if (otherStarts.isEmpty() || Comparison.isKnownLog(asNew, history)) {
             return asNew;
         }
         return otherStarts.stream()
                 .map(start -> read(file, size, isLineEnd, Optional.of(start)))
-                .filter(known -> Comparison.of(known, history).isKnownLog())
+                .filter(known -> Comparison.isKnownLog(known, history))
                 .findFirst()
                 .orElse(asNew);
     }

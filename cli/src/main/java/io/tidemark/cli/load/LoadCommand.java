@@ -174,7 +174,8 @@ public final class LoadCommand implements Callable<Integer> {
         boolean isKnownLog = file.logName().endsWith(".log") && history.knows(file.logName());
         boolean mayGrow = equalRows.isEmpty()
                 && !file.source().isPipe()
-                && (List.of(InputFormat.LOG, InputFormat.JSONL).contains(file.summary().format())
+                && (List.of(InputFormat.LOG, InputFormat.JSONL)
+                                .contains(file.summary().format())
                         || history.wasContinued(file.logName()));
         if (equalRows.map(EqualRows.LOADED::equals).orElse(isKnownLog) || !loader.hasEqualRows(file, mayGrow)) {
             return file;

@@ -1,6 +1,7 @@
 package io.tidemark.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.input.Decision;
@@ -12,11 +13,15 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What the notes say about the loads into one topic. Every run takes the notes in the same order, so all runs agree on
@@ -25,7 +30,7 @@ import java.util.Set;
  * <p>The parts form a tree. A note for a new part says how many children of its parent the writer has seen. It counts
  * only if there is no other one yet. So of two runs that want to continue a file, the second one must look again.
  *
- * <p>A history can begin with a {@link #summary}, which lacks the middle parts of each file. It must then decide as one
+ * <p>A history can begin with a {@link #summary}, which lacks the middle parts of each file, and {@link OldFiles}. It must then decide as one
  * that has taken all notes. Where a missing part could matter, it has all notes read again.
  */
 final class LoadHistory {
@@ -34,6 +39,8 @@ final class LoadHistory {
 
     /** Stands for the size of a file that was followed. */
     static final long STILL_GROWING = -1;
+
+    private static final int MARKS_PER_NOTE = 1_000;
 
     /** The parent of the first part of each file. */
     private static final String ROOT = "";
@@ -57,6 +64,9 @@ final class LoadHistory {
 
     /** The parts of a summary whose successors may be missing. */
     private final Set<String> cut = new HashSet<>();
+
+    /** The {@link OldFiles#mark marks} of what a summary has left out. */
+    private final Set<String> marks = new HashSet<>();
 
     private final Runnable readAll;
     private boolean isFromSummary;
@@ -110,23 +120,78 @@ final class LoadHistory {
     /** Returns notes that give the state of this history to {@link #takeFromSummary}. */
     List<JsonNode> summary() {
         List<JsonNode> notes = new ArrayList<>();
-        firstSeen.forEach((file, modified) -> notes.add(seenNote(file, modified)));
-        outerNotes.forEach((hash, note) -> notes.add(note.<ObjectNode>deepCopy()
-                .remove(List.of("topic_name", "topic_id"))
-                .put("continued", children.containsKey(hash) || !isKnown(hash))));
-        finished.stream().filter(hash -> !children.containsKey(hash)).forEach(hash -> notes.add(finishNote(hash)));
+        Set<String> leftOut = new HashSet<>(marks);
+        Consumer<String> leaveOut = key -> leftOut.add(OldFiles.mark(key));
+        Set<String> kept = new HashSet<>();
+        Predicate<JsonNode> isOld = OldFiles.among(
+                outerNotes.values().stream().filter(note -> note.has("to")).toList(), this::isLastAtPath);
+        outerNotes.forEach((hash, note) -> {
+            ObjectNode copy = note.<ObjectNode>deepCopy().remove(List.of("topic_name", "topic_id"));
+            if (!note.has("to") || !isOld.test(note)) {
+                notes.add(note.has("old") ? copy : copy.put("continued", children.containsKey(hash) || !isKnown(hash)));
+                kept.addAll(List.of(hash, note.path("file").asText()));
+                return;
+            }
+            OldFiles.keysOf(note).forEach(leaveOut);
+            if (isLastAtPath(note)) {
+                leaveOut.accept(pathOf(note));
+            }
+            // Without these, the file would give other records, and nothing would show that it is an old one.
+            if ((note.has("undated") || note.has("schema")) && !children.containsKey(hash)) {
+                notes.add(copy.retain("undated", "times", "modified", "schema").put("old", hash));
+            }
+        });
+        firstSeen.forEach((file, modified) -> {
+            if (kept.contains(file) || !loadedNames.contains(file)) {
+                notes.add(0, seenNote(file, modified));
+            } else {
+                leaveOut.accept(file);
+            }
+        });
+        finished.stream().filter(hash -> !children.containsKey(hash)).forEach(hash -> {
+            if (parts.containsKey(hash) && !kept.contains(hash)) {
+                leaveOut.accept(hash);
+            } else {
+                notes.add(finishNote(hash));
+            }
+        });
+        for (Iterator<String> next = leftOut.iterator(); next.hasNext(); ) {
+            ObjectNode note = JsonNodeFactory.instance.objectNode().put("files", childCount(Optional.empty()));
+            for (ArrayNode some = note.putArray("marks"); next.hasNext() && some.size() < MARKS_PER_NOTE; ) {
+                some.add(next.next());
+            }
+            notes.add(note);
+        }
         return notes;
     }
 
-    /** Returns about how many notes a summary has. */
-    int summarySize() {
-        return outerNotes.size() + firstSeen.size();
+    private static String pathOf(JsonNode note) {
+        return note.path("path_sha256").asText(note.path("file").asText());
+    }
+
+    private boolean isLastAtPath(JsonNode note) {
+        return Optional.ofNullable(lastLoads.get(pathOf(note)))
+                .flatMap(LastLoad::part)
+                .filter(part -> part.to().hash().equals(note.at("/to/sha256").asText()))
+                .isPresent();
+    }
+
+    /** Reads all notes if the summary has left out something with one of these keys. */
+    void recall(Stream<String> keys) {
+        if (keys.map(OldFiles::mark).anyMatch(marks::contains)) {
+            readAll.run();
+        }
     }
 
     void takeFromSummary(JsonNode note) {
         isFromSummary = true;
         if (note.has("to")) {
             addPart(Part.decode(note), note);
+        } else if (note.has("old")) {
+            addReading(note.path("old").asText(), note);
+        } else if (note.has("marks")) {
+            note.path("marks").forEach(mark -> marks.add(mark.asText()));
+            children.put(ROOT, note.path("files").asInt());
         } else {
             take(note);
         }
@@ -160,7 +225,7 @@ final class LoadHistory {
     void clear() {
         List.of(parts, wholeFiles, children, lastLoads, firstSeen, encodedFiles, outerNotes)
                 .forEach(Map::clear);
-        List.of(finished, continued, loadedNames, cut).forEach(Collection::clear);
+        List.of(finished, continued, loadedNames, cut, marks).forEach(Collection::clear);
         undated = new UndatedLogs();
         isFromSummary = false;
     }
@@ -200,7 +265,7 @@ final class LoadHistory {
                 && before.path("path_sha256").equals(note.path("path_sha256"))) {
             outerNotes.remove(parent);
         }
-        outerNotes.put(part.to().hash(), note);
+        addReading(part.to().hash(), note);
         parts.put(part.to().hash(), part);
         Optional<TimeSpan> times = Optional.ofNullable(note.get("times")).map(TimeSpan::decode);
         Instant modified = Instant.parse(note.path("modified").asText());
@@ -208,18 +273,9 @@ final class LoadHistory {
         loadedNames.add(file);
         lastLoads.remove(file);
         lastLoads.put(
-                note.path("path_sha256").asText(file),
+                pathOf(note),
                 new LastLoad(
                         Optional.of(part), note.path("file_bytes").asLong(), times, Optional.of(modified), decision));
-        if (note.has("schema")) {
-            FileEncoder.Choice choice = FileEncoder.Choice.decode(note.path("schema"));
-            encodedFiles.put(
-                    choice.beginning(),
-                    new EncodedFile(choice.schemaId(), part.to().hash()));
-        }
-        if (note.has("undated")) {
-            undated.take(note.path("undated"), times.orElseThrow(), modified);
-        }
         if (children.merge(parent, 1, Integer::sum) == 1 && part.from().isPresent()) {
             // A run begins a part only after the one before it is stored.
             finished.add(parent);
@@ -227,6 +283,21 @@ final class LoadHistory {
         }
         if (continued.size() > MAX_CONTINUED_PARTS) {
             forget(continued.remove());
+        }
+    }
+
+    /** Takes the note, and what it says about how its file must be read. */
+    private void addReading(String hash, JsonNode note) {
+        outerNotes.put(hash, note);
+        if (note.has("schema")) {
+            FileEncoder.Choice choice = FileEncoder.Choice.decode(note.path("schema"));
+            encodedFiles.put(choice.beginning(), new EncodedFile(choice.schemaId(), hash));
+        }
+        if (note.has("undated")) {
+            undated.take(
+                    note.path("undated"),
+                    TimeSpan.decode(note.path("times")),
+                    Instant.parse(note.path("modified").asText()));
         }
     }
 
@@ -280,7 +351,7 @@ final class LoadHistory {
     }
 
     boolean isFinished(String hash) {
-        return finished.contains(hash);
+        return finished.contains(hash) || marks.contains(OldFiles.mark(hash));
     }
 
     /** Returns the id of the schema of the last load that had this {@link FileEncoder.Choice#beginning}. */
@@ -295,6 +366,7 @@ final class LoadHistory {
     }
 
     Optional<LastLoad> lastLoad(Path file) {
+        recall(Stream.of(SourceFile.pathHash(file), SourceFile.name(file)));
         return Optional.ofNullable(
                 lastLoads.getOrDefault(SourceFile.pathHash(file), lastLoads.get(SourceFile.name(file))));
     }
@@ -316,6 +388,7 @@ final class LoadHistory {
 
     /** Returns when the file was last changed before the first note about its name. */
     Optional<Instant> firstSeen(String file) {
+        recall(Stream.of(file));
         return Optional.ofNullable(firstSeen.get(file));
     }
 
@@ -331,10 +404,11 @@ final class LoadHistory {
     boolean wasContinued(String logName) {
         return outerNotes.values().stream()
                 .filter(note -> note.has("from"))
-                .anyMatch(note -> RotatedFiles.logName(note.path("file").asText()).equals(logName));
+                .anyMatch(
+                        note -> RotatedFiles.logName(note.path("file").asText()).equals(logName));
     }
 
     boolean knows(String file) {
-        return lastLoads.containsKey(file) || firstSeen.containsKey(file);
+        return lastLoads.containsKey(file) || firstSeen.containsKey(file) || marks.contains(OldFiles.mark(file));
     }
 }

@@ -21,12 +21,15 @@ final class LoadNotes {
     /** So many notes of this topic are worth a summary. So are ten times as many of all topics, which the server scans. */
     static final int SUMMARY_STEP = 100;
 
+    private static final int NOTE_CHARS = 1_000;
+
     private final ApiClient api;
     private final TargetTopic target;
     private final LoadHistory history = new LoadHistory(this::readAll);
     private String pageToken = "";
     private long notesAfterSummary;
     private long offsetOfSummary;
+    private long summaryChars;
     private boolean hasNeededAll;
 
     LoadNotes(ApiClient api, TargetTopic target) {
@@ -42,7 +45,10 @@ final class LoadNotes {
             NoteSummary.newest(api, target)
                     .filter(summary -> summary.beginsAtOrAfter(start))
                     .ifPresent(summary -> {
-                        summary.read(api, history::takeFromSummary);
+                        summary.read(api, note -> {
+                            history.takeFromSummary(note);
+                            summaryChars += note.toString().length();
+                        });
                         pageToken = summary.pageToken();
                     });
         }
@@ -73,8 +79,10 @@ final class LoadNotes {
 
     /** A larger summary waits for more notes, so that summaries take about as much space as notes. */
     private void summarizeIfDue(long notes) {
-        if (hasNeededAll || notes >= SUMMARY_STEP + history.summarySize()) {
-            NoteSummary.write(api, target, history.summary(), pageToken);
+        if (hasNeededAll || notes >= SUMMARY_STEP + summaryChars / NOTE_CHARS) {
+            List<JsonNode> summary = history.summary();
+            NoteSummary.write(api, target, summary, pageToken);
+            summaryChars = summary.toString().length();
             notesAfterSummary = 0;
             hasNeededAll = false;
         }

@@ -71,8 +71,11 @@ class InputFileTest {
         InputFile file = check(Files.write(directory.resolve("a.csv"), content), "--key", " ID");
 
         assertThat(records(file)).isEqualTo(CSV_RECORDS);
-        assertThat(file.summary().fingerprint())
-                .isEqualTo(check(write("b.txt", CSV), "--key", "id").summary().fingerprint());
+        assertThat(file.summary().hashes().all())
+                .isEqualTo(check(write("b.txt", CSV), "--key", "id")
+                        .summary()
+                        .hashes()
+                        .all());
     }
 
     @Test

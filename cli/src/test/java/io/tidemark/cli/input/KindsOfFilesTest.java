@@ -147,7 +147,8 @@ class KindsOfFilesTest {
         assertThatThrownBy(() -> load(name, content)).hasMessageContaining("--time now");
         assertThat(first.times()).containsExactly(Samples.NOW, Samples.NOW);
         assertThat(second.times()).containsExactly(later, later);
-        assertThat(second.summary().fingerprint()).isEqualTo(first.summary().fingerprint());
+        assertThat(second.summary().hashes().all())
+                .isEqualTo(first.summary().hashes().all());
     }
 
     @Test

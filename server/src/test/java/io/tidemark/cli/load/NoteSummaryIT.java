@@ -16,11 +16,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A start reads few notes, and decides as if it had read all. */
 class NoteSummaryIT {
@@ -83,7 +87,7 @@ class NoteSummaryIT {
         List<String> notes = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
             RecordHashes hashes = new RecordHashes();
-            notes.add(note(history, Optional.empty(), hashes, i));
+            notes.add(note(history, Optional.empty(), hashes, i).replace(LOG, "app-" + i));
         }
         rig.addNotes(notes);
         rig.addNotes(Collections.nCopies(22_000, "{}"));
@@ -91,6 +95,58 @@ class NoteSummaryIT {
 
         assertThat(notes().history().parts()).containsExactlyElementsOf(history.parts());
         assertThat(NoteSummary.newest(rig.api(), topic).orElseThrow().pieces()).hasSizeGreaterThan(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LOG, "app-2024%04d.log"})
+    void startAfterAThousandRotationsIsSmall(String names) throws IOException {
+        LoadHistory history = new LoadHistory();
+        List<String> notes = new ArrayList<>();
+        for (int day = 0; day < 1_000; day++) {
+            RecordHashes hashes = new RecordHashes();
+            for (int i = 0; i < 3; i++) {
+                notes.add(note(history, history.part(hashes.all()).map(Part::to), hashes, 10 + 3 * day + i)
+                        .replace(LOG, names.formatted(day)));
+            }
+        }
+        rig.addNotes(notes);
+        summarize();
+        append(names.formatted(1_000), 1, 2);
+
+        assertThat(rig.bytesForLoad(names.formatted(1_000))).isLessThan(150_000);
+        assertThat(rig.values()).containsExactly(line(1), line(2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2024-03-09 08:15, --zone=UTC", "Mar  9 08:15, --year=2024"})
+    void filesThatASummaryLeavesOutStillCount(String minute, String option) throws IOException {
+        IntFunction<String> name = day -> "app-202403" + (10 + day) + ".log";
+        for (int day = 0; day < 26; day++) {
+            String time = minute + ":" + (10 + day);
+            rig.append(name.apply(day), time + " a\n" + (day == 4 ? "" : time + " b\n" + time + " c\n"));
+            rig.load(name.apply(day), option);
+        }
+        rig.pass(FirstPass.AT_REST);
+        summarize();
+        summarize();
+        assertThat(notes().history().parts()).hasSize(20);
+        String laterOption = option.replace("2024", "2025");
+
+        assertThat(rig.bytesForLoad(name.apply(0), laterOption)).isLessThan(70_000);
+        rig.append("older", minute + ":11 a\n" + minute + ":11 b\n");
+        assertThat(rig.load("older", option).out()).contains("Wrote 0 records");
+        summarize();
+        rig.overwrite(name.apply(2), minute + ":12 b\n" + minute + ":12 x\n" + minute + ":12 c\n");
+        assertThat(rig.load(name.apply(2), option).err()).contains("--again");
+        summarize();
+        rig.rename(name.apply(3), "longer");
+        rig.append("longer", minute + ":13 d\n");
+        assertThat(rig.load("longer", option).out()).contains("Wrote 1 record");
+        summarize();
+        rig.append("grown", minute + ":14 a\n  at b\n");
+        rig.load("grown", option);
+
+        assertThat(rig.values()).hasSize(25 * 3 + 1 + 2).endsWith(minute + ":13 d", "  at b");
     }
 
     @Test

@@ -88,11 +88,13 @@ class RunningFeedIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"soon,3", "2024-03-10,3,4", "2024-03-10,\"3\"4", "2024-03-10,\u00ff", "2024-03-10 08:00 IST,3"})
+    @ValueSource(
+            strings = {"soon,3", "2024-03-10,3,4", "2024-03-10,\"3\"4", "2024-03-10,\u00ff", "2024-03-10 08:00 IST,3"})
     void badRowIsLeftOutWithAWarningAlsoAfterARestart(String bad) {
         rig.append("a.csv", "t,v\n2024-03-09,\"1\r1\"\r\n");
 
-        CommandResult first = followWhile("a.csv", () -> rig.append("a.csv", (bad + "\n2024-03-11,2\n").getBytes(ISO_8859_1)));
+        CommandResult first =
+                followWhile("a.csv", () -> rig.append("a.csv", (bad + "\n2024-03-11,2\n").getBytes(ISO_8859_1)));
         followWhile("a.csv", () -> rig.append("a.csv", "2024-03-12,3\n"));
 
         assertThat(first.err()).contains("skipped line 4").endsWith("killed");
@@ -128,7 +130,9 @@ class RunningFeedIT {
         StringBuilder warnings = new StringBuilder();
 
         for (String time : local.split(" ", -1)) {
-            warnings.append(followWhile(LOG, () -> rig.append(LOG, day + " " + time + ":00 b\n"), "--zone=Europe/Berlin").err());
+            warnings.append(
+                    followWhile(LOG, () -> rig.append(LOG, day + " " + time + ":00 b\n"), "--zone=Europe/Berlin")
+                            .err());
         }
 
         assertThat(warnings).contains("the clocks changed", "goes on").endsWith("killed");
