@@ -70,6 +70,32 @@ class FullDiskIT {
         }
     }
 
+    @Test
+    void killedServerStartsOnAFullDiskAndWritesOnceThereIsRoom() throws Exception {
+        String[] options = {"--port", "0", "--kafka-port", "0", "--data", data.toString()};
+        try (ServerProcess killed = ServerProcess.start(options)) {
+            HttpApiClient api = new HttpApiClient(killed.url());
+            api.post("/topics", "{\"topic_name\":\"t\",\"partitions_count\":1}");
+            api.post("/topics/t/records", RECORD);
+            killed.kill();
+        }
+        List<String> command = new ArrayList<>(List.of("prlimit", "--fsize=1:unlimited"));
+        command.addAll(ServerJavaCommand.of(options));
+
+        try (ServerProcess server = ServerProcess.run(command)) {
+            HttpApiClient api = new HttpApiClient(server.url());
+            assertThat(api.get("/topics/t/partitions/0/records?offset=0").json().path("data"))
+                    .hasSize(1);
+            HttpApiClient.StatusAndBody refused = api.post("/topics/t/records", RECORD);
+            assertThat(refused.status()).isEqualTo(503);
+            assertThat(refused.body()).contains("disk");
+
+            limitFileSize(server, "unlimited:unlimited");
+            assertThat(api.post("/topics/t/records", RECORD).status()).isEqualTo(200);
+            assertThat(end(api)).isEqualTo(2);
+        }
+    }
+
     private void produce(HttpApiClient api) {
         while (!stopped.get()) {
             try {

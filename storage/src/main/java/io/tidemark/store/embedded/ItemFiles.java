@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  *
  * <p>{@link #read} checks the files and replays the journal in memory. No file changes before {@link #startWriting}.
+ *
+ * <p>A checkpoint needs free space on the disk. Without it, writes go on into the reserve of the journal, so that users
+ * can delete topics.
  */
 final class ItemFiles {
     static final String DATABASE = "items.mv";
@@ -53,6 +56,9 @@ final class ItemFiles {
 
     private static final int COMPACTION_BYTES = 2 * 1024 * 1024;
 
+    /** The journal's reserve is this fraction of its maximum size. */
+    private static final int RESERVE_DIVISOR = 16;
+
     private static final Logger LOG = LoggerFactory.getLogger(ItemFiles.class);
 
     private final Path directory;
@@ -61,6 +67,9 @@ final class ItemFiles {
     private final Journal journal;
     private final Manifest manifest;
     private boolean writes;
+
+    /** Whether writes use the reserve. Each failed checkpoint takes memory, so they try the next one only at its end. */
+    private boolean lacksCheckpoint;
 
     private ItemFiles(
             Path directory, CrashSafeMvStoreFile database, MVStore store, Journal journal, Manifest manifest) {
@@ -83,7 +92,7 @@ final class ItemFiles {
         if (Files.notExists(path) && (manifest.get(DATABASE).isPresent() || hasBytes(directory, DATABASE_JOURNAL))) {
             throw new DamagedFileException(path, "is missing");
         }
-        Journal journal = new Journal(opener.open(directory.resolve(WRITES)), journalBytes);
+        Journal journal = new Journal(opener.open(directory.resolve(WRITES)), journalBytes, journalBytes / RESERVE_DIVISOR);
         try {
             CrashSafeFile file = CrashSafeFile.open(path, directory.resolve(DATABASE_JOURNAL), manifest, opener);
             return read(directory, file, journal, manifest);
@@ -173,7 +182,8 @@ final class ItemFiles {
     }
 
     /**
-     * Completes the recovery after a crash, and allows writes.
+     * Completes the recovery after a crash, and allows writes. If the disk is full, the replayed writes stay in the
+     * journal until a later checkpoint.
      *
      * @param format the format that the files have from now on
      */
@@ -181,9 +191,10 @@ final class ItemFiles {
         database.create();
         journal.create();
         DirectorySync.syncDirectory(directory);
+        boolean changesFormat = format != format();
         try {
             // The manifest begins only after the new format is durable, because an older release would not update it.
-            if (format != format()) {
+            if (changesFormat) {
                 store.setStoreVersion(format);
                 checkpoint();
             }
@@ -191,8 +202,13 @@ final class ItemFiles {
                 manifest.startWriting();
             }
             checkpoint();
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+        } catch (IOException | UncheckedIOException e) {
+            if (changesFormat) {
+                throw e instanceof UncheckedIOException unchecked ? unchecked.getCause() : (IOException) e;
+            }
+            LOG.warn("the disk of {} is full or has failed; no data is lost, reason={}", directory, e.getMessage());
+            // The process that crashed may not have synced its last entry, which readers now see.
+            journal.syncReplayed();
         }
         writes = true;
     }
@@ -208,9 +224,7 @@ final class ItemFiles {
         }
         Effect effect = Effect.NONE;
         try {
-            if (!journal.hasRoomFor(entry)) {
-                checkpoint();
-            }
+            makeRoomFor(entry);
             journal.write(entry);
             effect = Effect.UNKNOWN;
             journal.sync();
@@ -219,6 +233,21 @@ final class ItemFiles {
                     effect, Kind.DISK, "cannot write item file " + path() + ": " + e.getMessage(), e);
         }
         manifest.raise(ACKNOWLEDGED, journal.lastNumber());
+    }
+
+    private void makeRoomFor(Bytes entry) throws IOException {
+        if (journal.hasRoomFor(entry) || (lacksCheckpoint && journal.hasReserveFor(entry))) {
+            return;
+        }
+        try {
+            checkpoint();
+        } catch (IOException | UncheckedIOException e) {
+            if (!journal.hasReserveFor(entry)) {
+                throw e;
+            }
+            LOG.warn("cannot write item file {}, so writes use the reserve, reason={}", path(), e.getMessage());
+            lacksCheckpoint = true;
+        }
     }
 
     /**
@@ -231,6 +260,7 @@ final class ItemFiles {
         manifest.raise(ACKNOWLEDGED, journal.lastNumber());
         manifest.set(CHECKPOINTED, journal.lastNumber());
         journal.clear();
+        lacksCheckpoint = false;
         store.compact(COMPACTION_FILL_PERCENT, COMPACTION_BYTES);
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.store.embedded;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.embedded.files.DamagedFileException;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
@@ -30,6 +32,8 @@ import java.util.zip.CRC32C;
  *
  * <p>A cleared journal is overwritten from its beginning. So old entries can follow the new ones. Replay stops at the
  * first entry with an unexpected sequence number.
+ *
+ * <p>The file can keep a <i>reserve</i> of zeros behind its last entry. Entries there need no new space on the disk.
  */
 final class Journal implements Closeable {
     /** Maximum size of this write-ahead log. As an exception, an empty log accepts one entry of any size. */
@@ -47,8 +51,11 @@ final class Journal implements Closeable {
     private static final int NUMBER_START = 12;
     private static final byte[] CLEARED = new byte[HEADER_BYTES];
 
+    private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
+
     private final UninterruptibleFile file;
     private final int maxBytes;
+    private final int reserveBytes;
     private long position;
     private long sequence;
     private long writtenBytes;
@@ -64,8 +71,14 @@ final class Journal implements Closeable {
     private boolean mustTrim;
 
     Journal(UninterruptibleFile file, int maxBytes) {
+        this(file, maxBytes, 0);
+    }
+
+    /** @param reserveBytes the size of the reserve, which is a part of {@code maxBytes} */
+    Journal(UninterruptibleFile file, int maxBytes, int reserveBytes) {
         this.file = file;
         this.maxBytes = maxBytes;
+        this.reserveBytes = reserveBytes;
     }
 
     /** Callback that receives the content of each journal entry from {@link #readAll}. */
@@ -144,11 +157,16 @@ final class Journal implements Closeable {
     }
 
     /**
-     * Returns whether an entry with this content fits into this write-ahead log. If it does not fit, the caller must
-     * call {@link #clear} before writing it.
+     * Returns whether an entry with this content fits into this write-ahead log, and leaves the reserve free. If it does
+     * not fit, the caller should call {@link #clear} before writing it.
      */
     boolean hasRoomFor(Bytes content) {
-        return isEmpty() || position + HEADER_BYTES + content.size() <= maxBytes;
+        return isEmpty() || position + HEADER_BYTES + content.size() <= maxBytes - reserveBytes;
+    }
+
+    /** Returns whether an entry with this content fits if it may use the reserve. */
+    boolean hasReserveFor(Bytes content) {
+        return position + HEADER_BYTES + content.size() <= maxBytes;
     }
 
     /**
@@ -164,17 +182,39 @@ final class Journal implements Closeable {
         header.putInt(MAGIC).putInt(0).putInt(content.size()).putLong(sequence + 1);
         header.putInt(4, crc(header.array(), content.asByteBuffer()));
         writtenBytes = HEADER_BYTES + (long) content.size();
-        long end = position + writtenBytes;
-        boolean grows = end > fileBytes && end + GROWTH_BYTES <= maxBytes;
-        Bytes zeros = Bytes.wrap(new byte[grows ? GROWTH_BYTES : 0]);
-        file.write(position, Bytes.concat(List.of(Bytes.wrap(header.array()), content, zeros)));
-        fileBytes = Math.max(fileBytes, end + zeros.size());
+        file.write(position, Bytes.concat(List.of(Bytes.wrap(header.array()), content)));
+        growBehind(position + writtenBytes);
+    }
+
+    /** Fills up the reserve. A full disk does not fail the entry that ends here, because that is complete. */
+    private void growBehind(long end) {
+        if (end + reserveBytes <= fileBytes) {
+            return;
+        }
+        long wanted = end + reserveBytes + (end + reserveBytes + GROWTH_BYTES <= maxBytes ? GROWTH_BYTES : 0);
+        try {
+            writeZeros(file.length(), Math.min(wanted, maxBytes));
+            fileBytes = file.length();
+        } catch (IOException e) {
+            LOG.debug("file {} cannot grow, reason={}", file.path(), e.toString());
+        }
+    }
+
+    private void writeZeros(long from, long to) throws IOException {
+        if (from < to) {
+            file.write(from, Bytes.wrap(new byte[Math.toIntExact(to - from)]));
+        }
     }
 
     void sync() throws IOException {
         file.sync();
         position += writtenBytes;
         sequence++;
+    }
+
+    /** Makes the entries durable that {@link #readAll} has found. */
+    void syncReplayed() throws IOException {
+        file.sync();
     }
 
     /** Removes all entries. */
@@ -188,16 +228,17 @@ final class Journal implements Closeable {
         mustClear = false;
     }
 
-    /** Gives the disk space of a cleared journal back. */
+    /** Removes all bytes behind the entries. Gives their disk space back, except for the reserve. */
     void freeSpace() throws IOException {
-        file.setLength(position);
-        fileBytes = position;
+        fileBytes = Math.min(file.length(), position + reserveBytes);
+        file.setLength(fileBytes);
+        writeZeros(position, fileBytes);
     }
 
     /** Removes what an earlier process has left behind the entries, because its sequence numbers may be any. */
     private void trim() throws IOException {
         if (mustTrim) {
-            file.setLength(position);
+            freeSpace();
             file.sync();
             mustTrim = false;
         }

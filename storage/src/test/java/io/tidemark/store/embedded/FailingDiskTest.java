@@ -1,5 +1,6 @@
 package io.tidemark.store.embedded;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -120,6 +121,72 @@ class FailingDiskTest {
         ItemStoreDiskRecorder.fail(event -> false);
         store.put(OTHER, SECOND, List.of());
         assertContainsAfterReopening(numbered(written), Optional.of(SECOND));
+    }
+
+    @Test
+    void killedStoreOpensOnADiskThatTakesNoWriteAndWritesOnceItDoes() throws IOException {
+        restartAfterKill(event -> event instanceof ItemDiskEvent.Changed);
+
+        assertThat(store.get(KEY)).contains(FIRST);
+        assertFails(Effect.NONE, Kind.DISK, () -> store.put(KEY, SECOND, List.of()));
+
+        ItemStoreDiskRecorder.fail(event -> false);
+        store.put(OTHER, SECOND, List.of());
+        restartAfterKill(event -> false);
+        assertContainsAfterReopening(FIRST, Optional.of(SECOND));
+    }
+
+    @Test
+    void killedStoreDeletesOnAFullDisk() throws IOException {
+        store.put(OTHER, SECOND, List.of());
+        restartAfterKill(this::needsSpace);
+
+        store.delete(OTHER, List.of());
+
+        restartAfterKill(this::needsSpace);
+        assertContainsAfterReopening(FIRST, Optional.empty());
+    }
+
+    @Test
+    void closedStoreDeletesOnAFullDisk() throws IOException {
+        store.put(OTHER, SECOND, List.of());
+        store.close();
+        store = ItemStoreDiskRecorder.openStore(directory, () -> {}, this::needsSpace);
+
+        store.delete(OTHER, List.of());
+
+        assertContainsAfterReopening(FIRST, Optional.empty());
+    }
+
+    @Test
+    void writesGoOnInTheReserveAfterACheckpointHasFailed() throws IOException {
+        AtomicInteger checkpoints = new AtomicInteger();
+        ItemStoreDiskRecorder.fail(event -> event instanceof ItemDiskEvent.Changed changed
+                && changed.file() == StoreFile.DATABASE_JOURNAL
+                && checkpoints.incrementAndGet() > 0);
+        int written = 0;
+        while (checkpoints.get() == 0) {
+            store.put(KEY, numbered(++written), List.of());
+        }
+
+        store.put(OTHER, SECOND, List.of());
+
+        assertThat(checkpoints).hasValue(1);
+        restartAfterKill(this::needsSpace);
+        assertContainsAfterReopening(numbered(written), Optional.of(SECOND));
+    }
+
+    /** Returns whether the event makes a file longer. A full disk still overwrites what a file has. */
+    private boolean needsSpace(ItemDiskEvent event) {
+        return event instanceof ItemDiskEvent.Changed changed
+                && changed.change().lengthAfter(0)
+                        > changed.file().in(directory).toFile().length();
+    }
+
+    private void restartAfterKill(Predicate<ItemDiskEvent> fault) throws IOException {
+        DirectoryContent killed = DirectoryContent.of(directory);
+        store.close();
+        store = ItemStoreDiskRecorder.openStore(killed.writeTo(directory), () -> {}, fault);
     }
 
     /** Writes the numbers 1, 2, 3, … until a write fails. Returns the last acknowledged number. */

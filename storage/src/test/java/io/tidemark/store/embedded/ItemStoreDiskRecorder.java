@@ -64,8 +64,14 @@ final class ItemStoreDiskRecorder {
     }
 
     static EmbeddedItemStore openStore(Path directory, Runnable syncObjects) throws IOException {
+        return openStore(directory, syncObjects, event -> false);
+    }
+
+    /** Opens the store on a disk that already fails; see {@link #fail}. */
+    static EmbeddedItemStore openStore(Path directory, Runnable syncObjects, Predicate<ItemDiskEvent> events)
+            throws IOException {
         EVENTS.clear();
-        fault = event -> false;
+        fault = events;
         FileOpener opener = path -> new RecordedItemFile(
                 directory,
                 Stream.of(StoreFile.values())

@@ -279,6 +279,8 @@ final class SmallObjectDiskStore implements Closeable {
     /** Reclaims the disk space of files that are more than half unused. I/O errors are logged, not thrown. */
     private void freeSpace() {
         try {
+            // On a full disk, this makes the room for the copies.
+            removeUnusedFiles();
             for (ObjectPackFile file : files) {
                 if (file.usedBytes() < file.sizeBytes() / 2 && !file.hasDamagedObjects()) {
                     moveObjects(file);
