@@ -40,7 +40,7 @@ final class TopicByIdFinder {
     /** Caches the topic's name under its id, so that a lookup by id need not list all topics. Returns the topic. */
     Topic add(Topic topic) {
         names.put(topic.id(), topic.name());
-        cache.forgetNamesake(topic);
+        cache.forgetIfOutdatedBy(topic);
         return topic;
     }
 

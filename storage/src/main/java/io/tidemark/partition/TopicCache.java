@@ -67,10 +67,11 @@ public final class TopicCache {
         return topic;
     }
 
-    /** Removes a cached topic that has the name of this topic, but is an earlier or a later one. */
-    public void forgetNamesake(Topic topic) {
+    /** Removes a cached topic that has the name of this topic, but another id or fewer partitions. */
+    public void forgetIfOutdatedBy(Topic topic) {
         if (topics.get(topic.name())
-                .filter(cached -> !cached.topic().id().equals(topic.id()))
+                .filter(cached -> !cached.topic().id().equals(topic.id())
+                        || cached.topic().partitionCount() < topic.partitionCount())
                 .isPresent()) {
             forget(topic.name());
         }

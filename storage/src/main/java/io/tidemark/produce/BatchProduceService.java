@@ -56,6 +56,7 @@ public final class BatchProduceService {
     private final MemoryBudget recordErrors = new MemoryBudget("record_errors", HeapShare.GROWN_BATCHES.bytes() / 8);
     private final TopicAndPartitionFinder partitions;
     private final BatchValidator validator;
+    private final FailedBatches failed = new FailedBatches();
     private final FlushQueue queue;
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
@@ -72,6 +73,7 @@ public final class BatchProduceService {
         this.validator = new BatchValidator(ProduceLimits.MAX_APPENDED_INFLATED_BYTES);
         this.queue = new FlushQueue(
                 new BatchAppendPipeline(objects, partitions, tails, partitionAdder, environment),
+                failed,
                 tails.heads(),
                 objects.isLocal(),
                 environment);
@@ -149,6 +151,10 @@ public final class BatchProduceService {
         return List.of(growth.budget(), recordErrors);
     }
 
+    FailedBatches failedBatches() {
+        return failed;
+    }
+
     FlushQueue queue() {
         return queue;
     }
@@ -173,8 +179,17 @@ public final class BatchProduceService {
         return new RequestValidation(
                 request.batches(),
                 batch -> countRecordErrors(
-                        PartitionErrorConverter.guard(batch.partition(), () -> validate(request, batch)), answered),
+                        PartitionErrorConverter.guard(
+                                batch.partition(), () -> validate(request, batch), error -> notValidated(batch, error)),
+                        answered),
                 growth);
+    }
+
+    private ResultOrError<PendingBatch> notValidated(PartitionBatch batch, KafkaErrorDetails failure) {
+        if (failure.error().retriable()) {
+            failed.add(batch.partition(), batch.batch(), failure.error());
+        }
+        return ResultOrError.failure(failure);
     }
 
     private ResultOrError<PendingBatch> validate(ProduceRequest request, PartitionBatch batch) {

@@ -63,7 +63,7 @@ final class FlushQueue implements FlushSchedule.Queue {
     private final PartitionHeadStore heads;
     private final boolean isLocal;
     private final RuntimeEnvironment environment;
-    private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer();
+    private final ProducerBatchOrderEnforcer order;
     private final AtomicBoolean isThrottled = new AtomicBoolean();
 
     private volatile Optional<Server> server = Optional.empty();
@@ -101,8 +101,13 @@ final class FlushQueue implements FlushSchedule.Queue {
 
     /** @param isLocal whether objects are on a local disk. It gets one upload, so that more requests share a sync. */
     FlushQueue(
-            BatchAppendPipeline pipeline, PartitionHeadStore heads, boolean isLocal, RuntimeEnvironment environment) {
+            BatchAppendPipeline pipeline,
+            FailedBatches failed,
+            PartitionHeadStore heads,
+            boolean isLocal,
+            RuntimeEnvironment environment) {
         this.pipeline = pipeline;
+        this.order = new ProducerBatchOrderEnforcer(failed);
         this.heads = heads;
         this.isLocal = isLocal;
         this.environment = environment;

@@ -8,8 +8,11 @@ import io.tidemark.pacing.EarlyFlushCause;
 import io.tidemark.pacing.FlushSchedule;
 import io.tidemark.pacing.Sender;
 import io.tidemark.pacing.Timing;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.TopicId;
 import io.tidemark.transaction.CommitMarkerQueue;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.EndTransactionResult;
@@ -151,6 +154,16 @@ public final class IntervalWriter {
         }
         startReader(connection);
         return answer;
+    }
+
+    /**
+     * Notes that a batch has got KAFKA_STORAGE_ERROR, because the name of its topic could not be read. The next batch of
+     * its producer then cannot overtake it. Call this while {@link #produce} builds the request.
+     */
+    public void topicNotRead(TopicId topic, int partition, Bytes batch) {
+        if (partition >= 0) {
+            append.failedBatches().add(new PartitionId(topic, partition), batch, KafkaError.KAFKA_STORAGE_ERROR);
+        }
     }
 
     private void startReader(Connection connection) {

@@ -16,6 +16,11 @@ import java.util.function.Consumer;
  */
 final class ProducerBatchOrderEnforcer {
     private final Map<Sender, QueuePosition> last = new HashMap<>();
+    private final FailedBatches failed;
+
+    ProducerBatchOrderEnforcer(FailedBatches failed) {
+        this.failed = failed;
+    }
 
     /**
      * Identifies one producer on one partition. Batches with the same sender must be appended in arrival order.
@@ -27,6 +32,7 @@ final class ProducerBatchOrderEnforcer {
     /**
      * Adds each batch of a request to its producer's queue for the partition. All batches are added under one lock.
      * Otherwise two requests could enter two queues in opposite order, and wait for each other forever.
+     * A batch from a source fails at once if it continues one of the {@link FailedBatches}.
      *
      * @param source where the request came from, such as a connection. Batches without a producer id are ordered per
      *     source. If the source is empty, they are not ordered.
@@ -38,14 +44,22 @@ final class ProducerBatchOrderEnforcer {
                     .producer()
                     .<Object>map(idAndSequence -> idAndSequence.producerId())
                     .or(() -> source)
-                    .map(id -> addLast(new Sender(batch.partition(), id)));
+                    .map(id -> addLast(new Sender(batch.partition(), id), batch));
             batch.arrived(arrivalNumber, queuePosition);
+            if (source.isPresent() && batch.content().producer().isPresent()) {
+                failed.arrived(batch).ifPresent(error -> batch.fail(afterFailedBatch(error)));
+            }
         }
     }
 
-    private QueuePosition addLast(Sender sender) {
-        QueuePosition queuePosition =
-                new QueuePosition(sender, Optional.ofNullable(last.get(sender)).map(before -> before.own));
+    private static KafkaErrorDetails afterFailedBatch(KafkaError error) {
+        return new KafkaErrorDetails(
+                error, "An earlier batch of this producer has failed, so this one was not appended. Send both again.");
+    }
+
+    private QueuePosition addLast(Sender sender, PendingBatch batch) {
+        QueuePosition queuePosition = new QueuePosition(
+                sender, batch, Optional.ofNullable(last.get(sender)).map(before -> before.own));
         last.put(sender, queuePosition);
         return queuePosition;
     }
@@ -65,11 +79,13 @@ final class ProducerBatchOrderEnforcer {
     /** A batch's position in a queue that keeps one producer's batches for one partition in arrival order. */
     final class QueuePosition {
         private final Sender sender;
+        private final PendingBatch batch;
         private final Optional<BatchFutures> previous;
         private final BatchFutures own = new BatchFutures(new CompletableFuture<>(), new CompletableFuture<>());
 
-        private QueuePosition(Sender sender, Optional<BatchFutures> previous) {
+        private QueuePosition(Sender sender, PendingBatch batch, Optional<BatchFutures> previous) {
             this.sender = sender;
+            this.batch = batch;
             this.previous = previous;
         }
 
@@ -128,6 +144,13 @@ final class ProducerBatchOrderEnforcer {
 
         /** Marks this batch as finished, so that the producer's next batch stops waiting. Safe to call twice. */
         void leave(Optional<KafkaErrorDetails> refusal) {
+            if (own.end().isDone()) {
+                return;
+            }
+            Optional<KafkaErrorDetails> errorForNext = refusal.flatMap(this::errorForNextBatch);
+            // This comes before the batch leaves the queue, so that the next batch finds it in one of the two places.
+            errorForNext.ifPresent(
+                    next -> failed.add(batch.partition(), batch.content().bytes(), next.error()));
             if (isFirst()) {
                 remove(this);
             } else {
@@ -136,7 +159,7 @@ final class ProducerBatchOrderEnforcer {
                 CompletableFuture<?> unused = previous.get().end().whenComplete((error, failure) -> remove(this));
             }
             own.ready().complete(true);
-            own.end().complete(refusal.flatMap(this::errorForNextBatch));
+            own.end().complete(errorForNext);
         }
 
         /**
@@ -155,9 +178,7 @@ final class ProducerBatchOrderEnforcer {
             if (!isRetriable && mayFollow(List.of())) {
                 return Optional.empty();
             }
-            return Optional.of(new KafkaErrorDetails(
-                    isRetriable ? failure.error() : KafkaError.REQUEST_TIMED_OUT,
-                    "An earlier batch of this producer has failed, so this one was not appended. Send both again."));
+            return Optional.of(afterFailedBatch(isRetriable ? failure.error() : KafkaError.REQUEST_TIMED_OUT));
         }
 
         /**

@@ -64,6 +64,23 @@ public final class BatchValidator {
         return prepare(raw, rules, Optional.empty(), now);
     }
 
+    /**
+     * Returns how the batch after this one begins. Reads only the header, and checks nothing. Returns empty if the bytes
+     * are no batch of an idempotent producer.
+     */
+    public static Optional<ProducerIdAndSequence> nextSequence(Bytes raw) {
+        try {
+            SerializedBatch batch = SerializedBatch.parseFirst(raw.sharedWritableBuffer());
+            return batch.producer()
+                    .map(first -> new ProducerIdAndSequence(
+                            first.producerId(),
+                            first.producerEpoch(),
+                            (first.baseSequence() + batch.recordCount()) & Integer.MAX_VALUE));
+        } catch (CorruptBatchException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Also gives each value to a check, in the same pass over the records. Throws what that check throws. */
     public ResultOrError<ValidatedBatch> prepare(
             Bytes raw, BatchValidationSettings rules, Optional<ValueCheck> values, Instant now) {

@@ -6,14 +6,20 @@ import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.producer.ProducerAndTransactionNumber;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.KafkaError;
+import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Adds partitions to an open transaction before the producer writes to them, like Kafka's AddPartitionsToTxn. */
 public final class AddPartitionsToTxnService {
+    private static final KafkaErrorDetails NOT_ATTEMPTED = new KafkaErrorDetails(
+            KafkaError.OPERATION_NOT_ATTEMPTED,
+            "Not added: another partition in the request does not exist or cannot be written to.");
+
     private final TopicAndPartitionFinder partitions;
     private final TransactionCoordinator coordinator;
 
@@ -24,6 +30,7 @@ public final class AddPartitionsToTxnService {
 
     /**
      * Adds all partitions or none. If one partition does not exist, the existing ones get OPERATION_NOT_ATTEMPTED.
+     * If a topic cannot be read, they get its error, because librdkafka gives up a transaction after that code.
      *
      * @return one result for each partition, in the order of the list
      */
@@ -35,9 +42,7 @@ public final class AddPartitionsToTxnService {
         List<ResolvedPartition> found = new ArrayList<>();
         answers.forEach(answer -> answer.map(found::add));
         ResultOrError<ProducerAndTransactionNumber> addedTo = found.size() < answers.size()
-                ? ResultOrError.failure(
-                        KafkaError.OPERATION_NOT_ATTEMPTED,
-                        "Not added: another partition in the request does not exist or cannot be written to.")
+                ? ResultOrError.failure(storageError(answers).orElse(NOT_ATTEMPTED))
                 : coordinator.addPartitions(transactionalId, producer, found, true, deadline);
         List<ResultOrError<TopicPartition>> results = new ArrayList<>();
         for (int i = 0; i < added.size(); i++) {
@@ -45,5 +50,15 @@ public final class AddPartitionsToTxnService {
             results.add(answers.get(i).then(each -> addedTo.map(transaction -> partition)));
         }
         return results;
+    }
+
+    private static Optional<KafkaErrorDetails> storageError(List<ResultOrError<ResolvedPartition>> answers) {
+        for (ResultOrError<ResolvedPartition> answer : answers) {
+            if (answer instanceof ResultOrError.Failure<ResolvedPartition> failed
+                    && failed.details().error() == KafkaError.KAFKA_STORAGE_ERROR) {
+                return Optional.of(failed.details());
+            }
+        }
+        return Optional.empty();
     }
 }

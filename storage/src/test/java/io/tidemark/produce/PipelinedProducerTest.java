@@ -13,6 +13,7 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
@@ -97,6 +98,65 @@ final class PipelinedProducerTest {
         assertThat(env.head(0).offsets().high()).isZero();
     }
 
+    /** The partition would take any sequence number from a new producer. librdkafka then reports both as written. */
+    @Test
+    void batchThatArrivesAfterTheFailureOfItsPredecessorFailsToo() {
+        Tidemark process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 1, Loss.NO_EFFECT));
+
+        for (int sequence = 0; sequence < 3; sequence++) {
+            assertThat(error(send(process, sequence))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
+        }
+
+        assertThat(produceTogether(process, 0, 1, 2)).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void batchBehindOneWhoseTopicCouldNotBeReadFailsToo() {
+        Tidemark process = process(new FaultInjector().lose(1, Loss.NO_EFFECT));
+
+        assertThat(error(send(process, 0))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
+        assertThat(error(send(process, 1))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
+
+        assertThat(produceTogether(process, 0, 1)).containsExactly(0L, 1L);
+    }
+
+    /** After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka aborts its transaction. */
+    @Test
+    void gapThatAStoreErrorHasLeftIsNotOutOfOrder() {
+        Tidemark process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 2, Loss.NO_EFFECT));
+        assertThat(produceTogether(process, 0)).containsExactly(0L);
+
+        assertThat(error(send(process, 1))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
+        assertThat(error(send(process, 2))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
+    }
+
+    @Test
+    void gapThatTheProducerSendsAgainIsOutOfOrder() {
+        Tidemark process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 2, Loss.NO_EFFECT));
+        assertThat(produceTogether(process, 0)).containsExactly(0L);
+        send(process, 1).join();
+        send(process, 2).join();
+
+        assertThat(error(send(process, 2))).isEqualTo(KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    @Test
+    void batchBehindASuccessfulRetryIsAppended() {
+        Tidemark process = process(new FaultInjector().lose(PipelinedProducerTest::isUpload, 1, Loss.NO_EFFECT));
+        assertThat(error(send(process, 0))).isEqualTo(KafkaError.KAFKA_STORAGE_ERROR);
+
+        assertThat(produceTogether(process, 0)).containsExactly(0L);
+        assertThat(produceTogether(process, 1)).containsExactly(1L);
+    }
+
+    private static boolean isUpload(StoreCall call) {
+        return call.kind() == CallType.PUT_OBJECT;
+    }
+
+    private CompletableFuture<List<ResultOrError<BatchAppendResult>>> send(Tidemark process, int sequence) {
+        return produce(process, request(idempotent(idAndSequence(7, 0, sequence), LARGE, sequence)), "any");
+    }
+
     /**
      * A producer sends three batches. The upload of the first is slow, and the upload of the second fails. Although the
      * second has ended, the third must not be appended before the first.
@@ -127,8 +187,8 @@ final class PipelinedProducerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(FaultInjector.Loss.class)
-    void lostStoreResponseDoesNotDuplicateOrReorderBatches(FaultInjector.Loss loss) {
+    @EnumSource(Loss.class)
+    void lostStoreResponseDoesNotDuplicateOrReorderBatches(Loss loss) {
         FaultInjector faults = new FaultInjector().lose(StoreCall::isHeadUpdate, 1, loss);
 
         List<Long> offsets = produceTogether(process(faults), 0, 1, 2, 3, 4, 5, 6);

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ProducerBatchOrderEnforcerTest {
-    private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer();
+    private final ProducerBatchOrderEnforcer order = new ProducerBatchOrderEnforcer(new FailedBatches());
     private final PendingBatch first = enqueue();
     private final PendingBatch second = enqueue();
     private final PendingBatch third = enqueue();

@@ -254,7 +254,7 @@ record RequestHandlerRegistryFactory(
     }
 
     private void addTransactions(RequestHandlerRegistry served, IntervalWriter writer) {
-        served.addTransactional(
+        served.addBlocking(
                 ApiKeys.INIT_PRODUCER_ID, InitProducerIdRequest.class, new InitProducerIdApi(tidemark)::answer);
         served.addTransactional(
                 ApiKeys.ADD_PARTITIONS_TO_TXN,

@@ -108,7 +108,7 @@ final class CoordinatorFaultsIT {
 
     /** Java's consumer before 3.9 and librdkafka repeat these requests after fewer errors than today's Java client. */
     @Test
-    void requestsOfOlderClientsGetNotCoordinatorWhileTheStoreFails() throws Exception {
+    void requestsOfOlderClientsGetErrorsThatTheyRepeatWhileTheStoreFails() throws Exception {
         admin.alterConsumerGroupOffsets("shop", OFFSET).all().get();
         OffsetFetchRequestData fetch = new OffsetFetchRequestData()
                 .setGroupId("shop")
@@ -121,7 +121,7 @@ final class CoordinatorFaultsIT {
 
         try (RawClient client = new RawClient(server.port())) {
             assertThat(Answers.errors(client.call(RawClient.request(fetch, 7)), (short) 7))
-                    .containsExactly(Errors.NOT_COORDINATOR);
+                    .containsExactly(Errors.COORDINATOR_LOAD_IN_PROGRESS);
             assertThat(client.call(RawClient.request(add, 3)).errorCounts()).containsOnlyKeys(Errors.NOT_COORDINATOR);
         }
     }

@@ -92,7 +92,8 @@ final class ItemFiles {
         if (Files.notExists(path) && (manifest.get(DATABASE).isPresent() || hasBytes(directory, DATABASE_JOURNAL))) {
             throw new DamagedFileException(path, "is missing");
         }
-        Journal journal = new Journal(opener.open(directory.resolve(WRITES)), journalBytes, journalBytes / RESERVE_DIVISOR);
+        Journal journal =
+                new Journal(opener.open(directory.resolve(WRITES)), journalBytes, journalBytes / RESERVE_DIVISOR);
         try {
             CrashSafeFile file = CrashSafeFile.open(path, directory.resolve(DATABASE_JOURNAL), manifest, opener);
             return read(directory, file, journal, manifest);

@@ -1,7 +1,5 @@
 package io.tidemark.store.embedded;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.embedded.files.DamagedFileException;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
@@ -13,6 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Write-ahead log of the embedded store. Not thread-safe.

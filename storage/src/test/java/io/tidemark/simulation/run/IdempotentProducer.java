@@ -97,7 +97,11 @@ final class IdempotentProducer implements Runnable {
                 process.produce("i" + producerId, requests).orElse(List.of());
         for (List<ResultOrError<BatchAppendResult>> answer : answers) {
             if (answer.get(0) instanceof ResultOrError.Failure<BatchAppendResult> failure) {
-                assertThat(process.wasFaulty()).as("%s", failure).isTrue();
+                // A process does not learn that another one has appended a batch that failed on it.
+                boolean followsFailure = failure.details().message().startsWith("An earlier batch");
+                assertThat(process.wasFaulty() || followsFailure)
+                        .as("%s", failure)
+                        .isTrue();
                 assertThat(failure.details().error())
                         .isIn(KafkaError.KAFKA_STORAGE_ERROR, KafkaError.REQUEST_TIMED_OUT);
                 return;

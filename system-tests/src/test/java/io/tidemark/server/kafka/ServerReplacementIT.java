@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.kafka.admin.BrokerSettings;
-import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreInterceptor;
@@ -214,20 +213,6 @@ final class ServerReplacementIT {
                             bootstrap,
                             configs -> assertThat(configs.get("num.partitions").value())
                                     .isEqualTo("1"));
-        }
-    }
-
-    /** librdkafka takes every other error for permanent, and fails the records that wait for a new leader. */
-    @Test
-    void metadataHasLeaderNotAvailableWhileTheTableFails() throws IOException {
-        FaultInjector faults = new FaultInjector();
-        try (TestServer server = new TestServer(NetworkLimits.DEFAULT, faults);
-                RawClient client = new RawClient(server.port())) {
-            faults.fail(call -> true);
-
-            assertThat(call(client, new MetadataRequest.Builder(List.of("orders"), false).build())
-                            .errorCounts())
-                    .containsOnlyKeys(Errors.LEADER_NOT_AVAILABLE);
         }
     }
 

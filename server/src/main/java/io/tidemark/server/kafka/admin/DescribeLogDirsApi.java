@@ -5,6 +5,7 @@ import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.cluster.ClusterMembership;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.network.RetriedErrors;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
@@ -67,6 +68,7 @@ public final class DescribeLogDirsApi {
 
     private DescribeLogDirsTopic describe(Topic topic, List<TopicPartition> partitions) {
         List<ResultOrError<PartitionOffsetsAndSize>> statuses = tidemark.status(partitions);
+        statuses.forEach(RetriedErrors::failAfterOutage);
         List<DescribeLogDirsPartition> described = new ArrayList<>();
         for (int i = 0; i < partitions.size(); i++) {
             int partition = partitions.get(i).partition();

@@ -22,6 +22,8 @@ import org.apache.kafka.common.requests.DescribeQuorumResponse;
  * reported as a voter without lag.
  */
 public final class DescribeQuorumApi {
+    private static final int FIRST_VERSION_WITH_NODES = 2;
+
     private final ClusterMembership servers;
     private final Clock clock;
 
@@ -52,7 +54,9 @@ public final class DescribeQuorumApi {
                             .setName(source.context().listenerName.value())
                             .setHost(server.host())
                             .setPort(server.port()));
-            nodes.add(node);
+            if (request.version() >= FIRST_VERSION_WITH_NODES) {
+                nodes.add(node);
+            }
         }
         return new DescribeQuorumResponse(
                 DescribeQuorumResponse.singletonResponse(CLUSTER_METADATA_TOPIC_PARTITION, quorum, nodes));

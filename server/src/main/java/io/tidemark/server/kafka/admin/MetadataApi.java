@@ -14,6 +14,7 @@ import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.ClientSoftware;
 import io.tidemark.server.kafka.records.NamedTopics;
 import io.tidemark.server.kafka.records.TopicNameResolver;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.util.HashSet;
@@ -32,6 +33,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Answers Metadata requests: which topics and partitions exist, and which server to ask for them. */
 public final class MetadataApi {
@@ -40,6 +43,8 @@ public final class MetadataApi {
 
     /** The objects and the bytes of one partition in a response. */
     private static final int PARTITION_BYTES = 128;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataApi.class);
 
     private final TopicAdmin topics;
     private final ClusterMembership servers;
@@ -132,22 +137,42 @@ public final class MetadataApi {
         ResultOrError<Topic> found =
                 source.entries().topic(name, asked.topicId(), () -> lookUp(name, asked.topicId(), named));
         if (isUnknown(found) && request.allowAutoTopicCreation() && settings.createsTopics()) {
-            found = source.topicCreation().topic(name).then(allowed -> create(name, source));
+            try {
+                found = source.topicCreation().topic(name).then(allowed -> create(name, source));
+            } catch (StoreUnavailableException e) {
+                LOG.warn("cannot create a topic, topic={} reason={}", name, e.toString());
+                // Kafka gives this error while it creates a topic. The other topics of the request get their answer.
+                return refused(name, asked, Errors.LEADER_NOT_AVAILABLE.code());
+            }
         }
         if (found instanceof ResultOrError.Success<Topic> success) {
             return metadata(success.value(), source);
         }
         KafkaErrorDetails refusal = ((ResultOrError.Failure<Topic>) found).details();
+        return refused(name, asked, refusal.error().code());
+    }
+
+    private static MetadataResponseTopic refused(String name, MetadataRequestTopic asked, short error) {
         return new MetadataResponseTopic()
                 .setName(name)
                 .setTopicId(asked.topicId())
-                .setErrorCode(refusal.error().code());
+                .setErrorCode(error);
     }
 
     private ResultOrError<Topic> lookUp(String name, Uuid id, NamedTopics named) {
         return id.equals(Uuid.ZERO_UUID)
-                ? TopicName.parse(name).then(named::get)
+                ? TopicName.parse(name).then(valid -> describe(valid, named))
                 : topics.find(TopicNameResolver.id(id));
+    }
+
+    /** If the store fails, uses the cache. A failed request would close a connection that may still carry records. */
+    private ResultOrError<Topic> describe(TopicName name, NamedTopics named) {
+        try {
+            return named.get(name);
+        } catch (StoreUnavailableException e) {
+            LOG.debug("cannot read a topic, topic={} reason={}", name, e.toString());
+            return topics.find(name, List.of());
+        }
     }
 
     private static boolean isUnknown(ResultOrError<Topic> found) {

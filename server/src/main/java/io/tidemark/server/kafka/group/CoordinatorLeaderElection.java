@@ -96,6 +96,10 @@ final class CoordinatorLeaderElection {
                 .toList();
     }
 
+    boolean hasLoadedAll() {
+        return elected.stream().allMatch(number -> partition(number).isLoaded());
+    }
+
     /** Returns whether this server leads this {@code __consumer_offsets} partition, even if it is still loading it. */
     boolean isElected(CoordinatorPartitionState partition) {
         return elected.contains(partition.number());

@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.BufferSupplier;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
@@ -160,6 +161,16 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         return true;
     }
 
+    /** Throws unless this server has all groups that it leads. Kafka's coordinator leaves out those of a failed load. */
+    void checkAllLoaded() {
+        if (!hasLooked) {
+            runElection();
+        }
+        if (!leaderElection.hasLoadedAll()) {
+            throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception();
+        }
+    }
+
     /** Returns the values of all settings of Kafka's coordinator, by name. */
     public Map<String, ?> settings() {
         return CoordinatorSettings.with(settings.groups()).values();
@@ -215,6 +226,11 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     /** Returns whether this server coordinates a group, or is loading it. */
     boolean coordinates(String groupId) {
         return leaderElection.isElected(state(partition(groupId)));
+    }
+
+    /** Returns whether no other server can coordinate a group now. Never waits for the store. */
+    boolean isOwn(RunningCoordinator coordinator, String groupId) {
+        return !servers.sharesStores() || leaderElection.isElected(state(coordinator, groupId));
     }
 
     private void createTopic() {

@@ -57,6 +57,7 @@ final class GroupAdminRequestHandlers {
 
     CompletableFuture<AbstractResponse> list(
             RunningCoordinator coordinator, ListGroupsRequest request, ClientRequestContext source) {
+        embedded.checkAllLoaded();
         // An entry of the list has at most a tenth of the memory of its group, unless its id is very long.
         source.responseSize()
                 .add((embedded.budgets().members().usedBytes()

@@ -211,13 +211,25 @@ final class GroupOffsetRequestHandlers {
             answers.add(fetch(coordinator, request, group, source)
                     .exceptionally(failure -> OffsetFetchResponse.groupError(
                             group,
-                            Errors.forException(KafkaExceptionConverter.toKafka(failure, source.context())),
+                            fetchError(
+                                    coordinator,
+                                    group.groupId(),
+                                    Errors.forException(KafkaExceptionConverter.toKafka(failure, source.context()))),
                             request.version())));
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(done -> new OffsetFetchResponse.Builder(
                                 answers.stream().map(CompletableFuture::join).toList())
                         .build(request.version()));
+    }
+
+    /**
+     * Returns the error for a group whose offsets cannot be read. After the other errors of a coordinator, librdkafka never
+     * asks again, and its consumer reads nothing. So only a group of another server gets them.
+     */
+    private Errors fetchError(RunningCoordinator coordinator, String groupId, Errors error) {
+        boolean meansMoved = error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE;
+        return meansMoved && groups.isOwn(coordinator, groupId) ? Errors.COORDINATOR_LOAD_IN_PROGRESS : error;
     }
 
     /** Removes entries that ask for the same offsets again. Otherwise a small request could ask for a huge response. */
@@ -294,7 +306,9 @@ final class GroupOffsetRequestHandlers {
                 .fetchOffsets(source.context(), known, request.requireStable())
                 .thenApply(fetched -> {
                     if (fetched.errorCode() != Errors.NONE.code()) {
-                        return fetched;
+                        return fetched.setErrorCode(
+                                fetchError(coordinator, group.groupId(), Errors.forCode(fetched.errorCode()))
+                                        .code());
                     }
                     List<OffsetFetchResponseTopics> all = new ArrayList<>(fetched.topics());
                     all.removeIf(topic -> !source.entries().allowsQuietly(TOPIC, topic.name()));

@@ -90,7 +90,10 @@ public final class GroupRequestForwarder {
 
     private KafkaReply reply(AbstractResponse response) {
         if (groups.isHeartbeatOverdue()) {
-            throw RetriedErrors.of(response.apiKey()).exception("Another server may coordinate this group now.");
+            Errors error = response.apiKey() == ApiKeys.OFFSET_FETCH
+                    ? Errors.NOT_COORDINATOR
+                    : RetriedErrors.of(response.apiKey());
+            throw error.exception("Another server may coordinate this group now.");
         }
         CoordinatorErrorTexts.shorten(response.data());
         return KafkaReply.of(response);

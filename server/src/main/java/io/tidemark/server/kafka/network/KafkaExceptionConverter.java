@@ -31,7 +31,8 @@ public final class KafkaExceptionConverter {
         }
         if (cause instanceof StoreUnavailableException unavailable) {
             LOG.warn("store unavailable, request={} reason={}", context.header.apiKey(), unavailable.toString());
-            return retriable(context, unavailable.kind().advice());
+            return RetriedErrors.of(context.header.apiKey(), unavailable.kind())
+                    .exception(unavailable.kind().advice());
         }
         if (cause instanceof CpuLimitException limit) {
             String message = String.valueOf(limit.getMessage());

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.network.Send;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -161,10 +162,12 @@ final class PendingRequest {
 
     private KafkaReply error(Throwable failure) {
         ApiException error = KafkaExceptionConverter.toKafka(failure, context);
-        // Some errors cannot be sent. Produce with acks=0 has no response, and a Metadata response for all topics has
-        // no place for the error. Throw instead: the server then closes the connection, which the client notices.
+        // Some errors cannot be sent. Produce with acks=0 has no response, a Metadata response for all topics has no
+        // place for the error, and clients repeat some requests after no error. Throw instead: the server then closes
+        // the connection, which the client notices.
         return Optional.ofNullable(request.getErrorResponse(error))
-                .filter(response -> !response.errorCounts().isEmpty())
+                .filter(response -> !(error instanceof NetworkException)
+                        && !response.errorCounts().isEmpty())
                 .map(KafkaReply::of)
                 .orElseThrow(() -> error);
     }
@@ -191,8 +194,8 @@ final class PendingRequest {
         try {
             return answer.join().bytes();
         } catch (CompletionException e) {
-            // The access log has reported a denial, with its limit on lines.
-            if (!(e.getCause() instanceof AuthorizationException)) {
+            // The access log has reported a denial, with its limit on lines. A failed store call is logged too.
+            if (!(e.getCause() instanceof AuthorizationException || e.getCause() instanceof NetworkException)) {
                 LOG.warn("closing the connection after a failed request, request={}", context.header, e.getCause());
             }
             throw new IOException("no answer to " + context.header.apiKey(), e);

@@ -20,6 +20,7 @@ import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.permission.EntryPermissions;
 import io.tidemark.server.runtime.ServerEnvironment;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.nio.ByteBuffer;
@@ -42,6 +43,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Answers Produce requests. */
 public final class ProduceApi {
@@ -52,6 +55,8 @@ public final class ProduceApi {
 
     /** From this version on, a client sends nothing for the throttle time of an answer (KIP-219). */
     private static final short VERSION_WITH_PAUSES = 6;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProduceApi.class);
 
     private final TopicNameResolver topics;
     private final IntervalWriter writer;
@@ -134,10 +139,25 @@ public final class ProduceApi {
     private List<ResultOrError<PartitionBatch>> check(ProduceRequest request, EntryPermissions permissions) {
         List<ResultOrError<PartitionBatch>> batches = new ArrayList<>();
         for (TopicProduceData topic : request.data().topicData()) {
-            ResultOrError<TopicName> name = topics.name(topic.name(), topic.topicId(), permissions);
+            ResultOrError<TopicName> name = name(topic, permissions);
             topic.partitionData().forEach(data -> batches.add(name.then(found -> batch(request, found, data))));
         }
         return batches;
+    }
+
+    private ResultOrError<TopicName> name(TopicProduceData topic, EntryPermissions permissions) {
+        try {
+            return topics.name(topic.name(), topic.topicId(), permissions);
+        } catch (StoreUnavailableException e) {
+            LOG.warn("store unavailable, topicId={} reason={}", topic.topicId(), e.toString());
+            for (PartitionProduceData data : topic.partitionData()) {
+                if (data.records() instanceof MemoryRecords records) {
+                    writer.topicNotRead(TopicNameResolver.id(topic.topicId()), data.index(), shared(records.buffer()));
+                }
+            }
+            return ResultOrError.failure(
+                    KafkaError.KAFKA_STORAGE_ERROR, e.kind().advice());
+        }
     }
 
     private static ResultOrError<PartitionBatch> batch(

@@ -4,11 +4,13 @@ import io.tidemark.Tidemark;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.ClientRequestContext;
+import io.tidemark.server.kafka.network.RetriedErrors;
 import io.tidemark.transaction.InitProducerIdParameters;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
@@ -25,6 +27,10 @@ public final class InitProducerIdApi {
 
     public AbstractResponse answer(InitProducerIdRequest request, ClientRequestContext source) {
         InitProducerIdRequestData asked = request.data();
+        boolean hasCoordinator = asked.transactionalId() != null;
+        if (hasCoordinator) {
+            source.checkMayChangeTransaction();
+        }
         ResultOrError<ProducerEpoch> answer = tidemark.initProducer(new InitProducerIdParameters(
                 Optional.ofNullable(asked.transactionalId()),
                 Duration.ofMillis(asked.transactionTimeoutMs()),
@@ -42,6 +48,10 @@ public final class InitProducerIdApi {
                             request.apiKey(),
                             ((ResultOrError.Failure<ProducerEpoch>) answer).details(),
                             request.version() >= FIRST_VERSION_WITH_FENCED));
+        }
+        if (!hasCoordinator && response.errorCode() == Errors.COORDINATOR_NOT_AVAILABLE.code()) {
+            // Java's producer would look for the coordinator of the id null, and throw NullPointerExceptions.
+            response.setErrorCode(RetriedErrors.of(request.apiKey()).code());
         }
         return new InitProducerIdResponse(response);
     }
