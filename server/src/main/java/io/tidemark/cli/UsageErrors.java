@@ -50,6 +50,16 @@ final class UsageErrors {
             "--bootstrap-server", "--url",
             "--schema-id", "--subject");
 
+    /** The options of other tools for what is a plain argument here. */
+    private static final Map<String, String> PLAIN_ARGUMENTS = Map.of(
+            "-t", "TOPIC",
+            "--topic", "TOPIC",
+            "-g", "GROUP",
+            "--group", "GROUP",
+            "-c", "NAME=VALUE",
+            "--config", "NAME=VALUE",
+            "--set", "NAME=VALUE");
+
     private UsageErrors() {}
 
     /** Prints the cause and where the help is, and returns the exit status. */
@@ -135,7 +145,13 @@ final class UsageErrors {
     private static String unknown(String word, CommandLine command) {
         if (word.matches("(?s)-\\D.*")) {
             String option = word.split("=", 2)[0];
-            return "unknown option " + option + question(nearestOption(option, command));
+            return "unknown option " + option
+                    + command.getCommandSpec().positionalParameters().stream()
+                            .map(ArgSpec::paramLabel)
+                            .filter(label -> label.equals(PLAIN_ARGUMENTS.get(option)))
+                            .map(label -> ". Give " + label + " without it")
+                            .findFirst()
+                            .orElseGet(() -> question(nearestOption(option, command)));
         }
         if (command.getCommandSpec().positionalParameters().stream()
                 .anyMatch(list -> list.typeInfo().isMap())) {

@@ -1,5 +1,6 @@
 package io.tidemark.cli.access;
 
+import java.util.function.UnaryOperator;
 import io.tidemark.cli.access.AccessTarget.Use;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
@@ -80,7 +81,18 @@ public final class AclsCommand implements Runnable {
             }
             access.addAcls(acls);
             print(acls);
+            if (access instanceof ServedUsersAndAcls served) {
+                options.topics.forEach(topic -> warnOfSlip("topic", topic, served.api().hints()::newTopic));
+                options.groups.forEach(group -> warnOfSlip("group", group, served.api().hints()::group));
+            }
         });
+    }
+
+    private void warnOfSlip(String kind, String name, UnaryOperator<String> hints) {
+        String hint = name.endsWith("*") ? "" : hints.apply(name);
+        if (!hint.isEmpty()) {
+            spec.commandLine().getErr().println(Terminal.safe("tidemark: there is no " + kind + " " + name + " yet." + hint));
+        }
     }
 
     @Command(description = "remove the ACLs of a user that fit all given options, and show them")

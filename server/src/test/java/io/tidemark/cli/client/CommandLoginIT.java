@@ -69,26 +69,39 @@ class CommandLoginIT {
                 .hasMessageNotContaining("secret");
     }
 
-    @Test
-    void commandTakesThePasswordFromItsEnvironment() throws IOException {
+    /** Runs a command in a process of its own, and returns all that it prints. */
+    private static String runAs(String user, String line) throws IOException {
         ProcessBuilder command = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "write",
-                "orders",
-                "hello",
-                "--url=" + url,
-                "--user=alice",
-                "--ca=" + ca);
-        command.environment().put("TIDEMARK_PASSWORD", SecureServer.passwordOf("alice"));
+                Main.class.getName());
+        command.command().addAll(List.of(line.split(" ")));
+        command.command().addAll(List.of("--url=" + url, "--user=" + user, "--ca=" + ca));
+        command.environment().put("TIDEMARK_PASSWORD", SecureServer.passwordOf(user));
+        return new String(command.redirectErrorStream(true).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
 
-        byte[] output =
-                command.redirectErrorStream(true).start().getInputStream().readAllBytes();
+    @Test
+    void commandTakesThePasswordFromItsEnvironment() throws IOException {
+        assertThat(runAs("alice", "write orders hello")).contains("Wrote 1 record to orders.");
+    }
 
-        assertThat(new String(output, StandardCharsets.UTF_8)).contains("Wrote 1 record to orders.");
+    @Test
+    void deniedTopicGetsOnlyANameThatTheUserMaySee() {
+        ApiClient alice = connect("TIDEMARK_USER", "alice", "TIDEMARK_PASSWORD", SecureServer.passwordOf("alice"));
+
+        Map.of("ordres", " Did you mean orders?", "salarys", "")
+                .forEach((topic, hint) -> assertThatThrownBy(() -> alice.find("/topics/" + topic))
+                        .isInstanceOfSatisfying(ApiRefusal.class, denial -> assertThat(denial.hint()).isEqualTo(hint)));
+    }
+
+    @Test
+    void aclForAMistypedTopicGetsTheNearestName() throws IOException {
+        assertThat(runAs(ADMIN, "acls add alice --deny read --topic salareis --topic salaries"))
+                .containsOnlyOnce("Did you mean")
+                .contains("there is no topic salareis yet. Did you mean salaries?");
     }
 
     @Test
