@@ -351,7 +351,9 @@ abstract class SchemaRecordsTest {
     void matchAfterMoreUnknownSchemasThanOneAnswerAsksForIsFound() {
         register("orders-value", ORDER);
         for (int i = 0; i < 130; i++) {
-            append(Optional.empty(), Bytes.wrap(HexFormat.of().parseHex("01%032x00".formatted(i))));
+            String guid = Base64.getEncoder().encodeToString(HexFormat.of().parseHex("01%032x".formatted(i)));
+            post("{'value':{'type':'STRING','data':'a'},'headers':[{'name':'__value_schema_id','value':'" + guid
+                    + "'}]}");
         }
         append(Optional.empty(), tagged(1, "ce49"));
 

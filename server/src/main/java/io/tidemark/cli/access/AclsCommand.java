@@ -1,6 +1,5 @@
 package io.tidemark.cli.access;
 
-import java.util.function.UnaryOperator;
 import io.tidemark.cli.access.AccessTarget.Use;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
@@ -12,6 +11,7 @@ import io.tidemark.server.access.TokenValidator;
 import io.tidemark.topic.NearestName;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.acl.AclBinding;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,8 +82,10 @@ public final class AclsCommand implements Runnable {
             access.addAcls(acls);
             print(acls);
             if (access instanceof ServedUsersAndAcls served) {
-                options.topics.forEach(topic -> warnOfSlip("topic", topic, served.api().hints()::newTopic));
-                options.groups.forEach(group -> warnOfSlip("group", group, served.api().hints()::group));
+                options.topics.forEach(
+                        topic -> warnOfSlip("topic", topic, served.api().hints()::newTopic));
+                options.groups.forEach(
+                        group -> warnOfSlip("group", group, served.api().hints()::group));
             }
         });
     }
@@ -91,7 +93,9 @@ public final class AclsCommand implements Runnable {
     private void warnOfSlip(String kind, String name, UnaryOperator<String> hints) {
         String hint = name.endsWith("*") ? "" : hints.apply(name);
         if (!hint.isEmpty()) {
-            spec.commandLine().getErr().println(Terminal.safe("tidemark: there is no " + kind + " " + name + " yet." + hint));
+            spec.commandLine()
+                    .getErr()
+                    .println(Terminal.safe("tidemark: there is no " + kind + " " + name + " yet." + hint));
         }
     }
 

@@ -80,7 +80,8 @@ class CommandLoginIT {
         command.command().addAll(List.of(line.split(" ")));
         command.command().addAll(List.of("--url=" + url, "--user=" + user, "--ca=" + ca));
         command.environment().put("TIDEMARK_PASSWORD", SecureServer.passwordOf(user));
-        return new String(command.redirectErrorStream(true).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new String(
+                command.redirectErrorStream(true).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -94,7 +95,9 @@ class CommandLoginIT {
 
         Map.of("ordres", " Did you mean orders?", "salarys", "")
                 .forEach((topic, hint) -> assertThatThrownBy(() -> alice.find("/topics/" + topic))
-                        .isInstanceOfSatisfying(ApiRefusal.class, denial -> assertThat(denial.hint()).isEqualTo(hint)));
+                        .isInstanceOfSatisfying(
+                                ApiRefusal.class,
+                                denial -> assertThat(denial.hint()).isEqualTo(hint)));
     }
 
     @Test
