@@ -9,6 +9,7 @@ import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,12 +18,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +47,10 @@ final class GroupsOnANewServerIT {
                     "group.initial.rebalance.delay.ms", "0",
                     "group.consumer.min.heartbeat.interval.ms", "500",
                     "group.consumer.heartbeat.interval.ms", "500",
-                    "group.consumer.assignment.interval.ms", "0"),
+                    "group.consumer.assignment.interval.ms", "0",
+                    "group.share.min.heartbeat.interval.ms", "500",
+                    "group.share.heartbeat.interval.ms", "500",
+                    "group.share.assignment.interval.ms", "0"),
             false,
             MultiServerGroupsIT.SHARED.advertised()));
 
@@ -110,6 +117,67 @@ final class GroupsOnANewServerIT {
 
             assertThat(consumer.committed(Set.of(FIRST))).isEqualTo(reset);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shareConsumerFollowsAResetAndGetsANewPartition(Change change) throws Exception {
+        TopicPartition added = new TopicPartition(FIRST.topic(), 1);
+        try (KafkaProducer<String, String> producer = server.producer(settings(Map.of()));
+                Admin admin = Admin.create(settings(Map.of()))) {
+            admin.alterShareGroupOffsets("workers", Map.of(FIRST, 0L)).all().get();
+            producer.send(new ProducerRecord<>("logs-1", 0, "key", "before")).get();
+            try (KafkaShareConsumer<String, String> worker = worker()) {
+                assertThat(accept(worker)).containsExactly("before");
+            }
+            ConditionWaiter.until(
+                    () -> admin.describeShareGroups(List.of("workers"))
+                            .all()
+                            .toCompletionStage()
+                            .toCompletableFuture()
+                            .join()
+                            .values(),
+                    groups -> groups.stream().allMatch(group -> group.members().isEmpty()));
+            admin.alterShareGroupOffsets("workers", Map.of(FIRST, 0L)).all().get();
+
+            KafkaShareConsumer<String, String> worker = worker();
+            try {
+                assertThat(accept(worker)).containsExactly("before");
+
+                apply(change);
+                value(server.process().topics().grow(new TopicName("logs-1"), 2, false));
+                producer.send(new ProducerRecord<>("logs-1", 1, "key", "new partition"))
+                        .get();
+
+                assertThat(accept(worker)).containsExactly("new partition");
+            } finally {
+                worker.close(Duration.ofSeconds(2));
+            }
+            assertThat(admin.listShareGroupOffsets(Map.of("workers", new ListShareGroupOffsetsSpec()))
+                            .partitionsToOffsetInfo("workers")
+                            .get())
+                    .containsOnlyKeys(FIRST, added)
+                    .allSatisfy(
+                            (partition, offsets) -> assertThat(offsets.lag()).contains(0L));
+        }
+    }
+
+    private KafkaShareConsumer<String, String> worker() {
+        KafkaShareConsumer<String, String> worker = new KafkaShareConsumer<>(
+                settings(Map.of("group.id", "workers")), new StringDeserializer(), new StringDeserializer());
+        worker.subscribe(List.of(FIRST.topic()));
+        return worker;
+    }
+
+    /** Waits for records, and accepts them. */
+    private static List<String> accept(KafkaShareConsumer<String, String> worker) {
+        List<String> values = new ArrayList<>();
+        ConditionWaiter.holds("a record arrives", () -> {
+            worker.poll(Duration.ofMillis(50)).forEach(record -> values.add(record.value()));
+            return !values.isEmpty();
+        });
+        assertThat(worker.commitSync().values()).allMatch(Optional::isEmpty);
+        return values;
     }
 
     private void apply(Change change) {
