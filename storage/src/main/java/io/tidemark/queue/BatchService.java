@@ -229,9 +229,14 @@ public final class BatchService {
 
     private <T> ResultOrError<T> withCreated(List<QueuePartition> partitions, Function<OpenQueue, T> request) {
         ResultOrError<T> result = with(partitions, request);
+        if (hasError(result, KafkaError.RESOURCE_NOT_FOUND)) {
+            result = admin.create(partitions.get(0).queue(), Optional.empty(), List.of())
+                    .then(created -> with(partitions, request));
+        }
+        // Kafka's clients do not expect that error in a fetch. They repeat a fetch after this one.
         return hasError(result, KafkaError.RESOURCE_NOT_FOUND)
-                ? admin.create(partitions.get(0).queue(), Optional.empty(), List.of())
-                        .then(created -> with(partitions, request))
+                ? ResultOrError.failure(
+                        KafkaError.KAFKA_STORAGE_ERROR, "The queue was deleted during this request. Try again.")
                 : result;
     }
 
