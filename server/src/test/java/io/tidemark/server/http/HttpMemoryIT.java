@@ -108,6 +108,19 @@ class HttpMemoryIT {
     }
 
     @Test
+    void recordsOfAQueueCountAsALargeReplyUntilTheWorkerHasReadThem() throws IOException {
+        assertThat(server.send("PUT", TOPIC + "/queues/g", JSON, "{\"start\":\"earliest\"}").status()).isEqualTo(201);
+
+        Socket worker = connect("POST " + TOPIC + "/queues/g/deliveries:receive" + HEAD
+                + "Content-Type: application/json\r\nContent-Length: 2\r\n\r\n{}");
+
+        assertThat(worker.getInputStream().read()).isEqualTo('H');
+        assertThat(used(capacity.replies())).isGreaterThan(VALUE_BYTES);
+        assertThat(worker.getInputStream().readAllBytes().length).isGreaterThan(VALUE_BYTES);
+        ConditionWaiter.holds("the reply is dropped", () -> used(capacity.replies()) == 0);
+    }
+
+    @Test
     void uploadsAboveTheLimitOfTheQueueAreRejectedAndSmallRequestsAreServed() throws IOException {
         for (int i = 0; i < 40; i++) {
             beginUpload(70_000);
