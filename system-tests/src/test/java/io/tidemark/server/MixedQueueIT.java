@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Lets all kinds of workers share one queue: over HTTP on two servers and on a function of the deployment package.
- * Kills each of the three processes while a worker holds records from it.
+ * Lets all kinds of workers share one queue: over HTTP on two servers and on a function of the deployment package, and as
+ * Kafka's share consumers. Kills each of the three processes while a worker holds records from it.
  */
 @NeedsAws
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
@@ -86,6 +86,9 @@ final class MixedQueueIT {
             hosts.add(new Host(this::startFunction));
             createQueue();
             hosts.forEach(host -> workers.add(QueueWorker.overHttp(() -> host.client, ledger)));
+            String brokers = kafkaPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+            workers.add(QueueWorker.shareConsumer(brokers, "batch_optimized", ledger));
+            workers.add(QueueWorker.shareConsumer(brokers, "record_limit", ledger));
             feedUntilEachWorkerHasAccepted(hosts.get(0));
 
             for (Host victim : hosts) {

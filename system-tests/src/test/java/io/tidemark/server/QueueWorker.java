@@ -1,5 +1,10 @@
 package io.tidemark.server;
 
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import java.util.HashMap;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -44,6 +49,15 @@ final class QueueWorker {
 
     static QueueWorker overHttp(Supplier<HttpApiClient> host, QueueLedger ledger) {
         return new QueueWorker(ledger, worker -> worker.receiveOverHttp(host)).started();
+    }
+
+    static QueueWorker shareConsumer(String brokers, String acquireMode, QueueLedger ledger) {
+        Map<String, Object> configs = Map.of(
+                "bootstrap.servers", brokers,
+                "group.id", "packers",
+                "max.poll.records", BATCH,
+                "share.acquire.mode", acquireMode);
+        return new QueueWorker(ledger, worker -> worker.consume(configs)).started();
     }
 
     private QueueWorker started() {
@@ -107,6 +121,31 @@ final class QueueWorker {
                         .add(number);
             }
             Thread.sleep(held.isEmpty() ? json.path("retry_after_ms").asLong() : WORK_MS);
+        }
+    }
+
+    /** A commit accepts all records of the last poll. */
+    private void consume(Map<String, Object> configs) throws InterruptedException {
+        KafkaShareConsumer<String, String> consumer =
+                new KafkaShareConsumer<>(configs, new StringDeserializer(), new StringDeserializer());
+        try {
+            consumer.subscribe(List.of("jobs"));
+            while (!isStopped) {
+                Map<Integer, List<Integer>> held = new HashMap<>();
+                for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(WORK_MS))) {
+                    int number = Integer.parseInt(record.value());
+                    ledger.handling(number, record.deliveryCount().orElseThrow());
+                    held.computeIfAbsent(record.partition(), partition -> new ArrayList<>()).add(number);
+                }
+                Thread.sleep(WORK_MS);
+                consumer.commitSync().forEach((partition, error) -> {
+                    if (error.isEmpty()) {
+                        confirm(held.getOrDefault(partition.partition(), List.of()));
+                    }
+                });
+            }
+        } finally {
+            consumer.close(Duration.ZERO);
         }
     }
 
