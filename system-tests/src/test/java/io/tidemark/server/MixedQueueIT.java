@@ -86,7 +86,8 @@ final class MixedQueueIT {
             hosts.add(new Host(this::startFunction));
             createQueue();
             hosts.forEach(host -> workers.add(QueueWorker.overHttp(() -> host.client, ledger)));
-            String brokers = kafkaPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+            String brokers =
+                    kafkaPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
             workers.add(QueueWorker.shareConsumer(brokers, "batch_optimized", ledger));
             workers.add(QueueWorker.shareConsumer(brokers, "record_limit", ledger));
             feedUntilEachWorkerHasAccepted(hosts.get(0));

@@ -1,15 +1,12 @@
 package io.tidemark.server;
 
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import java.util.HashMap;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +16,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** A thread that accepts the records of the queue {@code packers} on the topic {@code jobs}, and outlives its hosts. */
 final class QueueWorker {
@@ -135,7 +135,8 @@ final class QueueWorker {
                 for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(WORK_MS))) {
                     int number = Integer.parseInt(record.value());
                     ledger.handling(number, record.deliveryCount().orElseThrow());
-                    held.computeIfAbsent(record.partition(), partition -> new ArrayList<>()).add(number);
+                    held.computeIfAbsent(record.partition(), partition -> new ArrayList<>())
+                            .add(number);
                 }
                 Thread.sleep(WORK_MS);
                 consumer.commitSync().forEach((partition, error) -> {

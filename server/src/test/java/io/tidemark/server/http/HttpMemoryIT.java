@@ -109,7 +109,9 @@ class HttpMemoryIT {
 
     @Test
     void recordsOfAQueueCountAsALargeReplyUntilTheWorkerHasReadThem() throws IOException {
-        assertThat(server.send("PUT", TOPIC + "/queues/g", JSON, "{\"start\":\"earliest\"}").status()).isEqualTo(201);
+        assertThat(server.send("PUT", TOPIC + "/queues/g", JSON, "{\"start\":\"earliest\"}")
+                        .status())
+                .isEqualTo(201);
 
         Socket worker = connect("POST " + TOPIC + "/queues/g/deliveries:receive" + HEAD
                 + "Content-Type: application/json\r\nContent-Length: 2\r\n\r\n{}");

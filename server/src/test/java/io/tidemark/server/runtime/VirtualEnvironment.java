@@ -29,10 +29,26 @@ public final class VirtualEnvironment implements ServerEnvironment {
     private static final long FIRST_NANOS =
             Long.MAX_VALUE - Duration.ofSeconds(7).toNanos();
 
-    private final ManualClock clock = new ManualClock(TestEnvironment.START.toEpochMilli());
-    private final VirtualTime time = new VirtualTime(clock::advance);
-    private final RuntimeEnvironment storage = new RuntimeEnvironment(clock, new Random(1), time, Runnable::run);
-    private final BackgroundFailures failures = new BackgroundFailures(this::nanoTime);
+    private final ManualClock clock;
+    private final VirtualTime time;
+    private final RuntimeEnvironment storage;
+    private final BackgroundFailures failures;
+
+    public VirtualEnvironment() {
+        this(new ManualClock(TestEnvironment.START.toEpochMilli()));
+    }
+
+    private VirtualEnvironment(ManualClock clock) {
+        this(clock, new VirtualTime(clock::advance));
+    }
+
+    /** Joins a simulation that has its own time. That time must move the clock. */
+    public VirtualEnvironment(ManualClock clock, VirtualTime time) {
+        this.clock = clock;
+        this.time = time;
+        this.storage = new RuntimeEnvironment(clock, new Random(1), time, Runnable::run);
+        this.failures = new BackgroundFailures(this::nanoTime);
+    }
 
     /** Lets the time pass, and runs the tasks that become due. */
     public void advance(Duration duration) {

@@ -30,9 +30,9 @@ import java.util.function.Supplier;
 
 /**
  * A process with a wrong clock, whose store calls take time and fail: they are throttled, get no reply, or land up to 90
- * seconds late. After a crash, a new process with empty caches takes its place. Used by one actor.
+ * seconds late. After a crash, {@link #ask} puts a new process with empty caches in its place.
  */
-final class FaultyProcess implements StoreInterceptor {
+public final class FaultyProcess implements StoreInterceptor {
     private static final Set<KafkaError> EXPECTED =
             Set.of(KafkaError.KAFKA_STORAGE_ERROR, KafkaError.RESOURCE_NOT_FOUND);
     private static final int[] MAX_LATE_MS = {20, 1_000, 10_000, 90_000};
@@ -88,6 +88,14 @@ final class FaultyProcess implements StoreInterceptor {
         return new Tidemark(env.objects(this), items, new RuntimeEnvironment(clock, random, time, Runnable::run));
     }
 
+    public Tidemark log() {
+        return log;
+    }
+
+    public boolean hasCrashed() {
+        return hasCrashed;
+    }
+
     /** Returns the answer; empty if the process has crashed meanwhile. */
     <T> Optional<ResultOrError<T>> ask(Function<Tidemark, ResultOrError<T>> request) {
         ResultOrError<T> answer = request.apply(log);
@@ -110,6 +118,10 @@ final class FaultyProcess implements StoreInterceptor {
 
     @Override
     public <T> T intercept(StoreCall call, Supplier<T> action) {
+        if (call.kind() == StoreCall.CallType.QUERY && call.key().startsWith("T ")) {
+            // A server lists the topics while it holds a monitor. A wait there would stop the simulated time.
+            return action.get();
+        }
         if (hasCrashed) {
             throw new StoreUnavailableException(Effect.NONE, "the process has crashed");
         }
@@ -124,7 +136,7 @@ final class FaultyProcess implements StoreInterceptor {
         if (!happens(call.isWrite() ? lostWritesOneIn : faultsOneIn)) {
             return action.get();
         }
-        hasCrashed = random.nextInt(4) == 0;
+        hasCrashed |= random.nextInt(4) == 0;
         if (call.isWrite()) {
             applyNowLaterOrNever(() -> {
                 Object unused = action.get();

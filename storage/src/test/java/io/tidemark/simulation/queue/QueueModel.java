@@ -8,14 +8,15 @@ import io.tidemark.layout.Mark.State;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.ShareItem;
 import io.tidemark.queue.Acknowledgement;
-import io.tidemark.queue.ReceivedRecord;
 import io.tidemark.queue.RecordLock;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemKey;
 import io.tidemark.topic.PartitionId;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,13 +26,13 @@ import java.util.TreeMap;
  * Knows what the workers were sent and what they have said. It demands a reason for each change of a share item, at the
  * moment of the write. What needs the log is checked at the end.
  */
-final class QueueModel implements WatchedItemStore.Listener {
+public final class QueueModel implements WatchedItemStore.Listener {
     /** A process corrects its clock by that of the store, which has whole seconds. */
     private static final long MAX_CLOCK_ERROR_MS = 1_000;
 
     private final TopicEnvironment env;
     private final GroupConfig config;
-    private final boolean hasDeadLetters;
+    private final Map<Delivery, List<Acquisition>> acquisitions = new HashMap<>();
     private final Map<Long, Long> epochBeganMs = new HashMap<>();
     private final Map<Long, Long> epochEndedMs = new HashMap<>();
     private final Map<LeaseToken, Worker> workers = new HashMap<>();
@@ -46,6 +47,10 @@ final class QueueModel implements WatchedItemStore.Listener {
 
     private record InEpoch(long epoch, long offset) {}
 
+    private record Delivery(Position position, int count) {}
+
+    private record Acquisition(RecordLock lock, long atMs) {}
+
     private record Pending(LeaseToken token, Mark mark) {}
 
     /** What the worker with one token was sent, what it has asked for, and until when its lock was promised. */
@@ -59,10 +64,9 @@ final class QueueModel implements WatchedItemStore.Listener {
         }
     }
 
-    QueueModel(TopicEnvironment env, GroupConfig config, boolean hasDeadLetters) {
+    QueueModel(TopicEnvironment env, GroupConfig config) {
         this.env = env;
         this.config = config;
-        this.hasDeadLetters = hasDeadLetters;
     }
 
     static void require(boolean condition, String violation) {
@@ -76,7 +80,7 @@ final class QueueModel implements WatchedItemStore.Listener {
         return events;
     }
 
-    void count(String event) {
+    public void count(String event) {
         events.merge(event, 1, Integer::sum);
     }
 
@@ -92,21 +96,37 @@ final class QueueModel implements WatchedItemStore.Listener {
         }
     }
 
-    void received(ReceivedRecord record, long requestedAtMs) {
-        Worker worker = worker(record.lock().token());
-        worker.sent.add(record.offset());
+    /**
+     * Returns the lock of one offset, for a client that gets none. Returns empty if the offset was acquired several times
+     * with this count during the request, as around a seek.
+     */
+    public Optional<RecordLock> lockOf(int partition, long offset, int deliveryCount, long requestedAtMs) {
+        List<RecordLock> locks =
+                acquisitions
+                        .getOrDefault(new Delivery(new Position(partition, offset), deliveryCount), List.of())
+                        .stream()
+                        .filter(each -> each.atMs() >= requestedAtMs)
+                        .map(Acquisition::lock)
+                        .toList();
+        require(!locks.isEmpty(), "an offset was delivered without a lease");
+        return locks.size() == 1 ? Optional.of(locks.get(0)) : Optional.empty();
+    }
+
+    public void received(RecordLock lock, long offset, int deliveryCount, long requestedAtMs) {
+        Worker worker = worker(lock.token());
+        worker.sent.add(offset);
         worker.promisedMs = requestedAtMs + config.lockDuration().toMillis();
-        InEpoch delivered = new InEpoch(record.lock().epoch(), record.offset());
+        InEpoch delivered = new InEpoch(lock.epoch(), offset);
         require(
                 requestedAtMs <= confirmedAtMs.getOrDefault(delivered, Long.MAX_VALUE),
                 "a record was delivered after its acceptance was confirmed");
         Set<Integer> counts = deliveryCounts.computeIfAbsent(delivered, unused -> new HashSet<>());
-        require(counts.add(record.deliveryCount()), "two deliveries of a record have the same count");
-        require(record.deliveryCount() <= config.deliveryCountLimit(), "a record was delivered too often");
-        count(record.deliveryCount() == 1 ? "first delivery" : "later delivery");
+        require(counts.add(deliveryCount), "two deliveries of a record have the same count");
+        require(deliveryCount <= config.deliveryCountLimit(), "a record was delivered too often");
+        count(deliveryCount == 1 ? "first delivery" : "later delivery");
     }
 
-    void sending(Acknowledgement acknowledgement) {
+    public void sending(Acknowledgement acknowledgement) {
         Worker worker = worker(acknowledgement.lock().token());
         offsetsOf(acknowledgement)
                 .forEach(offset -> worker.asked
@@ -114,7 +134,7 @@ final class QueueModel implements WatchedItemStore.Listener {
                         .add(acknowledgement.type()));
     }
 
-    void answered(Acknowledgement acknowledgement, Acknowledgement.Result result, long requestedAtMs) {
+    public void answered(Acknowledgement acknowledgement, Acknowledgement.Result result, long requestedAtMs) {
         count(result.name());
         RecordLock lock = acknowledgement.lock();
         if (requestedAtMs > epochEndedMs.getOrDefault(lock.epoch(), Long.MAX_VALUE)) {
@@ -208,6 +228,16 @@ final class QueueModel implements WatchedItemStore.Listener {
         was.forEach((offset, old) ->
                 checkChange(new Position(partition, offset), old, Optional.ofNullable(is.get(offset))));
         is.forEach((offset, now) -> {
+            if (now.mark().is(State.HELD) && !now.equals(was.get(offset))) {
+                RecordLock lock = new RecordLock(partition, after.epoch(), now.token(), offset, offset);
+                acquisitions
+                        .computeIfAbsent(
+                                new Delivery(
+                                        new Position(partition, offset),
+                                        now.mark().deliveries()),
+                                unused -> new ArrayList<>())
+                        .add(new Acquisition(lock, env.clock().millis()));
+            }
             require(was.containsKey(offset) || offset >= before.next(), "a finished offset came back");
             require(
                     !now.mark().is(State.HELD) || !confirmedAtMs.containsKey(new InEpoch(after.epoch(), offset)),
@@ -231,7 +261,7 @@ final class QueueModel implements WatchedItemStore.Listener {
             boolean isAccepted = isWithWorker && worker.hasAsked(offset, Acknowledgement.Type.ACCEPT);
             if (old.mark().is(State.DEAD)) {
                 needsLetter.add(position);
-            } else if (!isAccepted && (hasDeadLetters || !mayDie)) {
+            } else if (!isAccepted && (config.deadLetterTopic().isPresent() || !mayDie)) {
                 needsNoRecord.put(position, "it was finished, but the worker that held it has not accepted it");
             }
             return;

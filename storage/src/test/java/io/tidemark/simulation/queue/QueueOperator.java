@@ -7,7 +7,6 @@ import io.tidemark.Tidemark;
 import io.tidemark.group.QueueEntry;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MaintenanceRequest;
-import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
 import io.tidemark.queue.QueueStatus;
 import io.tidemark.record.KafkaError;
@@ -23,12 +22,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** Creates the queue, and then disturbs its workers. It repeats each change of the queue until that succeeds. */
-record QueueOperator(
-        QueueSimulation simulation,
-        TopicEnvironment env,
-        FaultyProcess process,
-        Random random,
-        boolean wantsDeadLetters)
+record QueueOperator(QueueSimulation simulation, TopicEnvironment env, FaultyProcess process, Random random)
         implements Runnable {
     private static final int MAX_CHANGES = 12;
 
@@ -53,8 +47,7 @@ record QueueOperator(
     }
 
     private void create() {
-        List<TopicConfigChange> defaults = wantsDeadLetters ? QueueAdmin.deadLetterDefaults(QUEUE.group()) : List.of();
-        repeat(log -> log.queues().admin().create(QUEUE, Optional.of(QueueEntry.EARLIEST), defaults));
+        repeat(log -> log.queues().admin().create(QUEUE, Optional.of(QueueEntry.EARLIEST), List.of()));
         simulation.model().created();
     }
 

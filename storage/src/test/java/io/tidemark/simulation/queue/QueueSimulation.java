@@ -8,6 +8,7 @@ import io.tidemark.group.GroupId;
 import io.tidemark.layout.QueueBoard;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
+import io.tidemark.queue.Acknowledgement;
 import io.tidemark.queue.QueueAdmin;
 import io.tidemark.queue.QueueName;
 import io.tidemark.record.StoredRecord;
@@ -33,9 +34,9 @@ import java.util.SplittableRandom;
  * Runs workers, a producer and an operator on one queue until it has no lag, while {@link QueueModel} checks each write.
  * The seed decides the number of partitions, the configs and the rate of faults. With six partitions, there is a board.
  */
-final class QueueSimulation {
-    static final QueueName QUEUE = new QueueName(TopicEnvironment.TOPIC, new GroupId("billing"));
-    static final long LOCK_MS = 5_000;
+public final class QueueSimulation {
+    public static final QueueName QUEUE = new QueueName(TopicEnvironment.TOPIC, new GroupId("billing"));
+    public static final long LOCK_MS = 5_000;
 
     private static final TopicPartition LETTERS = new TopicPartition(new TopicName("dlq.billing"), 0);
     private static final int[] PARTITIONS = {1, 1, 2, 6};
@@ -54,7 +55,6 @@ final class QueueSimulation {
     private final GroupConfig config;
     private final QueueModel model;
     private final int faultsOneIn;
-    private final boolean hasDeadLetters;
 
     /** Whether workers begin by hoarding locks, until the share item is full. */
     private final boolean isCrowded;
@@ -62,7 +62,7 @@ final class QueueSimulation {
     private int unfinishedActors;
     private boolean isOver;
 
-    QueueSimulation(long seed) {
+    public QueueSimulation(long seed) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.isCrowded = seed % 8 == 0;
         WatchedItemStore items = new WatchedItemStore(store.items(), random());
@@ -71,8 +71,7 @@ final class QueueSimulation {
         this.time = new VirtualTime(env::passes);
         this.faultsOneIn = isCrowded ? RARE : pick(FAULTS_ONE_IN);
         this.config = configure();
-        this.hasDeadLetters = random.nextInt(4) != 0;
-        this.model = new QueueModel(env, config, hasDeadLetters);
+        this.model = new QueueModel(env, config);
         items.setListener(model);
     }
 
@@ -85,28 +84,32 @@ final class QueueSimulation {
                                 TopicConfigChange.set("cleanup.policy", "compact,delete"),
                                 TopicConfigChange.set("max.compaction.lag.ms", "60000"))));
         String isolation = random.nextInt(4) == 0 ? "read_uncommitted" : "read_committed";
-        return value(env.process()
-                .groups()
-                .alterConfigs(
-                        QUEUE.group(),
-                        List.of(
-                                TopicConfigChange.set("share.record.lock.duration.ms", Long.toString(LOCK_MS)),
-                                TopicConfigChange.set(
-                                        "share.delivery.count.limit", Integer.toString(2 + random.nextInt(4))),
-                                TopicConfigChange.set("share.partition.max.record.locks", isCrowded ? "4000" : "100"),
-                                TopicConfigChange.set("share.isolation.level", isolation))));
+        List<TopicConfigChange> configs = new ArrayList<>(List.of(
+                TopicConfigChange.set("share.auto.offset.reset", "earliest"),
+                TopicConfigChange.set("share.record.lock.duration.ms", Long.toString(LOCK_MS)),
+                TopicConfigChange.set("share.delivery.count.limit", Integer.toString(2 + random.nextInt(4))),
+                TopicConfigChange.set("share.partition.max.record.locks", isCrowded ? "4000" : "100"),
+                TopicConfigChange.set("share.isolation.level", isolation)));
+        if (random.nextInt(4) != 0) {
+            configs.addAll(QueueAdmin.deadLetterDefaults(QUEUE.group()));
+        }
+        return value(env.process().groups().alterConfigs(QUEUE.group(), configs));
     }
 
-    /** Returns how often each kind of event has happened. */
-    Map<String, Integer> run() throws InterruptedException {
+    /**
+     * Returns how often each kind of event has happened.
+     *
+     * @param others more workers. They report to the model, and end when the simulation is over.
+     */
+    public Map<String, Integer> run(List<Runnable> others) throws InterruptedException {
         QueueProducer producer = new QueueProducer(this, env, env.process(), random());
         producer.append(isCrowded ? 25 : 15, 1);
         // The first records are old enough for a compaction.
         env.passes(Duration.ofHours(1));
-        List<Runnable> actors = new ArrayList<>();
+        List<Runnable> actors = new ArrayList<>(others);
         actors.add(finite(() -> producer.append(15, 1_500)));
         FaultyProcess ofOperator = new FaultyProcess(env, time, model, random(), faultsOneIn, OPERATOR_LOSES_ONE_IN);
-        actors.add(finite(new QueueOperator(this, env, ofOperator, random(), hasDeadLetters)));
+        actors.add(finite(new QueueOperator(this, env, ofOperator, random())));
         for (int i = isCrowded ? 16 : 1 + random.nextInt(6); i > 0; i--) {
             actors.add(new QueueWorker(this, random(), isCrowded ? 12 : 0));
         }
@@ -190,27 +193,44 @@ final class QueueSimulation {
     }
 
     /** Returns whether the queue must not deliver a record with this value. */
-    boolean hides(String value) {
+    public boolean hides(String value) {
         return config.readsCommitted() && value.equals(QueueProducer.ABORTED);
     }
 
-    FaultyProcess faultyProcess() {
+    public FaultyProcess faultyProcess() {
         return new FaultyProcess(env, time, model, random(), faultsOneIn, faultsOneIn / 2);
     }
 
-    QueueModel model() {
+    /** Returns what a worker says about a record with this value. */
+    public static Acknowledgement.Type verdict(String value, Random random) {
+        return switch (value) {
+            case "bad" -> Acknowledgement.Type.REJECT;
+            case "flaky" -> random.nextInt(5) < 3 ? Acknowledgement.Type.RELEASE : Acknowledgement.Type.ACCEPT;
+            default -> Acknowledgement.Type.ACCEPT;
+        };
+    }
+
+    public TopicEnvironment env() {
+        return env;
+    }
+
+    public VirtualTime time() {
+        return time;
+    }
+
+    public QueueModel model() {
         return model;
     }
 
-    boolean isOver() {
+    public boolean isOver() {
         return isOver;
     }
 
-    long nowMs() {
+    public long nowMs() {
         return env.clock().millis();
     }
 
-    void pause(long millis) {
+    public void pause(long millis) {
         time.sleep(Duration.ofMillis(millis));
     }
 
@@ -218,7 +238,7 @@ final class QueueSimulation {
         return choices[random.nextInt(choices.length)];
     }
 
-    private Random random() {
+    public Random random() {
         return new Random(random.nextLong());
     }
 }

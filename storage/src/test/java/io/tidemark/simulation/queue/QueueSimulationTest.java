@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class QueueSimulationTest {
     @Test
     void noRecordIsLostAndNoLockSettlesAnotherDelivery() throws InterruptedException {
-        SeededTestRunner.forEach(16, 300, seed -> new QueueSimulation(seed).run());
+        SeededTestRunner.forEach(16, 300, seed -> new QueueSimulation(seed).run(List.of()));
     }
 
     @Test
@@ -34,7 +34,7 @@ final class QueueSimulationTest {
                 "throttled call"));
 
         for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
-            missing.removeAll(new QueueSimulation(seed).run().keySet());
+            missing.removeAll(new QueueSimulation(seed).run(List.of()).keySet());
         }
 
         assertThat(missing).isEmpty();
@@ -42,6 +42,6 @@ final class QueueSimulationTest {
 
     @Test
     void sameSeedGivesTheSameRun() throws InterruptedException {
-        assertThat(new QueueSimulation(3).run()).isEqualTo(new QueueSimulation(3).run());
+        assertThat(new QueueSimulation(3).run(List.of())).isEqualTo(new QueueSimulation(3).run(List.of()));
     }
 }

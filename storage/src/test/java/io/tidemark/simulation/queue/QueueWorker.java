@@ -75,7 +75,7 @@ final class QueueWorker implements Runnable {
             }
             received.records().forEach(record -> {
                 QueueModel.require(!simulation.hides(valueOf(record)), "an aborted record was delivered");
-                model.received(record, startMs);
+                model.received(record.lock(), record.offset(), record.deliveryCount(), startMs);
             });
         });
         return answer;
@@ -114,7 +114,8 @@ final class QueueWorker implements Runnable {
 
     private List<Acknowledgement> decide(RecordLock lock, List<ReceivedRecord> records) {
         Map<Acknowledgement.Type, Set<Long>> offsets = new EnumMap<>(Acknowledgement.Type.class);
-        records.forEach(record -> offsets.computeIfAbsent(verdict(record), unused -> new HashSet<>())
+        records.forEach(record -> offsets.computeIfAbsent(
+                        QueueSimulation.verdict(valueOf(record), random), unused -> new HashSet<>())
                 .add(record.offset()));
         if (offsets.size() == 1) {
             return List.of(new Acknowledgement(lock, offsets.keySet().iterator().next(), Optional.empty()));
@@ -127,14 +128,6 @@ final class QueueWorker implements Runnable {
         return offsets.entrySet().stream()
                 .map(entry -> new Acknowledgement(lock, entry.getKey(), Optional.of(entry.getValue())))
                 .toList();
-    }
-
-    private Acknowledgement.Type verdict(ReceivedRecord record) {
-        return switch (valueOf(record)) {
-            case "bad" -> Acknowledgement.Type.REJECT;
-            case "flaky" -> random.nextInt(5) < 3 ? Acknowledgement.Type.RELEASE : Acknowledgement.Type.ACCEPT;
-            default -> Acknowledgement.Type.ACCEPT;
-        };
     }
 
     private static String valueOf(ReceivedRecord record) {
