@@ -60,7 +60,7 @@ tags:
   - name: server
     description: only on a server such as `./tidemark local`, not on AWS Lambda
   - name: Iceberg catalog
-    description: the read-only part of Iceberg's REST catalog, only on the server; see `tables.md`
+    description: the read-only part of Iceberg's REST catalog, only on the server; see `tables.md`. HEAD tells whether a namespace or table exists.
   - name: consumer groups
     description: only on the server, not on AWS Lambda
   - name: users and ACLs
@@ -2546,14 +2546,6 @@ paths:
               schema: {type: object, required: [namespace]}
         "401": {$ref: "#/components/responses/Unauthorized"}
         default: {$ref: "#/components/responses/CatalogError"}
-    head:
-      operationId: checkCatalogNamespace
-      tags: [Iceberg catalog]
-      summary: Tell whether a namespace exists
-      responses:
-        "204": {description: it exists}
-        "401": {$ref: "#/components/responses/Unauthorized"}
-        default: {$ref: "#/components/responses/CatalogError"}
   /iceberg/v1/namespaces/{namespace}/tables:
     parameters:
       - {name: namespace, in: path, required: true, description: always `tidemark`, schema: {type: string}}
@@ -2583,15 +2575,6 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [metadata-location, metadata]}
-        "403": {$ref: "#/components/responses/Forbidden"}
-        "401": {$ref: "#/components/responses/Unauthorized"}
-        default: {$ref: "#/components/responses/CatalogError"}
-    head:
-      operationId: checkCatalogTable
-      tags: [Iceberg catalog]
-      summary: Tell whether a table exists
-      responses:
-        "204": {description: it exists}
         "403": {$ref: "#/components/responses/Forbidden"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         default: {$ref: "#/components/responses/CatalogError"}

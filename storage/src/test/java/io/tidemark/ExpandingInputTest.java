@@ -85,7 +85,9 @@ final class ExpandingInputTest {
                 1,
                 2 * LARGE_BYTES,
                 record -> {
-                    counted.add(WorkMemory.PROCESS.budget().usedBytes());
+                    record.value()
+                            .ifPresent(value ->
+                                    counted.add(WorkMemory.PROCESS.budget().usedBytes()));
                     return LARGE_BYTES;
                 },
                 RequestDeadline.NONE);

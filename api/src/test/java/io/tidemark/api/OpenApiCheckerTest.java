@@ -22,7 +22,8 @@ class OpenApiCheckerTest {
     private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
     /** OpenAPI tags of the operations that exist on the local server but not on Lambda. */
-    private static final Set<String> ONLY_ON_THE_SERVER = Set.of("server", "consumer groups", "users and ACLs");
+    private static final Set<String> ONLY_ON_THE_SERVER =
+            Set.of("server", "consumer groups", "users and ACLs", "Iceberg catalog");
 
     /** The web page and the Invoke route are not part of the description. */
     private static final Set<String> UNDESCRIBED = Set.of("getPage", "getPageFile", "invokeFunction");
