@@ -495,6 +495,8 @@ class WebPageIT {
     void writtenRecordAppearsInTheTable() {
         open("/#/topics/packages");
         browser.click("#tab-1");
+        // The subjects arrive later, and then move the button.
+        browser.await("document.querySelector('.write .pair option')");
         browser.click(".write textarea");
         browser.type("{\"written\":\"here\"}");
         browser.click(".write button");

@@ -58,6 +58,8 @@ class WebPageLoginIT extends PageWithLogins {
         assertThat(browser.text("#panel-0")).contains("needs the permission READ");
 
         browser.click("#tab-1");
+        // The subjects arrive later, and then move the button.
+        browser.await("document.querySelector('.write .pair option')");
         browser.click("#panel-1 textarea");
         browser.type("hello");
         browser.click("#panel-1 .toolbar button");

@@ -109,6 +109,8 @@ class WritePageIT extends PageWithLogins {
     private void openForm() {
         open(ADMIN, "topics/" + topic);
         browser.click("#tab-1");
+        // The subjects arrive later, and then move the button.
+        browser.await("document.querySelector('.write .pair option')");
     }
 
     private void awaitStored(int offset) {
