@@ -269,6 +269,42 @@ def check_other_formats(server: Server) -> None:
         print(f"tables: three schemas of the type {topic.upper()} are exact")
 
 
+def check_changed_types(server: Server) -> None:
+    """Each version is in a file of its own, so the readers must join structs that have different fields."""
+    topic, micros = "changes", {"type": "long", "connect.name": "io.debezium.time.MicroTime"}
+    server.create(topic, {"tidemark.table.schema": "true"})
+    versions: list[tuple[Row, Any, Row]] = [
+        ({"name": "a", "type": "int"}, 1, {"a": 1}),
+        ({"name": "a", "type": micros}, 2, {"a": 2, "a__time": datetime(2026, 1, 1, microsecond=2, tzinfo=UTC).time()}),
+        ({"name": "b", "aliases": ["a"], "type": "double"}, 2.5, {"a__double": 2.5}),
+        ({"name": "b", "type": ["string", "double"]}, {"string": "x"}, {"a__string": "x"}),
+    ]
+    for field, data, _ in versions:
+        inner = {"type": "record", "name": "Inner", "fields": [field]}
+        schema = {"type": "record", "name": "Outer", "fields": [field, {"name": "inner", "type": inner}]}
+        fields = {field["name"]: data}
+        value = {"type": "AVRO", "schema": json.dumps(schema), "data": fields | {"inner": fields}}
+        server.call(f"{TOPICS}/{topic}/records", {"partition_id": 0, "value": value})
+    server.update(topic)
+    rows = [cells | {"inner": cells} for _, _, cells in versions]
+    server.assert_rows(topic, server.consume(topic), lambda record: rows[record.offset()])
+    print("tables: a field keeps its values over three changes of its type and one of its name")
+
+
+def check_change_data(server: Server) -> None:
+    topic = "people"
+    server.create(topic, {"tidemark.table.schema": "true", "cleanup.policy": "compact"})
+    for number, line in enumerate(Path("docs/sample/changes.jsonl").read_text().splitlines()):
+        # The bytes of a key change with its schema, and so can its partition.
+        place = {"partition_id": number // 3, "timestamp": f"2026-05-20T00:00:0{number}Z"}
+        server.call(f"{TOPICS}/{topic}/records", json.loads(line) | place)
+    server.update(topic)
+    for_athena = re.findall(r"```sql\n(.*?)```", Path("docs/tables.md").read_text(), re.DOTALL)[1]
+    for query in (f"SELECT after.* FROM latest.{topic}", for_athena):
+        assert sorted((row["id"], row["city"]) for row in server.sql(topic, query)) == [(1, "Turin"), (3, "Riga")]
+    print("tables: both queries give the current rows of change data after the key has changed its type")
+
+
 def check_compacted(server: Server) -> None:
     topic = "customers"
     server.create(topic, {"cleanup.policy": "compact", "segment.ms": 1, "min.cleanable.dirty.ratio": 0})
@@ -318,6 +354,8 @@ def check_release() -> None:
 
 with Server("current") as current:
     check_other_formats(current)
+    check_changed_types(current)
+    check_change_data(current)
     check_compacted(current)
     check_kills(current)
 check_release()

@@ -1,20 +1,36 @@
 package io.tidemark.lake;
 
+import io.tidemark.lake.Branches.Branch;
+import io.tidemark.lake.StructColumns.Column;
+import io.tidemark.schemas.record.RecordPart;
 import io.tidemark.schemas.record.Shape;
 import io.tidemark.topic.TableColumns;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types;
 
-/** Finds the columns that a table lacks for the values of one shape. It never changes a column that exists. */
+/**
+ * Plans where the values of one shape go, and adds the columns that the table lacks for them.
+ *
+ * <p>The rule: a value goes to the home of its field if that holds it unchanged. Any other goes to a column of its own
+ * type beside the home. No column is ever changed. A plan depends only on the table and the shape, and planning again
+ * on the extended table adds nothing.
+ */
 final class DerivedColumns {
     /** Counts also the fields of structs, the element of each list, and the key and value of each map. */
     static final int MAX_FIELDS = 1_000;
@@ -22,138 +38,490 @@ final class DerivedColumns {
     static final int MAX_DEPTH = 16;
 
     /** The column for a value that has no fields, such as a string or a list. */
-    static final String WHOLE_VALUE = "value";
+    private static final String WHOLE_VALUE = "value";
 
-    private static final int MAX_NAME_CHARS = 100;
-    private static final int MAX_PRECISION = 38;
-    private static final Type JSON_TEXT = Types.StringType.get();
+    /** Unions in lists can multiply the work. Beyond this, only the first branch of each is planned. */
+    private static final int MAX_STEPS = 20_000;
+
+    private static final int CHARS_PER_STEP = 50;
+
+    /** The tags that say what a string has: plain text, JSON, or the JSON of a union with the names of its branches. */
+    private static final String PLAIN_TEXT = "text";
+
+    private static final String JSON_TEXT = "json";
+    private static final String UNION_TEXT = "union-json";
+
+    /** The tag of an element of a list or map that is a struct with a field for each branch of a union. */
+    private static final String UNION_STRUCT = "union-struct";
+
+    private static final String NO_ROOM = ": no column, because the table has too many fields";
+
+    private final RecordPart part;
+    private final ColumnTags tags;
+    private final StructColumns row;
+
+    /** Has the tags of the row itself. No column has this path. */
+    private final String rowPath;
 
     /** The shapes around the current one. */
-    private final Deque<Shape.Nested> path = new ArrayDeque<>();
+    private final Deque<Shape.Nested> around = new ArrayDeque<>();
 
     private int fieldsLeft;
     private int lastId;
+    private int steps;
+    private boolean hasSelector;
 
-    private DerivedColumns(int fieldsLeft, int lastId) {
+    /**
+     * @param route is valid only if the layout has not grown
+     * @param steps about the number of parts of the route
+     * @param hasSelector whether the route keeps a schema in memory
+     * @param typeName of a struct, the first of its names that the table has known; else empty
+     */
+    record Plan(TableLayout layout, Route route, int steps, boolean hasSelector, String typeName) {}
+
+    /** @param holdsAll whether no value of the shape needs another column */
+    private record Way(Route route, boolean holdsAll) {}
+
+    private DerivedColumns(TableLayout table, TableColumns declared, RecordPart part, int fieldsLeft) {
+        String prefix = part == RecordPart.KEY ? TableSchema.KEY_PREFIX : "";
+        this.part = part;
+        this.tags = table.tags().copy();
+        this.row = new StructColumns(
+                "",
+                table.schema().asStruct(),
+                tags,
+                prefix,
+                name -> part == RecordPart.KEY ? name.startsWith(prefix) : !TableSchema.isReserved(name, declared));
+        this.rowPath = "/" + prefix;
         this.fieldsLeft = fieldsLeft;
-        this.lastId = lastId;
+        this.lastId = table.schema().highestFieldId();
     }
 
-    /** Returns the schema with the missing columns at the ends of their structs. Iceberg gives them other ids. */
-    static Schema extend(Schema table, TableColumns declared, Shape shape) {
-        int used = TypeUtil.indexById(Types.StructType.of(TableSchema.derived(table, declared)))
+    /** The missing columns come at the ends of their structs. Iceberg gives them other ids. */
+    static Plan plan(TableLayout table, TableColumns declared, RecordPart part, Shape shape) {
+        Schema schema = part == RecordPart.KEY ? TableSchema.withIdentity(table.schema()) : table.schema();
+        int used = TypeUtil.indexById(Types.StructType.of(TableSchema.fromSchemas(schema, declared)))
                 .size();
-        DerivedColumns columns = new DerivedColumns(MAX_FIELDS - used, table.highestFieldId());
-        if (shape instanceof Shape.Struct struct) {
-            columns.path.push(struct);
+        return new DerivedColumns(new TableLayout(schema, table.tags()), declared, part, MAX_FIELDS - used).plan(shape);
+    }
+
+    /**
+     * Returns the layout that the values of a shape need. The earlier versions of its schema add no columns. They tell
+     * what the table cannot know: what a column of release 0.4.0 was made for, and the names of versions without records.
+     */
+    static TableLayout extend(
+            TableLayout table, TableColumns declared, RecordPart part, Shape shape, Stream<Shape> earlier) {
+        TableLayout known = table;
+        for (Shape version : (Iterable<Shape>) earlier::iterator) {
+            known = new DerivedColumns(known, declared, part, 0).plan(version).layout();
         }
-        return new Schema(columns.withFields(table.asStruct(), topFields(shape, declared), 1)
-                .fields());
+        return plan(known, declared, part, shape).layout();
     }
 
-    /** Returns the fields that fill columns of the table itself. Fixed and declared columns take precedence. */
-    static Map<String, Shape> topFields(Shape shape, TableColumns declared) {
-        Map<String, Shape> fields = new LinkedHashMap<>(
-                shape instanceof Shape.Struct struct ? struct.fields().get() : Map.of(WHOLE_VALUE, shape));
-        fields.keySet().removeIf(name -> TableSchema.isReserved(nameOf(name), declared));
-        return fields;
+    private Plan plan(Shape shape) {
+        Route route = shape instanceof Shape.Choice choice
+                ? ofUnionAtTop(choice)
+                : Branches.structOf(shape).map(this::ofStructAtTop).orElseGet(() -> ofWholeValue(shape));
+        List<String> names = Branches.structOf(shape).map(Shape.Struct::names).orElse(List.of());
+        String typeName = tags.of(rowPath).stream()
+                .flatMap(tag -> names.stream().filter(name -> tag.equals(ColumnTags.tag(Branches.TYPE, name))))
+                .findFirst()
+                .orElse(names.isEmpty() ? "" : names.get(0));
+        return new Plan(new TableLayout(new Schema(row.toType().fields()), tags), route, steps, hasSelector, typeName);
     }
 
-    /** Returns the name of a field's column. Iceberg would give any other name a different one in the data files. */
-    static String nameOf(String field) {
-        StringBuilder name = new StringBuilder(field.isEmpty() || Character.isDigit(field.charAt(0)) ? "_" : "");
-        for (int i = 0; i < field.length() && name.length() < MAX_NAME_CHARS; i++) {
-            name.append(Character.isLetterOrDigit(field.charAt(i)) ? Character.toLowerCase(field.charAt(i)) : '_');
+    private Route ofStructAtTop(Shape.Struct struct) {
+        Route.ByField route = inside(struct, () -> ofFields(row, struct.fields().get(), 1));
+        if (!route.fields().isEmpty()) {
+            tags.addIfRoom(rowPath, Branches.tagsOf(struct));
         }
-        return name.toString();
+        return route;
     }
 
-    private Types.StructType withFields(Types.StructType struct, Map<String, Shape> fields, int depth) {
-        Map<String, Shape> shapes = new LinkedHashMap<>();
-        fields.forEach((name, shape) -> shapes.putIfAbsent(nameOf(name), shape));
+    private Route ofWholeValue(Shape shape) {
+        Route.ByField route = ofFields(row, wholeValue(shape), 1);
+        return route.fields()
+                .getOrDefault(
+                        WHOLE_VALUE, route.note().<Route>map(Route.Nowhere::new).orElse(Route.each(List.of())));
+    }
+
+    private static Map<String, Shape.Field> wholeValue(Shape shape) {
+        return Map.of(WHOLE_VALUE, new Shape.Field(List.of(WHOLE_VALUE), shape));
+    }
+
+    /** Each struct gets a column. The columns that one had before the union, and the union's JSON text, go on too. */
+    private Route ofUnionAtTop(Shape.Choice choice) {
+        Map<String, Branch> branches = Branches.of(choice);
+        Set<String> flat = madeFor(rowPath, row, choice, structsOf(branches));
+        List<Route> routes = new ArrayList<>();
+        for (Column column : row.homesOf(wholeValue(choice)).getOrDefault(WHOLE_VALUE, List.of())) {
+            if (textOf(column, choice).equals(UNION_TEXT)) {
+                routes.add(new Route.ToJsonText(column.cell()));
+            }
+        }
+        boolean hasText = !routes.isEmpty();
+        routes.add(byBranch("kafka_" + part.name().toLowerCase(Locale.ROOT), choice, branches, (name, branch) -> {
+            Optional<Shape.Struct> struct = Branches.structOf(branch.shape());
+            if (struct.isEmpty()) {
+                return hasText ? Route.each(List.of()) : ofWholeValue(branch.shape());
+            }
+            Route own = ofBranch(row, branch, 1);
+            return flat.contains(name) ? Route.each(List.of(own, ofStructAtTop(struct.get()))) : own;
+        }));
+        return Route.each(routes);
+    }
+
+    private Route.ByField ofFields(StructColumns struct, Map<String, Shape.Field> all, int depth) {
+        Map<String, Shape.Field> fields = new LinkedHashMap<>(all);
+        fields.keySet().removeIf(name -> !struct.mayFill(name));
+        Map<String, List<Column>> homes = struct.homesOf(fields);
         // Count these first, so that one large struct does not take the room of the fields after it.
-        List<Map.Entry<String, Shape>> missing = shapes.entrySet().stream()
-                .filter(field -> struct.caseInsensitiveField(field.getKey()) == null)
-                .limit(Math.max(0, fieldsLeft))
-                .toList();
-        fieldsLeft -= missing.size();
-        List<Types.NestedField> columns = new ArrayList<>();
-        for (Types.NestedField column : struct.fields()) {
-            Shape shape = shapes.get(column.name());
-            columns.add(
-                    shape == null
-                            ? column
-                            : Types.NestedField.from(column)
-                                    .ofType(extended(column.type(), shape, depth))
-                                    .build());
+        Map<String, Column> added = new LinkedHashMap<>();
+        Optional<String> note = Optional.empty();
+        for (Map.Entry<String, Shape.Field> field : fields.entrySet()) {
+            if (!homes.containsKey(field.getKey()) && takeRoom(1)) {
+                added.put(field.getKey(), struct.addHome(++lastId, field.getKey(), field.getValue()));
+            } else if (!homes.containsKey(field.getKey()) && note.isEmpty()) {
+                note = Optional.of(struct.pathOf(field.getKey()) + NO_ROOM);
+            }
         }
-        missing.forEach(field ->
-                columns.add(Types.NestedField.optional(++lastId, field.getKey(), newType(field.getValue(), depth))));
-        return Types.StructType.of(columns);
+        Map<String, Route> routes = new HashMap<>();
+        fields.forEach((name, field) -> {
+            // No query expects the numbers behind the times of a key, and a change of their unit must not change it.
+            Shape shape =
+                    part == RecordPart.KEY ? meaningOf(field.shape(), depth).orElse(field.shape()) : field.shape();
+            Column fresh = added.get(name);
+            if (fresh != null) {
+                fresh.type = newType(fresh.path, firstBranchOf(shape), depth);
+            }
+            List<Route> each = new ArrayList<>();
+            for (Column home : fresh == null ? homes.getOrDefault(name, List.of()) : List.of(fresh)) {
+                struct.claim(home, field);
+                each.add(ofField(struct, home, shape, depth));
+            }
+            if (!each.isEmpty()) {
+                count(name);
+                routes.put(name, Route.each(each));
+            }
+        });
+        return new Route.ByField(routes, /* isClosed= */ false, note);
     }
 
-    private Type extended(Type type, Shape shape, int depth) {
-        if (type instanceof Types.StructType struct && shape instanceof Shape.Struct given) {
-            return inside(given, () -> withFields(struct, given.fields().get(), depth + 1));
-        }
-        if (type instanceof Types.ListType list && shape instanceof Shape.ListOf given) {
-            return Types.ListType.ofOptional(
-                    list.elementId(),
-                    extended(list.elementType(), given.element().get(), depth + 1));
-        }
-        if (type instanceof Types.MapType map && shape instanceof Shape.MapOf given) {
-            return Types.MapType.ofOptional(
-                    map.keyId(),
-                    map.valueId(),
-                    map.keyType(),
-                    extended(map.valueType(), given.value().get(), depth + 1));
-        }
-        return type;
+    private static Shape firstBranchOf(Shape shape) {
+        return shape instanceof Shape.Choice choice
+                ? choice.branches().get().values().iterator().next()
+                : shape;
     }
 
-    private Type newType(Shape shape, int depth) {
+    private Route ofField(StructColumns struct, Column home, Shape shape, int depth) {
+        if (!(shape instanceof Shape.Choice choice) || textOf(home, shape).equals(UNION_TEXT)) {
+            Branch only = Branch.of(shape);
+            return ofValue(struct, home, !isStructBeside(struct, home, only), only, depth);
+        }
+        Map<String, Branch> branches = Branches.of(choice);
+        Map<String, Branch> candidates = new LinkedHashMap<>(branches);
+        candidates.values().removeIf(branch -> isStructBeside(struct, home, branch));
+        Set<String> atHome = mayGoInto(home, choice, candidates);
+        return byBranch(
+                home.path,
+                choice,
+                branches,
+                (name, branch) -> ofValue(struct, home, atHome.contains(name), branch, depth));
+    }
+
+    private static boolean isStructBeside(StructColumns struct, Column home, Branch branch) {
+        // A new struct must get its fields, even if another program has dropped an earlier one with its name.
+        return Branches.structOf(branch.shape()).isPresent()
+                && !home.type.equals(Types.StructType.of())
+                && struct.findBeside(Optional.of(home), branch.ids()).isPresent();
+    }
+
+    /** The rule itself. A value with a meaning, such as a number that is a time, also fills a column for that. */
+    private Route ofValue(StructColumns struct, Column home, boolean mayGoHome, Branch branch, int depth) {
+        Optional<Way> first = mayGoHome ? into(home, branch.shape(), depth) : Optional.empty();
+        Route route = first.filter(Way::holdsAll).map(Way::route).orElseGet(() -> {
+            Route own = ofOwnType(struct, Optional.of(home), branch, depth);
+            return first.<Route>map(way -> new Route.Either(home.cell(), way.route(), own))
+                    .orElse(own);
+        });
+        return meaningOf(branch.shape(), depth)
+                .map(meaning ->
+                        Route.each(List.of(route, ofOwnType(struct, Optional.of(home), Branch.of(meaning), depth))))
+                .orElse(route);
+    }
+
+    private static Optional<Shape> meaningOf(Shape shape, int depth) {
+        if (depth < MAX_DEPTH && shape instanceof Shape.ListOf list) {
+            return meaningOf(list.element().get(), depth + 1).map(each -> new Shape.ListOf(list.sources(), () -> each));
+        }
+        if (depth < MAX_DEPTH && shape instanceof Shape.MapOf map) {
+            return meaningOf(map.value().get(), depth + 1).map(each -> new Shape.MapOf(map.sources(), () -> each));
+        }
+        return shape instanceof Shape.Encoded encoded ? Optional.of(encoded.meaning()) : Optional.empty();
+    }
+
+    private Route ofBranch(StructColumns struct, Branch branch, int depth) {
+        return ofOwnType(struct, Optional.empty(), branch, depth);
+    }
+
+    private Route ofOwnType(StructColumns struct, Optional<Column> home, Branch branch, int depth) {
+        Optional<Column> found = struct.findBeside(home, branch.ids());
+        if (found.isEmpty() && !takeRoom(1)) {
+            return new Route.Nowhere(home.map(column -> column.path).orElse(struct.pathOf(branch.label())) + NO_ROOM);
+        }
+        Column column = found.orElseGet(() -> {
+            Column added = struct.addBeside(++lastId, home, branch.ids(), branch.label());
+            added.type = newType(added.path, branch.shape(), depth);
+            return added;
+        });
+        struct.claimBeside(column, home, branch.ids());
+        return into(column, branch.shape(), depth).map(Way::route).orElseGet(() -> misfitOf(column));
+    }
+
+    private Route byBranch(
+            String path, Shape.Choice choice, Map<String, Branch> branches, BiFunction<String, Branch, Route> plan) {
+        hasSelector |= choice.selector().isPresent();
+        Map<String, Route> routes = new HashMap<>();
+        branches.forEach((name, branch) -> {
+            if (routes.isEmpty() || steps < MAX_STEPS) {
+                count(name);
+                routes.put(name, plan.apply(name, branch));
+            }
+        });
+        return new Route.ByBranch(path, choice.selector(), routes);
+    }
+
+    /** Returns the branches that may try a column. Two structs must not share it, nor plain text and JSON. */
+    private Set<String> mayGoInto(Column column, Shape.Choice choice, Map<String, Branch> branches) {
+        boolean isJson = textOf(column, choice).equals(JSON_TEXT);
+        Map<String, Shape.Struct> structs = structsOf(branches);
+        Set<String> names = new HashSet<>();
+        branches.forEach((name, branch) -> {
+            if (!structs.containsKey(name) && (!isJson || needsJson(branch.shape()))) {
+                names.add(name);
+            }
+        });
+        StructColumns fields = new StructColumns(
+                column.path, column.type.isStructType() ? column.type.asStructType() : Types.StructType.of(), tags);
+        names.addAll(madeFor(column.path, fields, choice, structs));
+        return names;
+    }
+
+    private Set<String> madeFor(
+            String path, StructColumns columns, Shape.Choice choice, Map<String, Shape.Struct> structs) {
+        Set<String> named = Branches.namedBy(tags.of(path), structs);
+        boolean hasName = tags.hasKind(path, Branches.TYPE);
+        // In Avro, a record with another name is another type. A title in JSON Schema can change freely.
+        if (!named.isEmpty() || (hasName && choice.selector().isEmpty())) {
+            return named;
+        }
+        return columns.isEmpty() && !hasName
+                ? Set.copyOf(structs.keySet().stream().limit(1).toList())
+                : Branches.mostAlike(columns, structs);
+    }
+
+    private static Map<String, Shape.Struct> structsOf(Map<String, Branch> branches) {
+        Map<String, Shape.Struct> structs = new LinkedHashMap<>();
+        branches.forEach(
+                (name, branch) -> Branches.structOf(branch.shape()).ifPresent(each -> structs.put(name, each)));
+        return structs;
+    }
+
+    /** Returns how values get into a column, and extends the structs in it. Empty if it can hold none of them. */
+    private Optional<Way> into(Column column, Shape given, int depth) {
+        count(column.path);
+        Shape shape = Branches.rawOf(given);
+        String text = textOf(column, shape);
+        boolean isJson = text.equals(JSON_TEXT) || text.equals(UNION_TEXT);
+        if (shape instanceof Shape.Struct struct && (isJson || column.type.isStructType())) {
+            tags.addIfRoom(column.path, Branches.tagsOf(struct));
+        }
+        if (shape instanceof Shape.Choice choice && !text.equals(UNION_TEXT)) {
+            return Optional.of(intoElement(column, choice, depth));
+        }
+        if (isJson && needsJson(shape)) {
+            return Optional.of(new Way(new Route.ToJsonText(column.cell()), true));
+        }
         if (shape instanceof Shape.Nested nested) {
-            return depth >= MAX_DEPTH || path.stream().anyMatch(nested::repeats)
-                    ? JSON_TEXT
-                    : inside(nested, () -> newNested(nested, depth + 1));
+            return inside(nested, () -> intoNested(column, nested, depth + 1));
         }
-        if (shape instanceof Shape.Decimal decimal) {
-            return decimal.scale() <= MAX_PRECISION ? Types.DecimalType.of(MAX_PRECISION, decimal.scale()) : JSON_TEXT;
+        if (shape instanceof Shape.Converted converted) {
+            return Optional.of(new Way(
+                    new Route.ToConverted(column.cell(), converted.result(), converted.convert()),
+                    DerivedValues.holdsAll(column.type, converted.result())));
         }
-        return switch ((Shape.Scalar) shape) {
-            case BOOLEAN -> Types.BooleanType.get();
-            case LONG -> Types.LongType.get();
-            case DOUBLE -> Types.DoubleType.get();
-            case STRING, JSON -> Types.StringType.get();
-            case LATIN1_BYTES, BASE64_BYTES -> Types.BinaryType.get();
-            case DATE -> Types.DateType.get();
-            case TIMESTAMP -> Types.TimestampType.withZone();
-            case LOCAL_TIMESTAMP -> Types.TimestampType.withoutZone();
-        };
+        if (shape == Shape.Scalar.JSON) {
+            return Optional.of(new Way(ofAnything(column), false));
+        }
+        // Release 0.4.0 has put each scalar into JSON text as plain text.
+        Shape scalar = isJson && !DerivedValues.isBytes(shape) ? Shape.Scalar.STRING : shape;
+        return Optional.of(
+                new Way(new Route.ToScalar(column.cell(), scalar), DerivedValues.holdsAll(column.type, scalar)));
     }
 
-    private Type newNested(Shape.Nested shape, int depth) {
-        if (shape instanceof Shape.ListOf list && fieldsLeft >= 1) {
-            fieldsLeft -= 1;
-            return Types.ListType.ofOptional(++lastId, newType(list.element().get(), depth));
+    private Optional<Way> intoNested(Column column, Shape.Nested shape, int depth) {
+        if (column.type instanceof Types.StructType struct
+                && shape instanceof Shape.Struct given
+                && !tags.has(column.path, UNION_STRUCT)) {
+            StructColumns fields = new StructColumns(column.path, struct, tags);
+            Route content = ofFields(fields, given.fields().get(), depth);
+            column.type = fields.toType();
+            return Optional.of(new Way(new Route.ToStruct(column.cell(), content), true));
         }
-        if (shape instanceof Shape.MapOf map && fieldsLeft >= 2) {
-            fieldsLeft -= 2;
+        if (column.type instanceof Types.ListType list && shape instanceof Shape.ListOf given) {
+            Column element = elementOf(column);
+            Optional<Way> way = into(element, given.element().get(), depth);
+            column.type = Types.ListType.ofOptional(list.elementId(), element.type);
+            return way.map(each -> new Way(new Route.ToList(column.cell(), each.route()), each.holdsAll()));
+        }
+        if (isMapOfStrings(column.type) && shape instanceof Shape.MapOf given) {
+            Types.MapType map = column.type.asMapType();
+            Column value = elementOf(column);
+            Optional<Way> way = into(value, given.value().get(), depth);
+            column.type = Types.MapType.ofOptional(map.keyId(), map.valueId(), map.keyType(), value.type);
+            return way.map(each -> new Way(new Route.ToMap(column.cell(), each.route()), each.holdsAll()));
+        }
+        return Optional.empty();
+    }
+
+    /** An element has nothing beside it. So it is a struct of the branches, or the whole list may need another column. */
+    private Way intoElement(Column element, Shape.Choice choice, int depth) {
+        Map<String, Branch> branches = Branches.of(choice);
+        if (element.type instanceof Types.StructType struct && tags.has(element.path, UNION_STRUCT)) {
+            StructColumns fields = new StructColumns(element.path, struct, tags);
+            Route content = byBranch(element.path, choice, branches, (name, each) -> ofBranch(fields, each, depth + 1));
+            element.type = fields.toType();
+            return new Way(new Route.ToStruct(element.cell(), content), true);
+        }
+        Set<String> fitting = mayGoInto(element, choice, branches);
+        List<Way> ways = new ArrayList<>();
+        Route route = byBranch(element.path, choice, branches, (name, branch) -> {
+            Way way = (fitting.contains(name) ? into(element, branch.shape(), depth) : Optional.<Way>empty())
+                    .orElseGet(() -> new Way(misfitOf(element), false));
+            ways.add(way);
+            return way.route();
+        });
+        return new Way(route, ways.stream().allMatch(Way::holdsAll));
+    }
+
+    /** Returns the route of a value about which the schema says nothing. It fits if the column has all its parts. */
+    private Route ofAnything(Column column) {
+        count(column.path);
+        if (column.type instanceof Types.StructType struct) {
+            Map<String, Route> fields = new HashMap<>();
+            new StructColumns(column.path, struct, tags)
+                    .homesById()
+                    .forEach((id, field) -> fields.put(id, ofAnything(field)));
+            return new Route.ToStruct(column.cell(), new Route.ByField(fields, /* isClosed= */ true, Optional.empty()));
+        }
+        if (column.type.isListType()) {
+            return new Route.ToList(column.cell(), ofAnything(elementOf(column)));
+        }
+        if (isMapOfStrings(column.type)) {
+            return new Route.ToMap(column.cell(), ofAnything(elementOf(column)));
+        }
+        return tags.has(column.path, JSON_TEXT) || tags.has(column.path, UNION_TEXT)
+                ? new Route.ToJsonText(column.cell())
+                : new Route.ToScalar(column.cell(), Shape.Scalar.JSON);
+    }
+
+    private static boolean isMapOfStrings(Type type) {
+        return type instanceof Types.MapType map && map.keyType() instanceof Types.StringType;
+    }
+
+    private static Column elementOf(Column container) {
+        List<Types.NestedField> fields = container.type.asNestedType().fields();
+        return new Column(0, container.path + "[]", fields.get(fields.size() - 1));
+    }
+
+    private static Route misfitOf(Column column) {
+        return new Route.Nowhere(column.path + ": not a " + TableSchema.nameOf(column.type));
+    }
+
+    /** Returns what a string column has, and nothing for another column. The first shape that it meets decides. */
+    private String textOf(Column column, Shape shape) {
+        return column.type instanceof Types.StringType ? textOf(column.path, shape) : "";
+    }
+
+    private String textOf(String path, Shape shape) {
+        String own = needsJson(shape) ? JSON_TEXT : PLAIN_TEXT;
+        String text = Stream.of(PLAIN_TEXT, JSON_TEXT, UNION_TEXT)
+                .filter(tag -> tags.has(path, tag))
+                .findFirst()
+                .orElse(shape instanceof Shape.Choice ? UNION_TEXT : own);
+        tags.add(path, text);
+        return text;
+    }
+
+    private static boolean needsJson(Shape shape) {
+        Shape raw = Branches.rawOf(shape);
+        return raw == Shape.Scalar.JSON || raw instanceof Shape.Nested || raw instanceof Shape.Choice;
+    }
+
+    /** Returns the type of a new column. Its structs are empty, and the first call of {@link #into} fills them. */
+    private Type newType(String path, Shape given, int depth) {
+        Shape shape = Branches.rawOf(given);
+        Optional<Type> type;
+        if (shape instanceof Shape.Nested nested) {
+            type = depth >= MAX_DEPTH || around.stream().anyMatch(nested::repeats)
+                    ? Optional.empty()
+                    : inside(nested, () -> newNested(path, nested, depth + 1));
+        } else if (shape instanceof Shape.Choice choice) {
+            type = newElement(path, choice, depth);
+        } else {
+            type = Optional.of(
+                    DerivedValues.typeOf(shape instanceof Shape.Converted converted ? converted.result() : shape));
+        }
+        if (type.isEmpty() || type.get() instanceof Types.StringType) {
+            textOf(path, shape);
+        }
+        return type.orElse(Types.StringType.get());
+    }
+
+    private Optional<Type> newNested(String path, Shape.Nested shape, int depth) {
+        if (shape instanceof Shape.ListOf list && takeRoom(1)) {
+            return Optional.of(Types.ListType.ofOptional(
+                    ++lastId, newType(path + "[]", list.element().get(), depth)));
+        }
+        if (shape instanceof Shape.MapOf map && takeRoom(2)) {
             int keyId = ++lastId;
-            return Types.MapType.ofOptional(
-                    keyId, ++lastId, Types.StringType.get(), newType(map.value().get(), depth));
+            return Optional.of(Types.MapType.ofOptional(
+                    keyId,
+                    ++lastId,
+                    Types.StringType.get(),
+                    newType(path + "[]", map.value().get(), depth)));
         }
-        Map<String, Shape> fields =
-                shape instanceof Shape.Struct struct ? struct.fields().get() : Map.of();
-        return fields.isEmpty() || fields.size() > fieldsLeft
-                ? JSON_TEXT
-                : withFields(Types.StructType.of(), fields, depth);
+        int size = shape instanceof Shape.Struct struct ? struct.fields().get().size() : 0;
+        return size == 0 || size > fieldsLeft ? Optional.empty() : Optional.of(Types.StructType.of());
     }
 
-    private Type inside(Shape.Nested shape, Supplier<Type> build) {
-        path.push(shape);
-        Type type = build.get();
-        path.pop();
-        return type;
+    private Optional<Type> newElement(String path, Shape.Choice choice, int depth) {
+        Map<String, Shape> branches = choice.branches().get();
+        if (depth >= MAX_DEPTH || branches.size() > fieldsLeft) {
+            return Optional.empty();
+        }
+        if (branches.size() == 1) {
+            return Optional.of(newType(path, firstBranchOf(choice), depth));
+        }
+        tags.add(path, UNION_STRUCT);
+        return Optional.of(Types.StructType.of());
+    }
+
+    /** Counts a part of the route, which keeps this name in memory. */
+    private void count(String name) {
+        steps += 1 + name.length() / CHARS_PER_STEP;
+    }
+
+    private boolean takeRoom(int fields) {
+        boolean hasRoom = fieldsLeft >= fields;
+        fieldsLeft -= hasRoom ? fields : 0;
+        return hasRoom;
+    }
+
+    private <T> T inside(Shape.Nested shape, Supplier<T> build) {
+        around.push(shape);
+        T result = build.get();
+        around.pop();
+        return result;
     }
 }

@@ -17,13 +17,17 @@ final class DuckDbView {
             -- The newest row of each key, without the deleted keys.
             CREATE SCHEMA IF NOT EXISTS latest;
             CREATE OR REPLACE VIEW latest.%1$s AS
-            FROM (
-              FROM main.%1$s WHERE kafka_key IS NOT NULL
-              QUALIFY row_number() OVER (PARTITION BY kafka_partition, kafka_key ORDER BY kafka_offset DESC) = 1
+            SELECT * EXCLUDE (kafka_compared) FROM (
+              FROM (SELECT *, %2$s AS kafka_compared FROM main.%1$s WHERE kafka_key IS NOT NULL)
+              QUALIFY row_number() OVER (PARTITION BY kafka_partition, kafka_compared ORDER BY kafka_offset DESC) = 1
             )
-            QUALIFY row_number() OVER (PARTITION BY kafka_key ORDER BY kafka_timestamp DESC, kafka_partition DESC) = 1
+            QUALIFY row_number() OVER (PARTITION BY kafka_compared ORDER BY kafka_timestamp DESC, kafka_partition DESC) = 1
               AND (kafka_value IS NOT NULL OR kafka_value_bytes IS NOT NULL);
             """;
+
+    /** A row that release 0.4.0 has copied has no identity. It takes that of a row with the same bytes. */
+    private static final String TYPED_KEY =
+            "coalesce(kafka_identity, max(kafka_identity) OVER (PARTITION BY kafka_key), to_hex(kafka_key))";
 
     private DuckDbView() {}
 
@@ -35,9 +39,10 @@ final class DuckDbView {
         String paths = live.stream().map(file -> pattern(file.location())).collect(joining(",\n  "));
         String files = "\nUNION ALL BY NAME\nFROM read_parquet([\n  " + paths
                 + "\n], union_by_name = true, hive_partitioning = false)";
+        String key = schema.asStruct().field(TableSchema.IDENTITY) == null ? "kafka_key" : TYPED_KEY;
         return "-- Tidemark replaces this file after each commit. Read it again to see new rows.\n"
                 + "CREATE OR REPLACE VIEW " + identifier(name) + " AS\nSELECT\n  " + columns + "\nWHERE false"
-                + (live.isEmpty() ? "" : files) + ";\n" + LATEST.formatted(identifier(name));
+                + (live.isEmpty() ? "" : files) + ";\n" + LATEST.formatted(identifier(name), key);
     }
 
     private static String typeOf(Type type) {
@@ -49,6 +54,7 @@ final class DuckDbView {
             case DECIMAL -> type.toString().toUpperCase(Locale.ROOT);
             case TIMESTAMP -> ((Types.TimestampType) type).shouldAdjustToUTC() ? "TIMESTAMPTZ" : "TIMESTAMP";
             case DATE -> "DATE";
+            case TIME -> "TIME";
             case BINARY -> "BLOB";
             case LIST -> typeOf(type.asListType().elementType()) + "[]";
             case MAP ->

@@ -143,8 +143,7 @@ final class IcebergTable {
         CopyPosition position = position();
         Map<String, String> derived = new HashMap<>();
         TableSchema.derived(metadata().schema(), position.columns())
-                .forEach(
-                        column -> derived.put(DerivedColumns.nameOf(column.name()), TableSchema.nameOf(column.type())));
+                .forEach(column -> derived.put(StructColumns.nameOf(column.name()), TableSchema.nameOf(column.type())));
         return new TableProgress(
                 Optional.of(metadata().metadataFileLocation()),
                 position.nextOffsets(),
@@ -192,13 +191,20 @@ final class IcebergTable {
         }
     }
 
-    /** Adds the fields that {@code extend} adds to the schema, if there are any. */
-    void addColumns(UnaryOperator<Schema> extend) {
-        Schema schema = metadata().schema();
-        if (extend.apply(schema).highestFieldId() > schema.highestFieldId()) {
-            commit((staged, obsolete) -> staged.updateSchema()
-                    .unionByNameWith(extend.apply(staged.schema()))
-                    .commit());
+    /** Adds the fields and the tags that {@code extension} adds to the layout, if there are any, in one commit. */
+    void extend(UnaryOperator<TableLayout> extension) {
+        TableLayout known = TableLayout.of(metadata());
+        if (extension.apply(known).hasMoreThan(known)) {
+            commit((staged, obsolete) -> {
+                TableLayout before = new TableLayout(staged.schema(), ColumnTags.decode(staged.properties()));
+                TableLayout after = extension.apply(before);
+                staged.updateSchema().unionByNameWith(after.schema()).commit();
+                if (!after.tags().isSameAs(before.tags())) {
+                    staged.updateProperties()
+                            .set(ColumnTags.PROPERTY, after.tags().encode())
+                            .commit();
+                }
+            });
         }
     }
 

@@ -14,7 +14,6 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
-import io.tidemark.schemas.record.Shape;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.iceberg.DataFile;
 
@@ -52,7 +52,7 @@ final class LogCopier {
     private long rowBytes;
     private long records;
     private boolean hasStoreFailed;
-    private Optional<Shape> lacksColumns = Optional.empty();
+    private Optional<UnaryOperator<TableLayout>> lacksColumns = Optional.empty();
 
     /**
      * @param maxBytes the file ends with the batch in which its records reach this size
@@ -67,7 +67,7 @@ final class LogCopier {
     /**
      * @param file empty if only transaction markers and aborted records were read
      * @param bytes the size of the batches that the rows come from
-     * @param lacksColumns the shape of the next record, if the table must get columns for it
+     * @param lacksColumns what adds the columns that the next record needs
      */
     record Copied(
             Optional<DataFile> file,
@@ -75,7 +75,7 @@ final class LogCopier {
             List<Gap> gaps,
             long bytes,
             long rowsWithError,
-            Optional<Shape> lacksColumns) {
+            Optional<UnaryOperator<TableLayout>> lacksColumns) {
         long missedOffsets() {
             return gaps.stream().mapToLong(Gap::count).sum();
         }
@@ -213,7 +213,7 @@ final class LogCopier {
                 return true;
             });
         } catch (MissingColumnsException e) {
-            lacksColumns = Optional.of(e.shape());
+            lacksColumns = Optional.of(e.extension());
             unwritten.set(e.offset());
         }
         return Optional.ofNullable(unwritten.get());

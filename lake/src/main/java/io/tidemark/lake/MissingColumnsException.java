@@ -1,24 +1,24 @@
 package io.tidemark.lake;
 
-import io.tidemark.schemas.record.Shape;
+import java.util.function.UnaryOperator;
 
 /** A record needs columns that the table lacks. Its data file ends before it, and the next one has the columns. */
 final class MissingColumnsException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final long offset;
-    private final transient Shape shape;
+    private final transient UnaryOperator<TableLayout> extension;
 
-    MissingColumnsException(long offset, Shape shape) {
+    MissingColumnsException(long offset, UnaryOperator<TableLayout> extension) {
         this.offset = offset;
-        this.shape = shape;
+        this.extension = extension;
     }
 
     long offset() {
         return offset;
     }
 
-    Shape shape() {
-        return shape;
+    UnaryOperator<TableLayout> extension() {
+        return extension;
     }
 }

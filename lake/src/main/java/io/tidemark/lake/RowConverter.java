@@ -5,44 +5,59 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.MisfitException;
+import io.tidemark.schemas.record.RecordPart;
 import io.tidemark.schemas.record.ShapedDecoder;
 import io.tidemark.topic.TableColumn;
 import io.tidemark.topic.TableColumns;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.StructLike;
+import org.apache.iceberg.types.Types;
 import org.jspecify.annotations.Nullable;
 
 /** Turns each record into exactly one row. What does not fit becomes NULL and a note in {@code kafka_error}. */
 final class RowConverter {
     private static final long MAX_TIMESTAMP_MS = Long.MAX_VALUE / 1000;
 
-    private static final int READERS_BYTES = ShapeReader.MAX_RECORD_BYTES / 4;
+    private static final int PLANS_BYTES = ShapeReader.MAX_RECORD_BYTES / 4;
 
+    private static final int ROUTE_PART_BYTES = 200;
+
+    /** What a plan counts that keeps its schema in memory. So the cache has few of them. */
+    private static final int SELECTOR_BYTES = PLANS_BYTES / 32;
+
+    private final TableLayout layout;
     private final Schema schema;
+    private final int identityPosition;
     private final TableColumns declared;
     private final Optional<ShapedDecoder> decoder;
-    private final LruCache<String, ShapeReader> readers = new LruCache<>(READERS_BYTES, ShapeReader::memoryBytes);
+    private final LruCache<String, Known> plans = new LruCache<>(PLANS_BYTES, Known::memoryBytes);
     private final List<TableColumn> columns;
     private final JsonFields fields;
     private final List<String> notes = new ArrayList<>();
     private long rowsWithError;
     private long decodedBytes;
 
+    private record Known(Route route, String typeName, int memoryBytes) {}
+
     /** Creates a converter that fills only the fixed and the declared columns. */
     RowConverter(TableColumns columns) {
-        this(TableSchema.of(columns), columns, Optional.empty());
+        this(new TableLayout(TableSchema.of(columns), ColumnTags.decode(Map.of())), columns, Optional.empty());
     }
 
     /**
-     * @param schema the fields of a row, from {@link TableSchema#select}
-     * @param decoder present if columns come from the schemas of the values
+     * @param layout has the fields of a row, from {@link TableSchema#select}
+     * @param decoder present if columns come from the schemas of keys and values
      */
-    RowConverter(Schema schema, TableColumns columns, Optional<ShapedDecoder> decoder) {
-        this.schema = schema;
+    RowConverter(TableLayout layout, TableColumns columns, Optional<ShapedDecoder> decoder) {
+        this.layout = layout;
+        this.schema = layout.schema();
+        this.identityPosition =
+                schema.columns().stream().map(Types.NestedField::name).toList().indexOf(TableSchema.IDENTITY);
         this.declared = columns;
         this.decoder = decoder;
         this.columns = columns.list();
@@ -54,7 +69,7 @@ final class RowConverter {
         return rowsWithError;
     }
 
-    /** Returns the size of the JSON of all values that were decoded. */
+    /** Returns the size of the JSON of all keys and values that were decoded. */
     long decodedBytes() {
         return decodedBytes;
     }
@@ -95,6 +110,7 @@ final class RowConverter {
         if (record.value().isPresent()) {
             fillTyped(row, record, text);
         }
+        decodedKey(record).ifPresent(key -> fillKey(row, record, key));
         if (!notes.isEmpty()) {
             row.set(7, String.join("; ", notes));
             rowsWithError++;
@@ -127,14 +143,16 @@ final class RowConverter {
     private void fillTyped(Row row, StoredRecord record, Optional<String> text) {
         Optional<ShapedDecoder.Value> decoded;
         try {
-            decoded = decoder.flatMap(values -> values.decode(record));
+            decoded = decoder.flatMap(values -> values.decode(RecordPart.VALUE, record));
         } catch (MisfitException e) {
             notes.add("kafka_value: " + e.getMessage());
             return;
         }
         Optional<String> json = decoded.map(value -> value.json().utf8()).or(() -> text);
         if (decoded.isPresent()) {
-            notes.addAll(readerOf(record, decoded.get()).fill(row, json.orElseThrow()));
+            Route route = planOf(RecordPart.VALUE, record, decoded.get()).route();
+            notes.addAll(
+                    new ShapeReader("kafka_value", /* checksExactness= */ false).fill(row, route, json.orElseThrow()));
             decodedBytes += decoded.get().json().size();
         } else if (decoder.isPresent()) {
             notes.add("kafka_value: names no schema of the registry");
@@ -144,12 +162,44 @@ final class RowConverter {
         }
     }
 
-    private ShapeReader readerOf(StoredRecord record, ShapedDecoder.Value value) {
-        return readers.getOrPut(value.shapeKey(), () -> {
-            if (DerivedColumns.extend(schema, declared, value.shape()).highestFieldId() > schema.highestFieldId()) {
-                throw new MissingColumnsException(record.offset(), value.shape());
+    /** A key that does not fit gets no note. Many keys without a schema, such as numbers, begin like one by chance. */
+    private Optional<ShapedDecoder.Value> decodedKey(StoredRecord record) {
+        try {
+            return decoder.flatMap(keys -> keys.decode(RecordPart.KEY, record));
+        } catch (MisfitException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void fillKey(Row row, StoredRecord record, ShapedDecoder.Value key) {
+        ShapeReader reader = new ShapeReader("kafka_key", /* checksExactness= */ true);
+        Known plan = planOf(RecordPart.KEY, record, key);
+        notes.addAll(reader.fill(row, plan.route(), key.json().utf8()));
+        decodedBytes += key.json().size();
+        // Otherwise two different keys could get the same identity, and one would hide the other.
+        if (reader.isExact()) {
+            row.set(
+                    identityPosition,
+                    KeyIdentity.of(plan.typeName(), schema.asStruct(), row).orElse(null));
+        }
+    }
+
+    private Known planOf(RecordPart part, StoredRecord record, ShapedDecoder.Value value) {
+        return plans.getOrPut(value.shapeKey(), () -> {
+            DerivedColumns.Plan plan = DerivedColumns.plan(layout, declared, part, value.shape());
+            if (plan.layout().hasMoreThan(layout)) {
+                throw new MissingColumnsException(
+                        record.offset(),
+                        table -> DerivedColumns.extend(
+                                table,
+                                declared,
+                                part,
+                                value.shape(),
+                                value.earlierShapes().get()));
             }
-            return new ShapeReader(schema, declared, value.shape());
+            int bytes = (1 + plan.steps()) * ROUTE_PART_BYTES + (plan.hasSelector() ? SELECTOR_BYTES : 0);
+            // The plans of a key and a value must not push each other out for each record.
+            return new Known(plan.route(), plan.typeName(), Math.min(bytes, PLANS_BYTES / 4));
         });
     }
 

@@ -4,23 +4,19 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.tidemark.concurrent.HeapShare;
+import io.tidemark.schemas.record.MisfitException;
 import io.tidemark.schemas.record.Shape;
-import io.tidemark.topic.TableColumns;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import org.apache.iceberg.Schema;
-import org.apache.iceberg.types.Type;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.iceberg.types.Types;
 import org.jspecify.annotations.Nullable;
 
-/** Fills the derived columns of a row from the JSON of values that have one shape. Not thread-safe. */
+/** Fills the derived columns of a row from the JSON of one key or value, along the route of its shape. Used once. */
 final class ShapeReader {
     /** A record needs about ten times its size in the heap on its way into a file. The limit is in whole MiB. */
     static final int MAX_RECORD_BYTES = Math.min(16 << 20, HeapShare.LARGEST_PIECE_BYTES / 2) >> 20 << 20;
@@ -31,222 +27,269 @@ final class ShapeReader {
     /** A struct counts as at least this many values, because a merge reads it with the fields that it gets later. */
     private static final int MIN_STRUCT_VALUES = 32;
 
+    /** The limit for the work to find the branches of all unions in one value. */
+    private static final int MAX_SELECTOR_STEPS = 1_000_000;
+
     private static final int MAX_NOTES = 10;
-    private static final int SLOT_BYTES = 200;
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
 
-    private final Map<String, Slot> columns;
-    private final boolean hasFields;
-    private Optional<String> withoutColumn = Optional.empty();
-    private int memoryBytes = SLOT_BYTES;
+    private final String name;
+    private final boolean checksExactness;
+    private final List<String> notes = new ArrayList<>();
+    private final AtomicLong selectorSteps = new AtomicLong(MAX_SELECTOR_STEPS);
+    private int valuesLeft = MAX_VALUES;
+    private int misfits;
+    private boolean hasLostDetail;
 
-    /** Reads the value at the parser's token, which is not null. Returns empty if it does not fit. */
-    private interface Reader {
-        Optional<?> read(Input input) throws IOException;
+    /** A parser at the first token of a value. Following a route moves it to the last one. */
+    private record Input(JsonParser parser, String text) {
+        JsonToken token() {
+            return parser.currentToken();
+        }
+
+        /** Returns the JSON of the value, and moves to its end. */
+        String json() throws IOException {
+            if (!token().isStructStart() && token() != JsonToken.VALUE_STRING) {
+                return parser.getText();
+            }
+            int start = (int) parser.currentTokenLocation().getCharOffset();
+            parser.skipChildren().finishToken();
+            return text.substring(start, (int) parser.currentLocation().getCharOffset());
+        }
     }
 
-    /** A column, a field of a struct, or the elements of a list or map. */
-    private record Slot(int position, String path, Type type, Reader reader) {}
-
-    ShapeReader(Schema row, TableColumns declared, Shape shape) {
-        this.hasFields = shape instanceof Shape.Struct;
-        this.columns = slotsOf("", row.asStruct(), DerivedColumns.topFields(shape, declared));
+    /** A value that can follow several routes. */
+    private interface Kept {
+        void follow(Route route, Row row) throws IOException;
     }
 
-    int memoryBytes() {
-        return memoryBytes;
+    /** @param name of the whole key or value in notes */
+    ShapeReader(String name, boolean checksExactness) {
+        this.name = name;
+        this.checksExactness = checksExactness;
     }
 
     /** Returns the notes about what does not fit. */
-    Set<String> fill(Row row, String json) {
-        char[] text = json.toCharArray();
-        try (JsonParser parser = JSON.createParser(text)) {
-            Input input = new Input(parser, text);
-            JsonToken token = parser.nextToken();
-            if (!hasFields) {
-                input.readInto(row, columns.get(DerivedColumns.WHOLE_VALUE));
-            } else if (token == JsonToken.START_OBJECT) {
-                input.readFields(row, columns);
-            } else if (token != JsonToken.VALUE_NULL) {
-                input.note("kafka_value: not an object");
-            }
-            withoutColumn.ifPresent(input::note);
-            return input.notes;
+    List<String> fill(Row row, Route route, String json) {
+        try {
+            follow(route, row, json);
         } catch (IOException e) {
             // The text is in memory, so it has exceeded a limit of the parser. One record must not stop the table.
-            return Set.of("kafka_value: a name or a number is too long");
+            notes.clear();
+            misfit(name + ": a name or a number is too long");
+        }
+        return notes;
+    }
+
+    /** Returns whether the columns have everything that could tell this value from another. Only if that was checked. */
+    boolean isExact() {
+        return misfits == 0 && !hasLostDetail;
+    }
+
+    private void follow(Route route, Row row, String json) throws IOException {
+        try (JsonParser parser = JSON.createParser(json.toCharArray())) {
+            parser.nextToken();
+            follow(route, row, new Input(parser, json));
         }
     }
 
-    private Map<String, Slot> slotsOf(String prefix, Types.StructType struct, Map<String, Shape> fields) {
-        Map<String, Integer> free = new HashMap<>();
-        for (int i = 0; i < struct.fields().size(); i++) {
-            free.put(struct.fields().get(i).name(), i);
-        }
-        Map<String, Slot> slots = new HashMap<>();
-        fields.forEach((field, shape) -> {
-            String name = DerivedColumns.nameOf(field);
-            Integer position = free.remove(name);
-            if (position != null) {
-                memoryBytes += 2 * field.length();
-                slots.put(
-                        field,
-                        slotOf(
-                                position,
-                                prefix + name,
-                                struct.fields().get(position).type(),
-                                shape));
-            } else if (withoutColumn.isEmpty()) {
-                withoutColumn = Optional.of(prefix
-                        + name
-                        + (struct.caseInsensitiveField(name) == null
-                                ? ": no column, because the table has too many fields"
-                                : ": two fields have this name"));
+    private void follow(Route route, Row row, Input input) throws IOException {
+        if (input.token() == JsonToken.VALUE_NULL) {
+            valuesLeft--;
+        } else if (route instanceof Route.ToScalar to) {
+            set(row, to.cell(), readScalar(to, input), input);
+        } else if (route instanceof Route.ByField by) {
+            readFields(by, row, input);
+        } else if (route instanceof Route.ToStruct to) {
+            set(row, to.cell(), readStruct(to, input), input);
+        } else if (route instanceof Route.ToList to) {
+            set(row, to.cell(), readList(to.element(), input), input);
+        } else if (route instanceof Route.ToMap to) {
+            set(row, to.cell(), readMap(to.value(), input), input);
+        } else if (route instanceof Route.ToJsonText to) {
+            set(row, to.cell(), Optional.of(input.json()), input);
+        } else if (route instanceof Route.ToConverted to) {
+            set(
+                    row,
+                    to.cell(),
+                    to.convert().apply(input.json()).flatMap(text -> convert(to.cell(), to.result(), text)),
+                    input);
+        } else if (route instanceof Route.ByBranch by) {
+            readBranch(by, row, input);
+        } else if (route instanceof Route.Either either) {
+            readEither(either, row, keep(input));
+        } else if (route instanceof Route.Each each) {
+            Kept value = keep(input);
+            for (Route next : each.routes()) {
+                value.follow(next, row);
             }
-        });
-        return slots;
+        } else {
+            input.parser().skipChildren();
+            misfit(((Route.Nowhere) route).note());
+        }
     }
 
-    private Slot slotOf(int position, String path, Type type, Shape shape) {
-        memoryBytes += SLOT_BYTES + 2 * path.length();
-        return new Slot(position, path, type, readerOf(path, type, shape));
+    private Kept keep(Input input) throws IOException {
+        if (!input.token().isStructStart()) {
+            return (route, row) -> follow(route, row, input);
+        }
+        String json = input.json();
+        return (route, row) -> follow(route, row, json);
     }
 
-    private Reader readerOf(String path, Type type, Shape shape) {
-        if (type instanceof Types.StructType struct && shape instanceof Shape.Struct given) {
-            Map<String, Slot> fields =
-                    slotsOf(path + ".", struct, given.fields().get());
-            return input -> input.readStruct(struct.fields().size(), fields);
+    private void readEither(Route.Either either, Row row, Kept value) throws IOException {
+        int notesBefore = notes.size();
+        int misfitsBefore = misfits;
+        int valuesBefore = valuesLeft;
+        value.follow(either.first(), row);
+        if (misfits > misfitsBefore) {
+            row.set(either.cell().position(), null);
+            notes.subList(notesBefore, notes.size()).clear();
+            misfits = misfitsBefore;
+            valuesLeft = valuesBefore;
+            value.follow(either.second(), row);
         }
-        if (type instanceof Types.ListType list && shape instanceof Shape.ListOf given) {
-            Slot element =
-                    slotOf(0, path + "[]", list.elementType(), given.element().get());
-            return input -> input.readList(element);
-        }
-        if (type instanceof Types.MapType map
-                && map.keyType() instanceof Types.StringType
-                && shape instanceof Shape.MapOf given) {
-            Slot value = slotOf(0, path + "[]", map.valueType(), given.value().get());
-            return input -> input.readMap(value);
-        }
-        // A nested shape refers to its whole schema, which must not stay in memory with this reader.
-        Shape scalar = shape instanceof Shape.Nested ? Shape.Scalar.JSON : shape;
-        return input -> input.readScalar(type, scalar);
     }
 
-    /** The JSON of one value while it is read. */
-    private static final class Input {
-        private final JsonParser parser;
-        private final char[] text;
-        private final Set<String> notes = new LinkedHashSet<>();
-        private int valuesLeft = MAX_VALUES;
-
-        Input(JsonParser parser, char[] text) {
-            this.parser = parser;
-            this.text = text;
+    private void readBranch(Route.ByBranch by, Row row, Input input) throws IOException {
+        if (by.selector().isEmpty()) {
+            String branch = input.parser().nextFieldName();
+            input.parser().nextToken();
+            follow(routeOf(by, branch), row, input);
+            input.parser().nextToken();
+            return;
         }
-
-        void note(String note) {
-            if (notes.size() < MAX_NOTES) {
-                notes.add(note);
-            }
+        String json = input.json();
+        try {
+            follow(routeOf(by, by.selector().get().branchOf(json, selectorSteps)), row, json);
+        } catch (MisfitException e) {
+            misfit(by.path() + e.getMessage().substring("$".length()));
         }
+    }
 
-        void readFields(Row row, Map<String, Slot> slots) throws IOException {
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                Slot slot = slots.get(parser.currentName());
-                parser.nextToken();
-                readInto(row, slot);
-            }
+    private static Route routeOf(Route.ByBranch by, String branch) {
+        Route route = by.branches().get(branch);
+        return route == null ? new Route.Nowhere(by.path() + ": the schema has too many branches") : route;
+    }
+
+    private void set(Row row, Route.Cell cell, Optional<?> value, Input input) throws IOException {
+        valuesLeft--;
+        row.set(cell.position(), value.orElse(null));
+        if (value.isEmpty()) {
+            input.parser().skipChildren();
+            misfit(cell.path()
+                    + (valuesLeft < 0 && cell.type().isNestedType()
+                            ? ": the record has too many values"
+                            : ": not a " + TableSchema.nameOf(cell.type())));
         }
+    }
 
-        void readInto(Row row, @Nullable Slot slot) throws IOException {
-            if (slot == null) {
-                parser.skipChildren();
+    private void misfit(String note) {
+        misfits++;
+        if (notes.size() < MAX_NOTES && !notes.contains(note)) {
+            notes.add(note);
+        }
+    }
+
+    private void readFields(Route.ByField by, Row row, Input input) throws IOException {
+        if (input.token() != JsonToken.START_OBJECT) {
+            input.parser().skipChildren();
+            misfit(name + ": not an object");
+            return;
+        }
+        while (input.parser().nextToken() == JsonToken.FIELD_NAME) {
+            Route route = by.fields().get(input.parser().currentName());
+            input.parser().nextToken();
+            if (route != null) {
+                follow(route, row, input);
             } else {
-                row.set(slot.position(), read(slot));
-            }
-        }
-
-        private @Nullable Object read(Slot slot) throws IOException {
-            valuesLeft -= slot.type() instanceof Types.StructType struct
-                    ? Math.max(MIN_STRUCT_VALUES, struct.fields().size())
-                    : 1;
-            if (parser.currentToken() == JsonToken.VALUE_NULL) {
-                return null;
-            }
-            Optional<?> value = slot.reader().read(this);
-            if (value.isEmpty()) {
-                parser.skipChildren();
-                note(slot.path()
-                        + (valuesLeft < 0 && slot.type().isNestedType()
-                                ? ": the record has too many values"
-                                : ": not a " + TableSchema.nameOf(slot.type())));
-            }
-            return value.orElse(null);
-        }
-
-        Optional<Row> readStruct(int size, Map<String, Slot> fields) throws IOException {
-            if (parser.currentToken() != JsonToken.START_OBJECT) {
-                return Optional.empty();
-            }
-            Row struct = new Row(size);
-            readFields(struct, fields);
-            return Optional.of(struct);
-        }
-
-        Optional<?> readList(Slot element) throws IOException {
-            if (parser.currentToken() != JsonToken.START_ARRAY) {
-                return Optional.empty();
-            }
-            List<@Nullable Object> list = new ArrayList<>();
-            while (parser.nextToken() != JsonToken.END_ARRAY) {
-                if (keepsElement()) {
-                    list.add(read(element));
+                input.parser().skipChildren();
+                hasLostDetail = true;
+                if (by.isClosed()) {
+                    misfit(name + ": a field has no column");
                 }
             }
-            return valuesLeft < 0 ? Optional.empty() : Optional.of(list);
         }
+        by.note().ifPresent(this::misfit);
+    }
 
-        Optional<?> readMap(Slot value) throws IOException {
-            if (parser.currentToken() != JsonToken.START_OBJECT) {
-                return Optional.empty();
-            }
-            Map<String, @Nullable Object> map = new LinkedHashMap<>();
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String key = parser.currentName();
-                parser.nextToken();
-                if (keepsElement()) {
-                    map.put(key, read(value));
-                }
-            }
-            return valuesLeft < 0 ? Optional.empty() : Optional.of(map);
+    private Optional<Row> readStruct(Route.ToStruct to, Input input) throws IOException {
+        if (to.content() instanceof Route.ByField && input.token() != JsonToken.START_OBJECT) {
+            return Optional.empty();
         }
+        Row struct = new Row(to.cell().type().asStructType().fields().size());
+        valuesLeft -= Math.max(MIN_STRUCT_VALUES, struct.size()) - 1;
+        follow(to.content(), struct, input);
+        return Optional.of(struct);
+    }
 
-        /** Skips the element if the record has too many values. */
-        private boolean keepsElement() throws IOException {
-            if (valuesLeft < 0) {
-                parser.skipChildren();
-            }
-            return valuesLeft >= 0;
+    private Optional<?> readList(Route element, Input input) throws IOException {
+        if (input.token() != JsonToken.START_ARRAY) {
+            return Optional.empty();
         }
+        List<@Nullable Object> list = new ArrayList<>();
+        while (input.parser().nextToken() != JsonToken.END_ARRAY) {
+            if (keepsElement(input)) {
+                list.add(readElement(element, input));
+            }
+        }
+        return valuesLeft < 0 ? Optional.empty() : Optional.of(list);
+    }
 
-        Optional<?> readScalar(Type type, Shape shape) throws IOException {
-            boolean isNested = parser.currentToken().isStructStart();
-            if (type instanceof Types.StringType && (isNested || shape == Shape.Scalar.JSON)) {
-                int start = (int) parser.currentTokenLocation().getCharOffset();
-                parser.skipChildren().finishToken();
-                return Optional.of(
-                        isNested || parser.currentToken() == JsonToken.VALUE_STRING
-                                ? new String(
-                                        text,
-                                        start,
-                                        (int) parser.currentLocation().getCharOffset() - start)
-                                : parser.getText());
-            }
-            return isNested ? Optional.empty() : DerivedValues.convert(type, shape, parser.getText());
+    private Optional<?> readMap(Route value, Input input) throws IOException {
+        if (input.token() != JsonToken.START_OBJECT) {
+            return Optional.empty();
         }
+        Map<String, @Nullable Object> map = new LinkedHashMap<>();
+        while (input.parser().nextToken() == JsonToken.FIELD_NAME) {
+            String key = input.parser().currentName();
+            input.parser().nextToken();
+            if (keepsElement(input)) {
+                map.put(key, readElement(value, input));
+            }
+        }
+        return valuesLeft < 0 ? Optional.empty() : Optional.of(map);
+    }
+
+    /** Skips the element if the record has too many values. */
+    private boolean keepsElement(Input input) throws IOException {
+        if (valuesLeft < 0) {
+            input.parser().skipChildren();
+        }
+        return valuesLeft >= 0;
+    }
+
+    private @Nullable Object readElement(Route route, Input input) throws IOException {
+        Row element = new Row(1);
+        follow(route, element, input);
+        return element.get(0, Object.class);
+    }
+
+    private Optional<?> readScalar(Route.ToScalar to, Input input) throws IOException {
+        if (input.token().isStructStart()) {
+            // JSON is not validated, so a string can turn out to be an object.
+            return to.shape() == Shape.Scalar.STRING && to.cell().type() instanceof Types.StringType
+                    ? Optional.of(input.json())
+                    : Optional.empty();
+        }
+        Shape shape = to.shape() == Shape.Scalar.JSON ? shapeOf(input.token()) : to.shape();
+        return convert(to.cell(), shape, input.parser().getText());
+    }
+
+    private static Shape shapeOf(JsonToken token) {
+        return switch (token) {
+            case VALUE_STRING -> Shape.Scalar.STRING;
+            case VALUE_NUMBER_INT -> Shape.Scalar.LONG;
+            case VALUE_NUMBER_FLOAT -> Shape.Scalar.DOUBLE;
+            default -> Shape.Scalar.BOOLEAN;
+        };
+    }
+
+    private Optional<?> convert(Route.Cell cell, Shape shape, String text) {
+        Optional<?> value = DerivedValues.convert(cell.type(), shape, text);
+        hasLostDetail |= checksExactness && value.isPresent() && !DerivedValues.isExact(value.get(), text);
+        return value;
     }
 }

@@ -48,7 +48,7 @@ final class TableCopy {
             throw new LostRaceException("it was paused or dropped");
         }
         TableColumns columns = from.columnsFor(config.tableColumns());
-        table.addColumns(schema -> TableSchema.withDeclared(schema, columns));
+        table.extend(layout -> new TableLayout(TableSchema.withDeclared(layout.schema(), columns), layout.tags()));
         LogCopier.Copied copied = write(table, from, config, columns);
         CopyPosition to =
                 new CopyPosition(copied.nextOffsets(), columns, from.missedOffsets() + copied.missedOffsets());
@@ -59,9 +59,9 @@ final class TableCopy {
             run.tally().committed(copied);
             copied.gaps().forEach(this::logGap);
         }
-        copied.lacksColumns().ifPresent(shape -> {
+        copied.lacksColumns().ifPresent(extension -> {
             currentTopic();
-            table.addColumns(schema -> DerivedColumns.extend(schema, columns, shape));
+            table.extend(extension);
         });
         return !to.hasReached(ends);
     }
@@ -69,14 +69,17 @@ final class TableCopy {
     private LogCopier.Copied write(IcebergTable table, CopyPosition from, TopicConfig config, TableColumns columns) {
         Instant now = run.clock().instant();
         Schema row = TableSchema.select(table.metadata().schema(), columns, config.hasColumnsFromSchemas());
-        Optional<ShapedDecoder> decoder =
-                config.hasColumnsFromSchemas() ? Optional.of(new ShapedDecoder(run.schemas())) : Optional.empty();
+        Optional<ShapedDecoder> decoder = config.hasColumnsFromSchemas()
+                ? Optional.of(new ShapedDecoder(run.schemas(), topic.name()))
+                : Optional.empty();
         long expiredBeforeMs = config.tableRetention()
                 .map(retention -> new RowExpiry(retention).cutoffMs(now))
                 .orElse(Long.MIN_VALUE);
         LogCopier.Bounds bounds =
                 new LogCopier.Bounds(run.limits().bytesPerCommit(), expiredBeforeMs, table.firstEnds());
-        return new LogCopier(run.log(), topic.name(), new RowConverter(row, columns, decoder), bounds, run.hasTime())
+        TableLayout layout =
+                new TableLayout(row, ColumnTags.decode(table.metadata().properties()));
+        return new LogCopier(run.log(), topic.name(), new RowConverter(layout, columns, decoder), bounds, run.hasTime())
                 .copy(from, ends, table.newFile(row, now.toEpochMilli()));
     }
 

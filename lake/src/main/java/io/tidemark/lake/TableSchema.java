@@ -32,6 +32,12 @@ final class TableSchema {
                                     optional(11, "value", Types.BinaryType.get())))),
             optional(8, "kafka_error", Types.StringType.get()));
 
+    /** Begins the names of the columns for a key's fields. Release 0.4.0 leaves all that begin with kafka_ alone. */
+    static final String KEY_PREFIX = "kafka_key_";
+
+    /** Has the {@link KeyIdentity}. It comes with the first key that has a schema. */
+    static final String IDENTITY = "kafka_identity";
+
     private static final int FIRST_DECLARED_ID = 12;
 
     private TableSchema() {}
@@ -63,13 +69,33 @@ final class TableSchema {
         return new Schema(fields);
     }
 
-    /** Returns whether no schema may fill the column with this name. */
+    static Schema withIdentity(Schema table) {
+        List<Types.NestedField> fields = new ArrayList<>(table.columns());
+        Types.NestedField identity = table.asStruct().field(IDENTITY);
+        if (identity == null) {
+            fields.add(optional(table.highestFieldId() + 1, IDENTITY, Types.StringType.get()));
+        } else if (!identity.type().equals(Types.StringType.get())) {
+            throw changed(IDENTITY);
+        }
+        return new Schema(fields);
+    }
+
+    /** Returns whether no value's schema may fill the column with this name. */
     static boolean isReserved(String name, TableColumns declared) {
         return name.startsWith("kafka_")
                 || declared.list().stream().anyMatch(column -> column.name().equals(name));
     }
 
-    /** Returns the columns that schemas may fill. Those that another program has added are among them. */
+    /** Returns the columns that the schemas of keys and values may fill. */
+    static List<Types.NestedField> fromSchemas(Schema table, TableColumns declared) {
+        return table.columns().stream()
+                .filter(column -> !isReserved(column.name(), declared)
+                        || column.name().startsWith(KEY_PREFIX)
+                        || column.name().equals(IDENTITY))
+                .toList();
+    }
+
+    /** Returns the columns that the schemas of values may fill. Those that another program has added are among them. */
     static List<Types.NestedField> derived(Schema table, TableColumns declared) {
         return table.columns().stream()
                 .filter(column -> !isReserved(column.name(), declared))
@@ -99,7 +125,7 @@ final class TableSchema {
             fields.add(field);
         }
         if (withDerived) {
-            fields.addAll(derived(table, columns));
+            fields.addAll(fromSchemas(table, columns));
         }
         return new Schema(fields);
     }

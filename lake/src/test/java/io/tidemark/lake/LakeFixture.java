@@ -118,9 +118,14 @@ final class LakeFixture {
 
     /** Registers a schema, and returns what encodes JSON with it. */
     Function<String, Bytes> register(SchemaType type, String schema) {
+        return register("subject-" + subjects++, type, schema);
+    }
+
+    /** @throws io.tidemark.schemas.format.SchemaException unless it can read the subject's last version */
+    Function<String, Bytes> register(String subject, SchemaType type, String schema) {
         SchemaRegistry registry = new SchemaRegistry(log.registryStore());
         int id = registry.registrar()
-                .register("subject-" + subjects++, new SchemaDefinition(type, schema, List.of()))
+                .register(subject, new SchemaDefinition(type, schema, List.of()))
                 .id();
         RecordEncoder encoder = new RecordEncoder(registry.lookup().byId(id).orElseThrow(), registry.lookup());
         return json -> encoder.encode(Bytes.utf8(json));

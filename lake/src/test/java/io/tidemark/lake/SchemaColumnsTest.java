@@ -108,7 +108,7 @@ class SchemaColumnsTest {
             {'type':'long','logicalType':'local-timestamp-millis'}; 0; timestamp; 1970-01-01T00:00
             {'type':'array','items':['null','int']}; [1,null]; list<long>; [1, null]
             {'type':'map','values':{'type':'array','items':'string'}}; {'K':[]}; map<string, list<string>>; {K=[]}
-            ['int','string']; {'int':1}; string; {'int':1}
+            ['int']; {'int':1}; long; 1
             ['null','R']; {'a':null}; string; {'a':null}
             {'type':'record','name':'Empty','fields':[]}; {}; string; {}
             """)
@@ -153,7 +153,7 @@ class SchemaColumnsTest {
             {'type':'array','items':{'$ref':'#/definitions/n'}}; [{'b':true,'more':[1]}]; list<struct<b boolean>>; [true]
             {'allOf':[{'properties':{'c':{'const':1}}},{'$ref':'#/definitions/n'}]}; {'c':1}; struct<c long, b boolean>; 1|null
             {'type':'object','additionalProperties':{'type':'integer'}}; {'k':1}; map<string, long>; {k=1}
-            {'type':['string','integer']}; 'x'; string; 'x'
+            {'oneOf':[{'const':'x'},{'const':'y'}]}; 'x'; string; x
             {}; 1.50; string; 1.50
             {'type':'object'}; {'k':[]}; string; {'k':[]}
             {'$ref':'#'}; {'a':{}}; string; {'a':{}}
@@ -211,7 +211,7 @@ class SchemaColumnsTest {
     }
 
     @Test
-    void columnKeepsItsTypeAndAMisfitIsNullWithANote() {
+    void columnKeepsItsTypeAndAValueThatIsNotDecodedHasANote() {
         Bytes first = avroField("'int'", "1");
 
         copy(
@@ -224,12 +224,12 @@ class SchemaColumnsTest {
 
         assertThat(rows())
                 .containsExactly(
-                        "null|1",
-                        "null|2",
-                        "a: not a long|null",
-                        "a: not a long|null",
-                        "kafka_value: $: the value ends after 1 of 7 bytes|null",
-                        "kafka_value: names no schema of the registry|null");
+                        "null|1|null|null",
+                        "null|2|null|null",
+                        "null|null|2.5|null",
+                        "null|null|null|[1]",
+                        "kafka_value: $: the value ends after 1 of 7 bytes|null|null|null",
+                        "kafka_value: names no schema of the registry|null|null|null");
     }
 
     @Test
@@ -261,8 +261,9 @@ class SchemaColumnsTest {
                 "{'properties':{'id':{},'Kafka_Offset':{},'a.b':{},'A B':{},'1st':{},'':{},'Größe':{}}}",
                 "{'id':1,'Kafka_Offset':2,'a.b':3,'A B':4,'1st':5,'':6,'Größe':7}"));
 
-        assertThat(columns()).isEqualTo("id decimal(3, 1), a_b string, _1st string, _ string, größe string");
-        assertThat(rows()).containsExactly("a_b: two fields have this name|1.0|3|5|6|7");
+        assertThat(columns())
+                .isEqualTo("id decimal(3, 1), a_b string, a_b__2 string, _1st string, _ string, größe string");
+        assertThat(rows()).containsExactly("null|1.0|3|4|5|6|7");
     }
 
     @Test

@@ -3,6 +3,9 @@ package io.tidemark.schemas.record;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 
@@ -11,12 +14,24 @@ final class AvroShapes {
     private AvroShapes() {}
 
     static Shape of(Schema schema) {
+        Shape plain = plain(schema);
+        return schema.getObjectProp("connect.name") instanceof String name
+                ? ConnectTypes.of(plain, name, scaleOf(schema), Shape.Scalar.LATIN1_BYTES)
+                : plain;
+    }
+
+    private static String scaleOf(Schema schema) {
+        return schema.getObjectProp("connect.parameters") instanceof Map<?, ?> parameters
+                ? String.valueOf(parameters.get("scale"))
+                : "";
+    }
+
+    private static Shape plain(Schema schema) {
         return switch (schema.getType()) {
-            case NULL -> Shape.Scalar.JSON;
             case BOOLEAN -> Shape.Scalar.BOOLEAN;
             case INT, LONG -> AvroTime.of(schema).map(AvroShapes::ofTime).orElse(Shape.Scalar.LONG);
             case FLOAT, DOUBLE -> Shape.Scalar.DOUBLE;
-            case STRING, ENUM -> Shape.Scalar.STRING;
+            case NULL, STRING, ENUM -> Shape.Scalar.STRING;
             case BYTES, FIXED ->
                 schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
                         ? new Shape.Decimal(decimal.getScale())
@@ -24,7 +39,11 @@ final class AvroShapes {
             case UNION -> ofUnion(schema);
             case ARRAY -> new Shape.ListOf(List.of(schema), () -> of(schema.getElementType()));
             case MAP -> new Shape.MapOf(List.of(schema), () -> of(schema.getValueType()));
-            case RECORD -> new Shape.Struct(List.of(schema), () -> fieldsOf(schema));
+            case RECORD ->
+                new Shape.Struct(
+                        List.of(schema),
+                        withAliases(schema.getFullName(), schema.getAliases()),
+                        () -> fieldsOf(schema));
         };
     }
 
@@ -38,16 +57,32 @@ final class AvroShapes {
     }
 
     private static Shape ofUnion(Schema union) {
-        if (!AvroJsonWriter.isOptional(union)) {
-            return Shape.Scalar.JSON;
+        List<Schema> branches = union.getTypes().stream()
+                .filter(branch -> branch.getType() != Schema.Type.NULL)
+                .toList();
+        if (branches.isEmpty()) {
+            return Shape.Scalar.STRING;
         }
-        List<Schema> branches = union.getTypes();
-        return of(branches.get(branches.get(0).getType() == Schema.Type.NULL ? 1 : 0));
+        return AvroJsonWriter.isOptional(union)
+                ? of(branches.get(0))
+                : new Shape.Choice(() -> byName(branches), Optional.empty());
     }
 
-    private static Map<String, Shape> fieldsOf(Schema record) {
-        Map<String, Shape> fields = new LinkedHashMap<>();
-        record.getFields().forEach(field -> fields.put(field.name(), of(field.schema())));
+    private static Map<String, Shape> byName(List<Schema> branches) {
+        Map<String, Shape> shapes = new LinkedHashMap<>();
+        branches.forEach(branch -> shapes.put(branch.getFullName(), of(branch)));
+        return shapes;
+    }
+
+    private static Map<String, Shape.Field> fieldsOf(Schema record) {
+        Map<String, Shape.Field> fields = new LinkedHashMap<>();
+        for (Schema.Field field : record.getFields()) {
+            fields.put(field.name(), new Shape.Field(withAliases(field.name(), field.aliases()), of(field.schema())));
+        }
         return fields;
+    }
+
+    private static List<String> withAliases(String name, Set<String> aliases) {
+        return Stream.concat(Stream.of(name), aliases.stream()).toList();
     }
 }

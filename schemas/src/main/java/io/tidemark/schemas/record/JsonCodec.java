@@ -4,11 +4,13 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.JsonSchema;
 import io.tidemark.schemas.json.JsonSchemaDocument;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 
 /** The codec of a JSON Schema. Its data is JSON already, so decoding needs no validator. */
 final class JsonCodec implements Codec {
@@ -17,6 +19,7 @@ final class JsonCodec implements Codec {
     private final AtomicBoolean isCounted = new AtomicBoolean();
     private volatile Optional<Shape> shape = Optional.empty();
     private volatile Optional<Consumer<JsonNode>> validator = Optional.empty();
+    private volatile Optional<JsonChoice.Validator> members = Optional.empty();
 
     JsonCodec(JsonSchemaDocument document, IntConsumer onGrowth) {
         this.document = document;
@@ -45,9 +48,30 @@ final class JsonCodec implements Codec {
     }
 
     private Shape findShape() {
-        Shape found = new JsonShapes(document).of(List.of(document.root()));
+        Shape found = new JsonShapes(document, this::accepts).of(List.of(document.root()));
         shape = Optional.of(found);
         return found;
+    }
+
+    private boolean accepts(JsonNode member, JsonNode value, LongConsumer onEnd) {
+        return members.orElseGet(this::compileMembers).accepts(member, value, onEnd);
+    }
+
+    private JsonChoice.Validator compileMembers() {
+        JsonChoice.Validator compiled;
+        try (JsonSchemaCompiler compiler = new JsonSchemaCompiler(document)) {
+            IdentityHashMap<JsonNode, JsonSchema> schemas = compiler.compileMembers();
+            onGrowth.accept(compiler.memoryBytes());
+            compiled = (member, value, onEnd) -> !schemas.containsKey(member)
+                    || JsonValidation.errorsOf(schemas.get(member), value, onEnd)
+                            .isEmpty();
+        } catch (MisfitException e) {
+            compiled = (member, value, onEnd) -> {
+                throw new MisfitException("the schema cannot validate, because " + e.reason());
+            };
+        }
+        members = Optional.of(compiled);
+        return compiled;
     }
 
     /** Takes no lock, because compiling can wait for memory. At worst, several threads compile. */

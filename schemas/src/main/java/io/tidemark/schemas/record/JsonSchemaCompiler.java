@@ -60,6 +60,9 @@ final class JsonSchemaCompiler implements AutoCloseable {
     private final Queue<Runnable> uncompiled = new ArrayDeque<>();
     private long memoryBytes;
 
+    /** Whether each member of a oneOf or anyOf is also compiled on its own. */
+    private boolean wantsMembers;
+
     /** The target of a {@code $ref}. It is compiled later than the {@code $ref}, because it can contain it. */
     private static final class Target {
         private Optional<JsonSchema> schema = Optional.empty();
@@ -117,6 +120,15 @@ final class JsonSchemaCompiler implements AutoCloseable {
                     : new MisfitException("a keyword has a value that its draft does not allow: " + e.getMessage());
         }
         return root.schema.orElseThrow();
+    }
+
+    /** Works like {@link #compile}, but returns validators for parts of the schema, among them the members of unions. */
+    IdentityHashMap<JsonNode, JsonSchema> compileMembers() {
+        wantsMembers = true;
+        compile();
+        IdentityHashMap<JsonNode, JsonSchema> members = new IdentityHashMap<>();
+        targets.forEach((node, target) -> members.put(node, target.schema.orElseThrow()));
+        return members;
     }
 
     /** Returns about how much memory the compiled schema needs. */
@@ -259,6 +271,9 @@ final class JsonSchemaCompiler implements AutoCloseable {
             if (getValue().equals(REF)) {
                 Target target = target(parent, path);
                 return (run, node, root, place) -> target.schema.orElseThrow().validate(run, node, root, place);
+            }
+            if (wantsMembers && (getValue().equals("oneOf") || getValue().equals("anyOf"))) {
+                value.forEach(JsonSchemaCompiler.this::sharedTarget);
             }
             CountedKeyword.Check check = original.newValidator(location, path, value, parent, same)::validate;
             if (getValue().equals("additionalProperties")) {

@@ -11,6 +11,7 @@ import io.tidemark.concurrent.WorkMemory;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /** One run of a JSON Schema on one value. It ends when its steps are used up. Used by one thread. */
 final class JsonValidation extends ExecutionContext {
@@ -34,14 +35,26 @@ final class JsonValidation extends ExecutionContext {
 
     /** @throws MisfitException with the first error, if the value is invalid */
     static void run(JsonSchema schema, JsonNode value) {
-        Set<ValidationMessage> errors;
-        try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
-            errors = schema.validate(new JsonValidation(memory), value, value, new JsonNodePath(PathType.JSON_PATH));
-        } catch (FailFastAssertionException e) {
-            errors = e.getValidationMessages();
-        }
+        Set<ValidationMessage> errors = errorsOf(schema, value, steps -> {});
         if (!errors.isEmpty()) {
             throw misfit(errors.iterator().next());
+        }
+    }
+
+    /**
+     * @param onEnd is told the number of steps
+     * @throws MisfitException if the validation is too costly
+     */
+    static Set<ValidationMessage> errorsOf(JsonSchema schema, JsonNode value, LongConsumer onEnd) {
+        try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
+            JsonValidation run = new JsonValidation(memory);
+            try {
+                return schema.validate(run, value, value, new JsonNodePath(PathType.JSON_PATH));
+            } catch (FailFastAssertionException e) {
+                return e.getValidationMessages();
+            } finally {
+                onEnd.accept(run.steps);
+            }
         }
     }
 

@@ -1,13 +1,19 @@
 package io.tidemark.schemas.record;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Describes the JSON that {@link ProtobufJsonWriter} writes. */
 final class ProtobufShapes {
+    private static final int FIELD_META = 1088;
+
     private final ProtobufTypes types;
 
     ProtobufShapes(ProtobufTypes types) {
@@ -16,7 +22,7 @@ final class ProtobufShapes {
 
     Shape of(Descriptor type) {
         return switch (types.of(type).form()) {
-            case OBJECT -> new Shape.Struct(List.of(type), () -> fieldsOf(type));
+            case OBJECT -> new Shape.Struct(List.of(type), List.of(type.getFullName()), () -> fieldsOf(type));
             case FIRST_FIELD ->
                 type.findFieldByNumber(1).isRepeated() ? Shape.Scalar.JSON : ofValue(type.findFieldByNumber(1));
             case VALUE, ANY -> Shape.Scalar.JSON;
@@ -25,10 +31,17 @@ final class ProtobufShapes {
         };
     }
 
-    private Map<String, Shape> fieldsOf(Descriptor type) {
-        Map<String, Shape> fields = new LinkedHashMap<>();
-        type.getFields().forEach(field -> fields.put(field.getName(), ofField(field)));
+    private Map<String, Shape.Field> fieldsOf(Descriptor type) {
+        Map<String, Shape.Field> fields = new LinkedHashMap<>();
+        type.getFields()
+                .forEach(field -> fields.put(field.getName(), new Shape.Field(List.of(idOf(field)), ofField(field))));
         return fields;
+    }
+
+    /** A number that comes back with another wire type is another field: neither can read the bytes of the other. */
+    private static String idOf(FieldDescriptor field) {
+        return field.getNumber() + "/" + field.getLiteType().getWireType() + " of "
+                + field.getContainingType().getFullName();
     }
 
     private Shape ofField(FieldDescriptor field) {
@@ -40,6 +53,36 @@ final class ProtobufShapes {
     }
 
     private Shape ofValue(FieldDescriptor field) {
+        Map<String, String> parameters = parametersOf(field);
+        String name = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                ? field.getMessageType().getFullName()
+                : parameters.getOrDefault("connect.name", "");
+        return ConnectTypes.of(plain(field), name, parameters.getOrDefault("scale", ""), Shape.Scalar.BASE64_BYTES);
+    }
+
+    /** Returns the params of the option confluent.field_meta. Its bytes are the same for a text and for a descriptor. */
+    private static Map<String, String> parametersOf(FieldDescriptor field) {
+        Map<String, String> parameters = new HashMap<>();
+        for (ByteString meta : parts(field.toProto().getOptions().toByteString(), FIELD_META)) {
+            for (ByteString entry : parts(meta, 2)) {
+                parameters.put(
+                        ByteString.copyFrom(parts(entry, 1)).toStringUtf8(),
+                        ByteString.copyFrom(parts(entry, 2)).toStringUtf8());
+            }
+        }
+        return parameters;
+    }
+
+    private static List<ByteString> parts(ByteString message, int number) {
+        try {
+            return UnknownFieldSet.parseFrom(message).getField(number).getLengthDelimitedList();
+        } catch (InvalidProtocolBufferException e) {
+            // Another option has this number.
+            return List.of();
+        }
+    }
+
+    private Shape plain(FieldDescriptor field) {
         return switch (field.getType()) {
             case BOOL -> Shape.Scalar.BOOLEAN;
             case INT32, UINT32, SINT32, FIXED32, SFIXED32, INT64, SINT64, SFIXED64 -> Shape.Scalar.LONG;

@@ -4,7 +4,10 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -23,13 +26,47 @@ public sealed interface Shape {
         LATIN1_BYTES,
         BASE64_BYTES,
         DATE,
+        TIME,
         TIMESTAMP,
         LOCAL_TIMESTAMP,
-        /** Values without a common type, such as those of a union. */
+        /** A string whose format says that it spells a date. */
+        DATE_STRING,
+        /** A string whose format says that it spells a timestamp. */
+        TIMESTAMP_STRING,
+        /** Any value. */
         JSON
     }
 
     record Decimal(int scale) implements Shape {}
+
+    /** A value that stands for another one by a convention, such as a number for a time. */
+    record Encoded(Shape raw, Converted meaning) implements Shape {}
+
+    /**
+     * @param result a scalar or a decimal
+     * @param convert gives the text of the result for the JSON of a value; empty if the value stands for none
+     */
+    record Converted(Shape result, Function<String, Optional<String>> convert) implements Shape {}
+
+    /**
+     * A union. No branch is null or a choice.
+     *
+     * @param branches by name, in the order of the schema; at least one
+     * @param selector empty if each value is wrapped in an object, whose only field is named like its branch
+     */
+    record Choice(Supplier<Map<String, Shape>> branches, Optional<Selector> selector) implements Shape {}
+
+    /** Finds the branch of a value. It keeps its schema in memory. */
+    interface Selector {
+        /**
+         * @param stepsLeft the work that the values of one record may still cause
+         * @throws MisfitException if no branch fits, or if that takes too much work
+         */
+        String branchOf(String json, AtomicLong stepsLeft);
+    }
+
+    /** @param ids never empty. Fields of two versions that share one are the same field, whatever their names. */
+    record Field(List<String> ids, Shape shape) {}
 
     /** A shape with other shapes in it. */
     sealed interface Nested extends Shape {
@@ -44,8 +81,11 @@ public sealed interface Shape {
         }
     }
 
-    /** @param fields by name, in the order of the schema */
-    record Struct(List<?> sources, Supplier<Map<String, Shape>> fields) implements Nested {}
+    /**
+     * @param names what the schema calls this type, and has called it; may be empty
+     * @param fields by name, in the order of the schema
+     */
+    record Struct(List<?> sources, List<String> names, Supplier<Map<String, Field>> fields) implements Nested {}
 
     record ListOf(List<?> sources, Supplier<Shape> element) implements Nested {}
 

@@ -5,50 +5,106 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.RegisteredSchema;
 import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.subject.SubjectVersion;
+import io.tidemark.topic.TopicName;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Decodes values for a caller that keeps the result for good, such as a table. Unlike {@link RecordDecoder}, it serves
+ * Decodes keys and values for a caller that keeps the result for good, such as a table. Unlike {@link RecordDecoder}, it serves
  * any number of records. Not thread-safe.
  */
 public final class ShapedDecoder {
     private static final int MAX_MISSES = 1_000;
+    private static final int MAX_EARLIER_VERSIONS = 100;
 
     private final SchemaLookup lookup;
+    private final TopicName topic;
     private final LruCache<SchemaTag, Boolean> misses = new LruCache<>(MAX_MISSES);
     private int highestId = Integer.MAX_VALUE;
+    private Optional<List<Integer>> keyIds = Optional.empty();
 
-    /** @param shapeKey is equal only for values of the same shape */
-    public record Value(Bytes json, Shape shape, String shapeKey) {}
+    /**
+     * @param shapeKey is equal only for values of the same shape
+     * @param earlierShapes of the versions before its schema in the topic's usual subject, the oldest first
+     */
+    public record Value(Bytes json, Shape shape, String shapeKey, Supplier<Stream<Shape>> earlierShapes) {}
 
-    public ShapedDecoder(SchemaLookup lookup) {
+    public ShapedDecoder(SchemaLookup lookup, TopicName topic) {
         this.lookup = lookup;
+        this.topic = topic;
     }
 
     /** Call this after reading more records. Their schemas may have been registered since. */
     public void forgetMisses() {
         misses.clear();
+        keyIds = Optional.empty();
         highestId = Integer.MAX_VALUE;
     }
 
     /**
-     * Returns empty if the value names no schema of the registry.
+     * Returns empty if the part names no schema of the registry.
      *
      * @throws MisfitException if the value does not fit its schema
      * @throws io.tidemark.store.StoreUnavailableException if the store fails
      */
-    public Optional<Value> decode(StoredRecord record) {
-        return record.value()
-                .flatMap(bytes -> TaggedBytes.find(RecordPart.VALUE, bytes, record.headers()))
-                .flatMap(data -> find(data.tag()).map(schema -> decode(schema, data)));
+    public Optional<Value> decode(RecordPart part, StoredRecord record) {
+        return part.of(record)
+                .flatMap(bytes -> TaggedBytes.find(part, bytes, record.headers()))
+                .flatMap(data -> find(data.tag())
+                        .filter(schema -> part == RecordPart.VALUE || isMeantByKey(schema, data))
+                        .map(schema -> decode(part, schema, data)));
     }
 
-    private Value decode(RegisteredSchema schema, TaggedBytes data) {
+    /**
+     * Many keys are a long, and one above 16 million begins like the id of a schema. Protobuf would decode many of them
+     * to the same message. So a key of that size needs a schema that is registered for the topic's keys.
+     */
+    private boolean isMeantByKey(RegisteredSchema schema, TaggedBytes data) {
+        if (data.headerRest().isPresent() || data.data().size() != Long.BYTES - TaggedBytes.ID_BYTES) {
+            return true;
+        }
+        keyIds = keyIds.or(() -> Optional.of(idsOf(RecordPart.KEY)));
+        return keyIds.orElseThrow().contains(schema.id());
+    }
+
+    private List<Integer> idsOf(RecordPart part) {
+        return lookup.subject(part.subjectOf(topic)).versions().stream()
+                .map(SubjectVersion::id)
+                .toList();
+    }
+
+    private Value decode(RecordPart part, RegisteredSchema schema, TaggedBytes data) {
         data.requireDecodableSize();
         Codec codec = Codec.of(schema, lookup);
         try (ByteOutput out = new ByteOutput(2 * data.data().size())) {
             JsonValues.write(out, json -> codec.decodeWithZeros(data, json));
-            return new Value(out.toBytes(), codec.shapeOf(data), schema.id() + " " + codec.typeNameOf(data));
+            String type = codec.typeNameOf(data);
+            return new Value(
+                    out.toBytes(),
+                    codec.shapeOf(data),
+                    part + " " + schema.id() + " " + type,
+                    () -> versionsBefore(part, schema).flatMap(earlier -> shapeOf(earlier, data, type).stream()));
+        }
+    }
+
+    private Stream<RegisteredSchema> versionsBefore(RecordPart part, RegisteredSchema schema) {
+        List<Integer> ids = idsOf(part);
+        int end = Math.max(0, ids.indexOf(schema.id()));
+        return ids.subList(Math.max(0, end - MAX_EARLIER_VERSIONS), end).stream()
+                .flatMap(id -> lookup.byId(id).stream())
+                .filter(earlier -> earlier.type() == schema.type());
+    }
+
+    /** Returns empty if the data would have another type in this schema, or none. */
+    private Optional<Shape> shapeOf(RegisteredSchema schema, TaggedBytes data, String type) {
+        try {
+            Codec codec = Codec.of(schema, lookup);
+            return codec.typeNameOf(data).equals(type) ? Optional.of(codec.shapeOf(data)) : Optional.empty();
+        } catch (MisfitException e) {
+            return Optional.empty();
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.UUID;
 record TaggedBytes(SchemaTag tag, Optional<Bytes> headerRest, Bytes data) {
     private static final byte ID_FOLLOWS = 0;
     private static final byte GUID_FOLLOWS = 1;
-    private static final int ID_BYTES = 1 + Integer.BYTES;
+    static final int ID_BYTES = 1 + Integer.BYTES;
     private static final int GUID_BYTES = 1 + 2 * Long.BYTES;
 
     /** Looks for a tag in the part's header, and then in front of the bytes. Other data can look like a tag. */
