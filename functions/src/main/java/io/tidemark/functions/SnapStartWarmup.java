@@ -49,6 +49,9 @@ public final class SnapStartWarmup {
     /** A value of this size is stored in the bucket, not in the table. */
     private static final int LARGE_VALUE_BYTES = 20_000;
 
+    /** Far more than a run needs. One that runs out of time skips code, and logs a warning that looks like a real one. */
+    private static final Duration MAINTENANCE_BUDGET = Duration.ofMinutes(5);
+
     /** Handlers whose IAM role does not allow any call to the S3 bucket. */
     private static final Set<String> WITHOUT_OBJECTS =
             Set.of(HttpLambdaFunction.TRANSACTIONS.handlerName(), HttpLambdaFunction.SCHEMAS.handlerName(), "wake");
@@ -106,12 +109,12 @@ public final class SnapStartWarmup {
                         new RuntimeEnvironment(
                                 later, environment.random(), environment.sleeper(), environment.executor()))
                 .tidemark()
-                .maintain(new MaintenanceRequest(Duration.ofMinutes(1), Set.of(), Set.of(new TopicName("t"))));
+                .maintain(new MaintenanceRequest(MAINTENANCE_BUDGET, Set.of(), Set.of(new TopicName("t"))));
         read(fresh, startMs + APPENDS / 2);
         appendInOtherWays(fresh);
         read(fresh, startMs);
         useQueue(fresh);
-        fresh.get().tidemark().maintain(MaintenanceRequest.due(Duration.ofSeconds(1)));
+        fresh.get().tidemark().maintain(MaintenanceRequest.due(MAINTENANCE_BUDGET));
     }
 
     private static void append(Supplier<HandlerDependencies> fresh, long startMs, int from, int to) {
