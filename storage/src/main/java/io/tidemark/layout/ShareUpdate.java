@@ -33,6 +33,9 @@ public record ShareUpdate(
         long end,
         int maxSpan,
         long nowMs) {
+    /** An update that changes at most so many leases stays within the limits of DynamoDB's expressions. */
+    public static final int MAX_LEASES = 40;
+
     /** A new lease of offsets that were never handed out. */
     public record Claim(LeaseToken token, int offsets, long deadlineMs) {}
 

@@ -22,9 +22,6 @@ import java.util.function.Supplier;
  * the real claims can end where batches end, and fit into the responses.
  */
 final class JoinedUpdates {
-    /** Keeps an update within the limits of DynamoDB's expressions. */
-    private static final int MAX_LEASES = 40;
-
     /** The lease that is taken, its two parts, and the claim. */
     private static final int LEASES_OF_DEMAND = 4;
 
@@ -100,7 +97,7 @@ final class JoinedUpdates {
     private Line newLine(QueuePartition partition) {
         return new Line(
                 new ConcurrentWriteBatcher<>(
-                        new ConcurrentWriteBatcher.CommitLimits<>(1, Change::leases, MAX_LEASES),
+                        new ConcurrentWriteBatcher.CommitLimits<>(1, Change::leases, ShareUpdate.MAX_LEASES),
                         environment.sleeper()::await,
                         changes -> commit(partition, changes)),
                 1);

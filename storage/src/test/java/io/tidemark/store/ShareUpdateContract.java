@@ -10,12 +10,13 @@ import io.tidemark.layout.ShareItem;
 import io.tidemark.layout.ShareUpdate;
 import io.tidemark.layout.ShareUpdate.Claim;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Contract tests for every {@link ItemStore}: the updates of a queue, which change entries of two maps at once. */
-interface ShareUpdateContract extends ItemStoreTestMethods {
+public interface ShareUpdateContract extends ItemStoreTestMethods {
     LeaseToken FIRST = new LeaseToken(0xfbffffffffffL);
     LeaseToken SECOND = new LeaseToken(2);
     LeaseToken THIRD = new LeaseToken(3);
@@ -97,6 +98,14 @@ interface ShareUpdateContract extends ItemStoreTestMethods {
     }
 
     @Test
+    default void oneUpdateChangesTheMostLeases() {
+        ShareUpdate update = largestUpdate();
+        givenShare(update.seen());
+
+        assertApplies(update, share(END, update.leases()));
+    }
+
+    @Test
     default void updateFailsAfterASeek() {
         assertFailsOn(ShareItem.startingAt(0, 1, 3, NOW_MS), claim(BUSY, new Claim(SECOND, 3, DEADLINE_MS)));
     }
@@ -116,6 +125,17 @@ interface ShareUpdateContract extends ItemStoreTestMethods {
         given(key("g"), board);
 
         assertStored(key("g"), board);
+    }
+
+    /** A lease that shrinks needs the most text: a condition and two actions. */
+    static ShareUpdate largestUpdate() {
+        Map<LeaseToken, Lease> before = new HashMap<>();
+        Map<LeaseToken, Lease> after = new HashMap<>();
+        for (int i = 0; i < ShareUpdate.MAX_LEASES; i++) {
+            before.put(new LeaseToken(i), claimed(2L * i, 2));
+            after.put(new LeaseToken(i), claimed(2L * i + 1, 1));
+        }
+        return change(share(END, before), after);
     }
 
     private static Lease claimed(long first, int offsets) {

@@ -27,6 +27,7 @@ import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.ShareUpdateContract;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.transaction.EndTransactionRequest;
 import io.tidemark.transaction.InitProducerIdParameters;
@@ -124,6 +125,17 @@ final class ExpressionLimitsTest {
 
         assertThat(longest).isLessThan(MAX_LENGTH);
         assertThat(mostOperators).isBetween(2L * Acknowledgements.MAX_LOCKS, (long) MAX_OPERATORS);
+    }
+
+    @Test
+    void joinedUpdateOfShareConsumersStaysWithinExpressionLimits() {
+        new CheckedItemStore()
+                .update(
+                        new ItemKey("P", "Q#g"),
+                        ShareUpdateContract.largestUpdate().encode());
+
+        assertThat(longest).isBetween(MAX_LENGTH / 4, MAX_LENGTH);
+        assertThat(mostOperators).isBetween(MAX_OPERATORS / 4L, (long) MAX_OPERATORS);
     }
 
     private static void beginTransaction(Tidemark process, String id, ProducerEpoch producer) {
