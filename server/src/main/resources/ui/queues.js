@@ -41,6 +41,7 @@ export async function showQueue(main, isCurrent, topic, group) {
   const refresh = () => showQueue(main, isCurrent, topic, group);
   const may = (operation) => onGroup.includes(operation) && onTopic.includes('READ');
   const skipped = sum(queue.partitions, 'skipped');
+  const dead = sum(queue.partitions, 'dead');
   redraw(main,
     title(group, {
       up: ['queues', 'Queues'],
@@ -54,6 +55,7 @@ export async function showQueue(main, isCurrent, topic, group) {
       ['Topic', link('topics', topic)],
       ['Held by workers', count(queue.held, 'record')],
       ['Dead letters', deadLetters(queue)],
+      dead > 0 && ['Waiting for a dead letter', `${count(dead, 'record')}. If this stays, the dead-letter topic refuses letters, and the log says why.`],
       skipped > 0 && ['Missed', `${count(skipped, 'offset')}, deleted before their delivery`],
     ]), !may('READ') && lacking('READ', 'group and the topic', 'A reset')),
     card(table([PARTITION, ...['First unfinished', 'Lag', 'Held'].map(numeric)],

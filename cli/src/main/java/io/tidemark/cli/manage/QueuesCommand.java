@@ -94,6 +94,14 @@ public final class QueuesCommand implements Runnable {
                     "held",
                     "skipped");
         }
+        long dead = queue.path("partitions")
+                .valueStream()
+                .mapToLong(partition -> partition.path("dead").asLong())
+                .sum();
+        if (dead > 0) {
+            listing.note("Records that wait for their dead letter: " + dead
+                    + ". If they stay, the dead-letter topic refuses them, and the log of the service says why.");
+        }
     }
 
     @Command(description = "create a queue, unless it exists")

@@ -195,6 +195,17 @@ class ManageCommandsIT {
     }
 
     @Test
+    void queueShowsRecordsThatItsDeadLetterTopicRefuses() {
+        writeThreeDays("crates");
+        run("topics create dlq.lifters max.message.bytes=100");
+        run("queues create crates lifters --start earliest");
+
+        run("queues receive crates lifters --limit 2 --then reject");
+
+        assertThat(run("queues describe crates lifters --format table")).contains("wait for their dead letter: 2.");
+    }
+
+    @Test
     void subscriptionKeepsItsOtherSettingsAndIsMovedToATime() {
         writeThreeDays("bills");
         run("subscriptions create bills mail --function " + SERVER.url() + "/nothing --start latest --tries 7");

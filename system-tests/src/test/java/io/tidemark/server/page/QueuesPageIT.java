@@ -25,13 +25,7 @@ class QueuesPageIT extends PageWithLogins {
         view = "queues/" + topic + "/" + group;
         admin.json("PUT", path, "{}");
         List.of("tea", "milk", "rice").forEach(item -> write(topic, item));
-        String lock = admin.json("POST", path + "/deliveries:receive", "{'limit':2}")
-                .at("/data/0/lock")
-                .asText();
-        admin.json(
-                "POST",
-                path + "/deliveries:acknowledge",
-                "{'acknowledgements':[{'lock':'" + lock + "','type':'REJECT','offsets':[0]}]}");
+        receiveAndReject(0);
     }
 
     @Test
@@ -45,6 +39,20 @@ class QueuesPageIT extends PageWithLogins {
         assertThat(user.sees("main", "2 records behind"))
                 .contains("Held by workers 1 record", "Dead letters 1 in dlq." + group);
         user.looksAt("queue");
+    }
+
+    @Test
+    void queueShowsRecordsThatItsDeadLetterTopicRefuses() throws IOException {
+        admin.json(
+                "POST",
+                "topics/dlq." + group + "/configs:alter",
+                "{'data':[{'name':'max.message.bytes','value':'100'}]}");
+        receiveAndReject(2);
+
+        open(ADMIN, view);
+
+        assertThat(user.sees("main", "2 records behind")).contains("Waiting for a dead letter 1 record");
+        user.looksAt("queue-refused-letter");
     }
 
     @Test
@@ -94,6 +102,16 @@ class QueuesPageIT extends PageWithLogins {
 
         user.sees("main", group + " " + topic);
         assertThat(admin.get(marked).statusCode()).isEqualTo(404);
+    }
+
+    private void receiveAndReject(long offset) {
+        String lock = admin.json("POST", path + "/deliveries:receive", "{'limit':2}")
+                .at("/data/0/lock")
+                .asText();
+        admin.json(
+                "POST",
+                path + "/deliveries:acknowledge",
+                "{'acknowledgements':[{'lock':'" + lock + "','type':'REJECT','offsets':[" + offset + "]}]}");
     }
 
     private String userWhoMay(AclOperation operation) {
