@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Fails if one of the given Markdown files links to a file or a heading that does not exist."""
+"""Fails if one of the given files links to a file or a heading that does not exist.
+
+In other files than Markdown, a link is the path of a page below docs/, as in a message or a comment.
+"""
 
 import re
 import sys
@@ -18,10 +21,17 @@ def anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings} | set(named)
 
 
+def links(file: Path) -> list[str]:
+    if file.suffix == ".md":
+        return re.findall(r"\]\(([^):\s]+)\)", re.sub(r"`[^`\n]*`", "", prose(file)))
+    return re.findall(r"\bdocs/[\w/-]+\.md(?:#[\w-]+)?", file.read_text(encoding="utf-8", errors="replace"))
+
+
 def dead_links(page: Path) -> Iterator[str]:
-    for link in re.findall(r"\]\(([^):\s]+)\)", re.sub(r"`[^`\n]*`", "", prose(page))):
+    base = page.parent if page.suffix == ".md" else Path(__file__).parents[1]
+    for link in links(page):
         path, _, anchor = link.partition("#")
-        target = page.parent / path if path else page
+        target = base / path if path else page
         if not target.exists() or (anchor and anchor not in anchors(target)):
             yield f"{page}: dead link {link}"
 

@@ -30,7 +30,7 @@ info:
     Status 503 with `Retry-After` means that a retry may succeed.
 
     **Logins.** A server with `--tls-cert` needs a user's password or a token for everything but `/healthz`. Each operation
-    needs the ACLs that Kafka asks for the same work; `security.md` lists them. Lists leave out what the user may not see.
+    needs the ACLs that Kafka asks for the same work; `docs/security.md` lists them. Lists leave out what the user may not see.
     Answers name the user in the header `Tidemark-User`, percent-encoded. An API Gateway uses IAM or its own tokens instead.
     Status 429 means that a password was not checked: send the request again.
 
@@ -52,15 +52,15 @@ tags:
   - name: transactions
   - name: schemas
     description: |
-      The schema registry, with Confluent's API; see `schemas.md`. These routes ignore unknown parameters, unknown fields
+      The schema registry, with Confluent's API; see `docs/schemas.md`. These routes ignore unknown parameters, unknown fields
       and nulls. A body may have any content type, such as `application/vnd.schemaregistry.v1+json`. A JSON
       answer has that type if the header `Accept` prefers it.
   - name: queues
-    description: the workers of a queue; see `queues.md`
+    description: the workers of a queue; see `docs/queues.md`
   - name: server
     description: only on a server such as `./tidemark local`, not on AWS Lambda
   - name: Iceberg catalog
-    description: the read-only part of Iceberg's REST catalog, only on the server; see `tables.md`. HEAD tells whether a namespace or table exists.
+    description: the read-only part of Iceberg's REST catalog, only on the server; see `docs/tables.md`. HEAD tells whether a namespace or table exists.
   - name: consumer groups
     description: only on the server, not on AWS Lambda
   - name: users and ACLs
@@ -357,7 +357,7 @@ paths:
       operationId: listGroupConfigs
       tags: [admin]
       summary: List all configs of a group
-      description: Every id has configs, also before its group exists. See `group-configs.md`.
+      description: Every id has configs, also before its group exists. See `docs/group-configs.md`.
       responses:
         "200":
           description: the configs
@@ -2838,7 +2838,22 @@ components:
         application/json:
           schema: {type: object, required: [error_code, message]}
     RegistryError:
-      description: '`schemas.md` lists the codes. 503 with `Retry-After`: try again.'
+      description: |
+        The first three digits of `error_code` are the HTTP status. 503 with `Retry-After`: try again.
+
+        | code | meaning |
+        |---|---|
+        | 40401, 40402, 40403 | no such subject, version, schema |
+        | 40404, 40406 | the subject, the version is soft-deleted already |
+        | 40405, 40407 | the subject, the version is not soft-deleted yet |
+        | 40408, 40409 | the subject has no config, no mode of its own |
+        | 409 | incompatible |
+        | 42201, 42202, 42203, 42204, 42208 | invalid schema, version, level, mode, subject |
+        | 42205 | the mode forbids it, or an imported id or version is taken |
+        | 42206 | another version refers to it |
+        | 42209 | above a limit; see `docs/limits.md` |
+        | 42210 | it has a rule set |
+        | 50300 | the store has failed; try again |
       content:
         application/json:
           schema:

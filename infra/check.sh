@@ -83,7 +83,7 @@ END
 terraform -chdir="$project" "${init[@]}" >/dev/null
 terraform -chdir="$project" test -no-color
 
-# docs/server.md removes the servers by deleting their block from the example.
+# docs/servers-on-aws.md removes the servers by deleting their block from the example.
 example=$project/tidemark/examples/server
 sed -i '/^  server = {$/,/^  }$/d' "$example/main.tf"
 sed -i '/^run /,$d' "$example/tests/plan.tftest.hcl"

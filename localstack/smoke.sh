@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Tests the deployment of deploy.sh: runs the commands of the README and the tour, then invokes each function.
+# Tests the deployment of deploy.sh: runs the commands of the README and the HTTP guide, then invokes each function.
 #
 #   localstack/smoke.sh [ENDPOINT [FUNCTIONS]]
 #
 # FUNCTIONS is the endpoint of Lambda's Invoke API, by default ENDPOINT. Use "local" for emulators that cannot run
-# functions: then the local server runs the handlers. Run it on a fresh deployment: the tour creates the
-# topic "packages".
+# functions: then the local server runs the handlers. Run it on a fresh deployment: the HTTP guide creates the
+# topic "installs".
 set -euo pipefail
 cd "$(dirname "$0")/.."
 endpoint=${1:-http://127.0.0.1:4566}
@@ -51,7 +51,7 @@ serve() {
 
 # Runs the commands of these pages against the deployment, and compares the answers with the pages.
 sessions() {
-    for page in README.md docs/tour.md; do
+    for page in README.md docs/http.md; do
         if ! docs/session.sh "$page" "$url/v3/clusters/local" >"$directory/session"; then
             cat "$directory/session" "$directory/server" >&2
             fail "an answer differs from $page"
@@ -90,11 +90,11 @@ if [ "$functions" = local ]; then
 fi
 
 # The sessions have written 5,000 lines, one record in a transaction, and the marker of the transaction.
-event GET topics/packages '' '' | invoke admin '"topic_name":"packages"'
-event GET topics/packages/partitions/0/offset 'offset_type=timestamp&timestamp=2026-05-20T00:00:00Z' '' |
+event GET topics/installs '' '' | invoke admin '"topic_name":"installs"'
+event GET topics/installs/partitions/0/offset 'offset_type=timestamp&timestamp=2026-05-20T00:00:00Z' '' |
     invoke lookup '"offset":3912'
-event GET topics/packages/partitions/0/records 'offset=4999&value_format=string' '' | invoke fetch '"next_offset":5002'
+event GET topics/installs/partitions/0/records 'offset=4999&value_format=string' '' | invoke fetch '"next_offset":5002'
 event GET transactions/loader '' '' | invoke transactions '"state":"CompleteCommit"'
-event POST topics/packages/records '' '{\"value\":{\"type\":\"STRING\",\"data\":\"one more\"}}' |
+event POST topics/installs/records '' '{\"value\":{\"type\":\"STRING\",\"data\":\"one more\"}}' |
     invoke produce '"offset":5002'
 echo '{}' | invoke maintenance '"failed":[]'

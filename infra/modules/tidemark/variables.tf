@@ -444,7 +444,7 @@ variable "route_metrics" {
 # Server
 
 variable "server" {
-  description = "Runs servers for Kafka clients on Fargate, with TLS and logins. Without it there are none. [The server](../../../docs/server.md#settings-of-the-module) explains each field."
+  description = "Runs servers for Kafka clients on Fargate, with TLS and logins. Without it there are none. [The server](../../../docs/servers-on-aws.md#settings-of-the-module) explains each field."
   type = object({
     archive_file              = string
     vpc_id                    = string

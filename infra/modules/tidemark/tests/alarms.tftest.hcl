@@ -35,7 +35,7 @@ run "six_alarms_read_one_metric_each" {
       "tidemark-api-server-errors", "tidemark-dead-letters", "tidemark-maintenance-has-not-run",
       "tidemark-maintenance-duration", "tidemark-produce-duration", "tidemark-lookup-duration",
     ])
-    error_message = "These alarms notice all faults in the table in docs/operations.md. Every other alarm would cost extra."
+    error_message = "These alarms notice all faults in the table in docs/internals/deployment.md. Every other alarm would cost extra."
   }
 
   assert {

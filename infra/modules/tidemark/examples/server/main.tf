@@ -1,4 +1,4 @@
-# A deployment with servers for Kafka clients. docs/server.md has each step, from the certificate to the first record.
+# A deployment with servers for Kafka clients. docs/servers-on-aws.md has each step, from the certificate to the first record.
 provider "aws" {
   region = var.region
 }

@@ -21,7 +21,7 @@ run "example_can_be_planned" {
 
   assert {
     condition     = output.bootstrap_address == "kafka.orders.internal:9092"
-    error_message = "The example must have the address that docs/server.md puts into the certificate."
+    error_message = "The example must have the address that docs/servers-on-aws.md puts into the certificate."
   }
 
   assert {

@@ -14,16 +14,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks that the manual names files that exist, and the version that is built. */
 final class ManualTest {
     private static final Path DOCS = RepositoryFiles.ROOT.resolve("docs");
+    private static final Path ARCHITECTURE = DOCS.resolve("internals/architecture.md");
 
     @Test
     void eachFileOfTheReadingOrderExists() throws IOException {
-        List<String> files = find("]\\(([^)]+\\.java)\\)", DOCS.resolve("architecture.md"));
+        List<String> files = find("]\\(([^)]+\\.java)\\)", ARCHITECTURE);
 
         assertThat(files)
                 .hasSizeGreaterThan(30)
                 .doesNotHaveDuplicates()
-                .allSatisfy(file -> assertThat(DOCS.resolve(file))
-                        .as("a file of the reading order in docs/architecture.md")
+                .allSatisfy(file -> assertThat(ARCHITECTURE.resolveSibling(file))
+                        .as("a file of the reading order in docs/internals/architecture.md")
                         .isRegularFile());
     }
 

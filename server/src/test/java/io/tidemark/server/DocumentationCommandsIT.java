@@ -49,9 +49,9 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    void commandsOfTheTourCanBeRunASecondTimeOnTheSameServer() throws Exception {
-        assertSucceeds("docs/tour.md");
-        assertSucceeds("docs/tour.md");
+    void commandsOfTheHttpGuideCanBeRunASecondTimeOnTheSameServer() throws Exception {
+        assertSucceeds("docs/http.md");
+        assertSucceeds("docs/http.md");
     }
 
     @Test

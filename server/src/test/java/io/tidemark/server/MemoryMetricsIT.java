@@ -40,7 +40,7 @@ final class MemoryMetricsIT {
 
     @Test
     void eachReportedPoolIsInTheManual() throws IOException {
-        assertThat(find("`(\\w+)`", Files.readString(Path.of("../docs/server.md"))))
+        assertThat(find("`(\\w+)`", Files.readString(Path.of("../docs/internals/inner-limits.md"))))
                 .containsAll(reported);
     }
 

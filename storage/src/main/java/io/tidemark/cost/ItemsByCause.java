@@ -25,7 +25,7 @@ import java.util.function.Function;
 
 /**
  * Passes each call on to the store of its cause, which can count it. The cause follows from the key; see "What is stored"
- * in docs/architecture.md. Thread-safe.
+ * in docs/internals/architecture.md. Thread-safe.
  */
 public final class ItemsByCause implements ItemStore {
     private static final Set<String> CLUSTER_KEYS = Set.of("N", "T", "U");

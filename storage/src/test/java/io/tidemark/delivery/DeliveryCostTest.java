@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks how many requests, read units and write units a delivery needs. The table in docs/inner-costs.md contains
+ * Checks how many requests, read units and write units a delivery needs. The table in docs/internals/inner-costs.md contains
  * the same numbers.
  */
 final class DeliveryCostTest {

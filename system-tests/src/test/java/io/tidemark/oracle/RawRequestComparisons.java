@@ -148,7 +148,7 @@ abstract class RawRequestComparisons {
         expect(NONE, client -> client.current.produce(9, 0));
         expect(NONE, client -> client.current.produce(9, 1));
         // Until the producer's first commit or abort, Kafka reports coordinator epoch -1. Tidemark always reports 0.
-        // See docs/differences-from-kafka.md#describe-producers.
+        // See docs/internals/protocol.md#describe-producers.
         PartitionResponse expected = kafka.describeProducers(name, 0);
         assertThat(expected.activeProducers().get(0).coordinatorEpoch()).isEqualTo(-1);
         expected.activeProducers().get(0).setCoordinatorEpoch(0);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands in docs/tour.md against a server on DynamoDB and S3, and checks their output. */
+/** Runs the commands in docs/http.md against a server on DynamoDB and S3, and checks their output. */
 @NeedsAws
 class DocumentationCommandsOnAwsIT {
     private static Path script;
@@ -29,8 +29,8 @@ class DocumentationCommandsOnAwsIT {
         AwsSettings stores = AwsTestEndpoint.newStores();
 
         try (ServerProcess server = on(stores)) {
-            DocumentationCommands.SessionResult tour = DocumentationCommands.run("docs/tour.md", server.url());
-            assertThat(tour.status()).as(tour.output()).isZero();
+            DocumentationCommands.SessionResult guide = DocumentationCommands.run("docs/http.md", server.url());
+            assertThat(guide.status()).as(guide.output()).isZero();
             assertThat(server.errors().lines()).allMatch(line -> line.contains(" INFO " + ChangeLog.NAME));
         }
     }

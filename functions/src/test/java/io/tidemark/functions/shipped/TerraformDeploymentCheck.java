@@ -46,7 +46,7 @@ public final class TerraformDeploymentCheck {
             session.calls();
             session.scheduledCalls();
             session.session("README.md");
-            session.session("docs/tour.md");
+            session.session("docs/http.md");
             session.behindGateway(
                     "A client of the schema registry has failed", cluster -> List.of(".ci/run-schemas", cluster));
         } finally {

@@ -26,7 +26,7 @@ import org.apache.kafka.common.requests.UnregisterBrokerResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the lists in {@code docs/kafka-clients.md} and {@code docs/topic-configs.md} true. */
+/** Keeps the lists in {@code docs/internals/protocol.md} and {@code docs/topic-configs.md} true. */
 final class ServedRequestsIT {
     private final TestServer server = new TestServer();
 
@@ -97,7 +97,7 @@ final class ServedRequestsIT {
     }
 
     static List<ApiKeys> listedRequests(String heading) throws IOException {
-        String section = section("kafka-clients.md", heading);
+        String section = section("internals/protocol.md", heading);
         return Stream.of(ApiKeys.values())
                 .filter(api -> section.contains("`" + api.name + "`"))
                 .toList();

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Browser tests of the web page. The test data comes from the commands in docs/tour.md. Needs Chromium. */
+/** Browser tests of the web page. The test data comes from the commands in docs/http.md. Needs Chromium. */
 class WebPageIT {
     private static final String CONSUMER = "#panel-3 tbody tr";
     private static final String STATUS = "#panel-0 [role=status]";
@@ -61,8 +61,8 @@ class WebPageIT {
         started = Instant.now();
         server = ServerProcess.start("--port", "0", "--kafka-port", "0", "--in-memory", "--maintenance-interval", "3");
         url = server.url();
-        DocumentationCommands.SessionResult tour = DocumentationCommands.run("docs/tour.md", url);
-        assertThat(tour.status()).as(tour.output()).isZero();
+        DocumentationCommands.SessionResult guide = DocumentationCommands.run("docs/http.md", url);
+        assertThat(guide.status()).as(guide.output()).isZero();
         browser = HeadlessBrowser.start(program.get(), profile);
     }
 
@@ -86,9 +86,9 @@ class WebPageIT {
     @Test
     void topicListShowsRecordCounts() {
         open("/");
-        String row = ".listing tr:has(a[href='#/topics/packages'])";
+        String row = ".listing tr:has(a[href='#/topics/installs'])";
 
-        assertThat(browser.text(row)).containsPattern("packages\\s+[5-9],\\d{3}");
+        assertThat(browser.text(row)).containsPattern("installs\\s+[5-9],\\d{3}");
         assertThat(browser.text("nav")).contains("Consumer groups");
     }
 
@@ -120,7 +120,7 @@ class WebPageIT {
     @Test
     void textSearchFindsMatchingRecordsOfTheSelectedDay() {
         open("/");
-        browser.click("a[href='#/topics/packages']");
+        browser.click("a[href='#/topics/installs']");
         browser.await("document.querySelector('.bars button')");
 
         browser.run(BAR_OF_20_MAY + ".id = 'may'");
@@ -141,7 +141,7 @@ class WebPageIT {
 
     @Test
     void searchByDayFindsRecordsWithOutOfOrderTimestamps() {
-        open("/#/topics/packages");
+        open("/#/topics/installs");
         browser.await("document.querySelector('.bars button')");
         choose("input[type=date]", "2026-05-20");
         awaitText(CAPTION, "20 May 2026: 422 records");
@@ -159,7 +159,7 @@ class WebPageIT {
         List<Instant> times = Files.readAllLines(Path.of("../docs/sample/debian-packages.log")).stream()
                 .map(line -> Instant.parse(line.replaceFirst("^\\D*(\\S+) (\\S{8}).*", "$1T$2Z")))
                 .toList();
-        open("/#/topics/packages");
+        open("/#/topics/installs");
         JsonNode range =
                 browser.run("[...document.querySelectorAll('.range input')].map(field => Date.parse(field.value))");
         List<String> bars = barCounts();
@@ -168,7 +168,7 @@ class WebPageIT {
         for (int i = 0; i < bars.size(); i++) {
             Instant from = Instant.ofEpochMilli(range.get(0).longValue() + i * widthMs);
             if (from.isBefore(Instant.now()) && from.plusMillis(widthMs).isAfter(started)) {
-                continue; // the tour and other tests add records here
+                continue; // the guide and other tests add records here
             }
             long lines = times.stream()
                     .filter(time -> !time.isBefore(from) && time.isBefore(from.plusMillis(widthMs)))
@@ -232,7 +232,7 @@ class WebPageIT {
     @ParameterizedTest
     @CsvSource({"1366, 860, 10", "390, 844, 5", "375, 667, 3"})
     void firstScreenShowsRecordsBelowTheTimeLine(int width, int height, int records) {
-        browser.open(URI.create(url + "/#/topics/packages"), width, height);
+        browser.open(URI.create(url + "/#/topics/installs"), width, height);
 
         assertThat(browser.run(ROWS + ".filter(row => row.getBoundingClientRect().bottom <= " + height + ").length")
                         .intValue())
@@ -344,7 +344,7 @@ class WebPageIT {
     @Test
     void focusStaysWhenItsControlIsRedrawnOrDisabled(@TempDir Path downloads) {
         PageUser user = new PageUser(browser);
-        open("/#/topics/packages");
+        open("/#/topics/installs");
         browser.run("(window.bar = document.querySelector('.bars button')).focus()");
         browser.press("Enter");
         browser.press("+");
@@ -479,7 +479,7 @@ class WebPageIT {
 
     @Test
     void timeLineCanBeUsedWithTheKeyboard() {
-        open("/#/topics/packages");
+        open("/#/topics/installs");
         browser.run("document.querySelector('.bars button[tabindex=\"0\"]').focus()");
         browser.press("ArrowRight");
         browser.press("ArrowLeft");
@@ -493,7 +493,7 @@ class WebPageIT {
 
     @Test
     void writtenRecordAppearsInTheTable() {
-        open("/#/topics/packages");
+        open("/#/topics/installs");
         browser.click("#tab-1");
         // The subjects arrive later, and then move the button.
         browser.await("document.querySelector('.write .pair option')");
@@ -732,7 +732,7 @@ class WebPageIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/", "/#/topics/packages", "/#/topics/none"})
+    @ValueSource(strings = {"/", "/#/topics/installs", "/#/topics/none"})
     void webPageFitsTheWidthOfAPhoneScreen(String view) {
         browser.open(URI.create(url + view), 375, 700);
 
