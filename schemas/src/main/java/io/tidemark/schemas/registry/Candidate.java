@@ -11,6 +11,7 @@ import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.subject.SchemaContent;
 import io.tidemark.subject.SchemaReference;
 import io.tidemark.subject.SchemaType;
+import io.tidemark.subject.StoredSchema;
 import io.tidemark.subject.Subject;
 import io.tidemark.subject.SubjectVersion;
 import java.util.List;
@@ -40,7 +41,28 @@ record Candidate(SchemaSource source, SchemaContent content, UUID looseFingerpri
         List<SchemaContent.Link> links = definition.references().stream()
                 .map(reference -> link(reference, definition.type(), allowsDeleted, lookup))
                 .toList();
-        SchemaSource source = lookup.source(definition.type(), definition.text(), Bytes.EMPTY, links);
+        return of(definition, Bytes.EMPTY, links, lookup);
+    }
+
+    /**
+     * Returns this Protobuf text with the descriptor that an id has for it, if any. Releases up to 0.4.0 numbered the
+     * messages of a text differently, and their imports can be repeated.
+     */
+    Candidate asStored(int id, SchemaDefinition definition, SchemaLookup lookup) {
+        if (content.type() != SchemaType.PROTOBUF) {
+            return this;
+        }
+        return lookup.stored(id)
+                .map(StoredSchema::content)
+                .filter(stored -> stored.text().equals(definition.text())
+                        && stored.links().equals(content.links()))
+                .map(stored -> of(definition, stored.descriptor(), stored.links(), lookup))
+                .orElse(this);
+    }
+
+    private static Candidate of(
+            SchemaDefinition definition, Bytes descriptor, List<SchemaContent.Link> links, SchemaLookup lookup) {
+        SchemaSource source = lookup.source(definition.type(), definition.text(), descriptor, links);
         SchemaHash hash = new SchemaHash(
                 definition, links, id -> lookup.existing(id).content().hash());
         return source.withParsed(parsed -> new Candidate(

@@ -58,12 +58,11 @@ public final class Registrar {
     }
 
     private Optional<SubjectVersion> known(Subject subject, SchemaDefinition definition, Candidate candidate) {
+        Spellings spellings = new Spellings(lookup, definition, candidate);
         return subject.liveVersionOf(candidate.content().fingerprint())
-                .or(() -> definition
-                        .inheriting(subject, lookup)
-                        .flatMap(heir -> subject.liveVersionOf(
-                                candidateOf(heir).content().fingerprint())))
-                .or(() -> new Spellings(lookup, definition, candidate).storedEarlierIn(subject.liveVersions()));
+                .or(() -> spellings.withMetadataIn(
+                        subject, /* includeDeleted= */ false, SchemaHash::exactByMetadata, SubjectVersion::fingerprint))
+                .or(() -> spellings.storedEarlierIn(subject.liveVersions()));
     }
 
     private RegistryStore.Change<SubjectVersion> addChecked(Subject subject, Candidate candidate) {
@@ -90,7 +89,8 @@ public final class Registrar {
      */
     public SubjectVersion importVersion(String name, SchemaDefinition definition, Origin origin) {
         SubjectNames.check(name);
-        Candidate candidate = Candidate.of(definition, /* allowsDeleted= */ true, lookup);
+        Candidate candidate =
+                Candidate.of(definition, /* allowsDeleted= */ true, lookup).asStored(origin.id(), definition, lookup);
         UUID guid = origin.guid().orElseGet(() -> SchemaHash.confluentGuid(definition));
         StoredSchema schema = new StoredSchema(origin.id(), guid, candidate.content());
         return store.change(name, subject -> addImported(subject, candidate, schema, origin.version()));

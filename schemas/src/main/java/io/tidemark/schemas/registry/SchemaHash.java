@@ -13,6 +13,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -24,33 +25,50 @@ import java.util.function.Predicate;
  *     mean another schema, so they alone are not enough.
  */
 record SchemaHash(SchemaDefinition definition, List<SchemaContent.Link> links, IntFunction<Bytes> hashOfId) {
+    /** Gives the hash that a schema would have with any metadata. It does not keep the parsed schema in memory. */
+    interface ByMetadata {
+        Bytes with(Optional<String> metadata);
+    }
+
     Bytes exact(ParsedSchema parsed) {
-        return hash(parsed.normalForm(), name -> true);
+        return exactByMetadata(parsed).with(definition.metadata());
+    }
+
+    ByMetadata exactByMetadata(ParsedSchema parsed) {
+        return hashes(parsed.normalForm(), name -> true);
     }
 
     /** Returns the hash without what code generators add, and without references that the parser does not need. */
     Bytes loose(ParsedSchema parsed) {
-        return hash(parsed.looseForm(), name -> !parsed.isBuiltIn(name));
+        return looseByMetadata(parsed).with(definition.metadata());
+    }
+
+    ByMetadata looseByMetadata(ParsedSchema parsed) {
+        return hashes(parsed.looseForm(), name -> !parsed.isBuiltIn(name));
     }
 
     /** Returns the hash that a lookup tries last. The form of an Avro schema has all that it refers to. */
     Bytes ofLookup(ParsedSchema parsed) {
-        return hash(parsed.lookupForm(), name -> parsed.type() != SchemaType.AVRO && !parsed.isBuiltIn(name));
+        return hashes(parsed.lookupForm(), name -> parsed.type() != SchemaType.AVRO && !parsed.isBuiltIn(name))
+                .with(definition.metadata());
     }
 
-    private Bytes hash(Bytes form, Predicate<String> countsReference) {
+    private ByMetadata hashes(Bytes form, Predicate<String> countsReference) {
+        List<SchemaContent.Link> counted = links.stream()
+                .filter(link -> countsReference.test(link.reference().name()))
+                .toList();
+        return metadata -> hash(form, metadata, counted);
+    }
+
+    private Bytes hash(Bytes form, Optional<String> metadata, List<SchemaContent.Link> counted) {
         MessageDigest digest = digest("SHA-256");
         add(digest, Bytes.utf8(definition.type().name()));
         add(digest, form);
         add(
                 digest,
-                Bytes.utf8(definition
-                        .metadata()
-                        .map(JsonText::read)
-                        .map(JsonText::normalForm)
-                        .orElse("")));
-        links.stream()
-                .filter(link -> countsReference.test(link.reference().name()))
+                Bytes.utf8(
+                        metadata.map(JsonText::read).map(JsonText::normalForm).orElse("")));
+        counted.stream()
                 .sorted(Comparator.comparing(link -> link.reference().name()))
                 .forEachOrdered(link -> {
                     add(digest, Bytes.utf8(link.reference().name()));

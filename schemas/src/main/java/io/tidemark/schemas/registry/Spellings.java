@@ -7,11 +7,14 @@ import io.tidemark.schemas.protobuf.ProtobufSchema;
 import io.tidemark.subject.SchemaContent;
 import io.tidemark.subject.SchemaType;
 import io.tidemark.subject.StoredSchema;
+import io.tidemark.subject.Subject;
 import io.tidemark.subject.SubjectVersion;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Finds the version that has a candidate in another spelling. The stored fingerprints can never change, so this parses the
@@ -37,12 +40,48 @@ record Spellings(SchemaLookup lookup, SchemaDefinition definition, Candidate can
                 SchemaHash::ofLookup);
     }
 
+    /**
+     * Ignores the metadata of the versions, if the candidate would inherit some. Each version may have inherited other
+     * metadata, which its clients do not know.
+     */
+    Optional<SubjectVersion> withMetadataIn(
+            Subject subject,
+            boolean includeDeleted,
+            BiFunction<SchemaHash, ParsedSchema, SchemaHash.ByMetadata> hashOf,
+            Function<SubjectVersion, UUID> fingerprintOf) {
+        if (definition.inheriting(subject, lookup).isEmpty()) {
+            return Optional.empty();
+        }
+        SchemaHash.ByMetadata hashes =
+                candidate.source().withParsed(parsed -> hashOf.apply(hash(definition, candidate.content()), parsed));
+        return subject.versions(includeDeleted).stream()
+                .sorted(PREFERRED.reversed())
+                .filter(version -> {
+                    SchemaLimits.checkCpuTime(
+                            "Give the schema with its metadata, or delete old versions of the subject.");
+                    Bytes hash =
+                            hashes.with(lookup.existing(version.id()).content().metadata());
+                    return SchemaContent.fingerprintOf(hash).equals(fingerprintOf.apply(version));
+                })
+                .findFirst();
+    }
+
     /** Releases up to 0.4.0 gave a text with a map before a message another fingerprint. Such a text is no new version. */
     Optional<SubjectVersion> storedEarlierIn(List<SubjectVersion> versions) {
-        boolean mayDiffer = definition.type() == SchemaType.PROTOBUF
-                && !versions.isEmpty()
+        return !versions.isEmpty() && hasMapBesideMessage() ? find(versions, SchemaHash::exact) : Optional.empty();
+    }
+
+    /** Returns what to add to the message that no version has the candidate. */
+    String advice() {
+        return hasMapBesideMessage()
+                ? " With a map before a nested message, a text and its generated code are two schemas."
+                        + " Declare maps after nested messages, or let the client register its schema."
+                : "";
+    }
+
+    private boolean hasMapBesideMessage() {
+        return definition.type() == SchemaType.PROTOBUF
                 && candidate.source().withParsed(parsed -> ((ProtobufSchema) parsed).hasMapBesideMessage());
-        return mayDiffer ? find(versions, SchemaHash::exact) : Optional.empty();
     }
 
     private Optional<SubjectVersion> find(
@@ -59,7 +98,6 @@ record Spellings(SchemaLookup lookup, SchemaDefinition definition, Candidate can
     }
 
     private boolean has(StoredSchema stored, Bytes wanted, BiFunction<SchemaHash, ParsedSchema, Bytes> hashOf) {
-        SchemaLimits.checkCpuTime("The subject has many large versions to compare with: delete old ones.");
         SchemaLimits.checkCpuTime("Give the schema as the registry has it, or delete old versions of the subject.");
         SchemaContent content = stored.content();
         if (content.type() != definition.type()) {

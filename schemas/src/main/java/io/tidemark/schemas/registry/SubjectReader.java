@@ -68,7 +68,7 @@ public final class SubjectReader {
 
     /**
      * Returns the newest version that has this schema. If there is none, ignores what code generators add, and then tries
-     * the metadata that a registration would inherit, and other {@link Spellings}.
+     * other {@link Spellings}.
      *
      * @throws SchemaException if there is no such subject or version
      */
@@ -76,11 +76,15 @@ public final class SubjectReader {
         Subject subject = existing(name, includeDeleted);
         List<SubjectVersion> versions = subject.versions(includeDeleted);
         Candidate candidate = candidateOf(definition);
+        Spellings spellings = new Spellings(lookup, definition, candidate);
         return find(versions, candidate)
-                .or(() -> definition.inheriting(subject, lookup).flatMap(heir -> find(versions, candidateOf(heir))))
-                .or(() -> new Spellings(lookup, definition, candidate).reorderedIn(versions))
-                .orElseThrow(() -> SchemaError.NO_SCHEMA.exception(
-                        "The subject " + SchemaException.quoted(name) + " has no version with this schema."));
+                .or(() -> spellings.withMetadataIn(
+                        subject, includeDeleted, SchemaHash::exactByMetadata, SubjectVersion::fingerprint))
+                .or(() -> spellings.withMetadataIn(
+                        subject, includeDeleted, SchemaHash::looseByMetadata, SubjectVersion::looseFingerprint))
+                .or(() -> spellings.reorderedIn(versions))
+                .orElseThrow(() -> SchemaError.NO_SCHEMA.exception("The subject " + SchemaException.quoted(name)
+                        + " has no version with this schema." + spellings.advice()));
     }
 
     private Candidate candidateOf(SchemaDefinition definition) {

@@ -3,6 +3,7 @@ package io.tidemark.schemas.registry;
 import static io.tidemark.schemas.SchemaAssertions.assertRefused;
 import static io.tidemark.schemas.registry.TestRegistry.avro;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -12,6 +13,7 @@ import io.tidemark.schemas.protobuf.ProtobufSchema;
 import io.tidemark.schemas.protobuf.RandomProtoFile;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.SeededTestRunner;
+import io.tidemark.subject.RegistrySettings.Mode;
 import io.tidemark.subject.SchemaContent;
 import io.tidemark.subject.SchemaType;
 import io.tidemark.subject.StoredSchema;
@@ -22,6 +24,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -82,6 +85,13 @@ final class JavaClientSpellingsTest {
     }
 
     @Test
+    void lookupOfGeneratedCodeSaysHowToWriteItsText() {
+        register("s", SHORT_MAP);
+
+        assertThatThrownBy(() -> find("s", WRITTEN_OUT)).hasMessageContaining("Declare maps after nested messages");
+    }
+
+    @Test
     void textThatAnEarlierReleaseStoredKeepsItsIdTextAndNumbers() {
         String text = "// orders\n" + SHORT_MAP;
         SubjectVersion old = storeAsRelease4(text);
@@ -91,6 +101,21 @@ final class JavaClientSpellingsTest {
         assertThat(find("s", WRITTEN_OUT)).isEqualTo(old);
         assertThat(textOf(old)).isEqualTo(text);
         assertThat(nestedNames(old)).containsExactly("MEntry", "A", "B");
+    }
+
+    @Test
+    void textThatAnEarlierReleaseImportedCanBeImportedAgain() {
+        SubjectVersion old = storeAsRelease4(SHORT_MAP);
+        Registrar.Origin origin = new Registrar.Origin(old.id(), Optional.of(1), Optional.empty());
+        registry.settings().setMode("other", Mode.IMPORT);
+
+        assertThat(registry.registrar().importVersion("s", protobuf(SHORT_MAP), origin))
+                .isEqualTo(old);
+        assertRefused(
+                SchemaError.NOT_PERMITTED,
+                () -> registry.registrar().importVersion("other", protobuf(SHORT_MAP.replace('A', 'C')), origin));
+        assertThat(registry.registrar().importVersion("other", protobuf(SHORT_MAP), origin))
+                .isEqualTo(old);
     }
 
     @Test

@@ -125,6 +125,17 @@ final class RegistrarTest {
     }
 
     @Test
+    void olderVersionIsKnownWithoutItsMetadata() {
+        String metadata = "{\"properties\":{\"confluent:version\":\"1\"}}";
+        SubjectVersion first = register(
+                "s", new SchemaDefinition(SchemaType.AVRO, record("a").text(), List.of(), Optional.of(metadata)));
+        register("s", record("a", "b?"));
+
+        assertThat(register("s", record("a"))).isEqualTo(first);
+        assertThat(registry.subjects().find("s", record("a"), false)).isEqualTo(first);
+    }
+
+    @Test
     void sameSchemaHasOneIdInAllSubjects() {
         assertThat(register("a", record("x")).id()).isEqualTo(1);
         assertThat(register("a", record("x", "y?")).id()).isEqualTo(2);
