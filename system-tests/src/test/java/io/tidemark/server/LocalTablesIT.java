@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.iceberg.SnapshotsTable;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.TableIdentifier;
@@ -104,6 +105,8 @@ final class LocalTablesIT {
             Table table = catalog.loadTable(orders);
             assertThat(table.schema().findField("id")).isNotNull();
             assertThat(table.currentSnapshot().summary()).containsEntry("total-records", "6");
+            assertThat(catalog.loadTable(TableIdentifier.parse("tidemark.new_orders.snapshots")))
+                    .isInstanceOf(SnapshotsTable.class);
             assertThatThrownBy(() -> catalog.loadTable(TableIdentifier.of(namespace, "a b")))
                     .isInstanceOf(NoSuchTableException.class);
             assertThatThrownBy(() -> catalog.listTables(Namespace.of("other")))

@@ -7,7 +7,9 @@ import java.util.Map;
 /** The errors of the Iceberg catalog. Its clients read only the field {@code error}, and choose an exception by its type. */
 public final class IcebergErrors {
     public static final HttpError NO_TABLE = new HttpError(
-            40407, "There is no such table that you may see. A new table appears after the next run has created it.");
+            40407,
+            "There is no such table that you may see. A new table appears in the namespace tidemark after"
+                    + " the next run has created it.");
 
     public static final HttpError NO_NAMESPACE =
             new HttpError(40412, "There is no such namespace. All tables are in the namespace tidemark.");
