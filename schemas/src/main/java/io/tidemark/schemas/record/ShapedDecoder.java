@@ -3,10 +3,12 @@ package io.tidemark.schemas.record;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.schemas.format.SchemaLimits;
 import io.tidemark.schemas.registry.RegisteredSchema;
 import io.tidemark.schemas.registry.SchemaLookup;
 import io.tidemark.subject.SubjectVersion;
 import io.tidemark.topic.TopicName;
+import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -23,6 +25,11 @@ public final class ShapedDecoder {
     private final SchemaLookup lookup;
     private final TopicName topic;
     private final LruCache<SchemaTag, Boolean> misses = new LruCache<>(MAX_MISSES);
+
+    /** Records can alternate between more schemas than the cache holds. Java frees these before its heap is full. */
+    private final LruCache<SchemaTag, SoftReference<RegisteredSchema>> loaded =
+            new LruCache<>(SchemaLimits.MAX_VERSIONS);
+
     private int highestId = Integer.MAX_VALUE;
     private Optional<List<Integer>> keyIds = Optional.empty();
 
@@ -109,6 +116,10 @@ public final class ShapedDecoder {
     }
 
     private Optional<RegisteredSchema> find(SchemaTag tag) {
+        return loaded.get(tag).map(SoftReference::get).or(() -> load(tag));
+    }
+
+    private Optional<RegisteredSchema> load(SchemaTag tag) {
         if (misses.get(tag).isPresent()
                 || (tag instanceof SchemaTag.Id id && (id.value() < 1 || id.value() > highestId))) {
             return Optional.empty();
@@ -116,6 +127,7 @@ public final class ShapedDecoder {
         Optional<RegisteredSchema> found = tag instanceof SchemaTag.Id id
                 ? lookup.byId(id.value())
                 : lookup.byGuid(((SchemaTag.Guid) tag).value());
+        found.ifPresent(schema -> loaded.put(tag, new SoftReference<>(schema)));
         if (found.isEmpty()) {
             misses.put(tag, true);
             // Many binary values begin with a zero byte by chance. This request rules out most of their numbers.

@@ -11,6 +11,7 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.RegisteredSchema;
 import io.tidemark.subject.SchemaType;
+import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -98,6 +99,22 @@ final class RecordDecoderTest {
                         assertThat(json(tagged(ids.get(i % ids.size()), "02"))).contains("{\"id\":1}")));
 
         assertThat(requests).isEqualTo(ids.size());
+    }
+
+    @Test
+    void tableParsesEachSchemaOnceAlthoughTheCacheHoldsFewer() {
+        List<Integer> ids = env.registerMoreThanTheCacheHolds("large");
+        ShapedDecoder table = new ShapedDecoder(env.registry.lookup(), new TopicName("t"));
+
+        List<Object> parsed = IntStream.range(0, 2 * ids.size())
+                .mapToObj(i -> table.decode(RecordPart.VALUE, record(tagged(ids.get(i % ids.size()), "02"))))
+                .<Object>map(value ->
+                        ((Shape.Struct) value.orElseThrow().shape()).sources().get(0))
+                .toList();
+
+        assertThat(parsed.get(ids.size()) == parsed.get(0))
+                .as("the first schema is used again")
+                .isTrue();
     }
 
     @Test
