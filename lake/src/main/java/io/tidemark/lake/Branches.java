@@ -34,10 +34,17 @@ final class Branches {
                             .orElseGet(() -> labelOf(shape, 1)));
         }
 
-        /** Returns what finds its own column again, also after its type was renamed. */
+        /**
+         * Returns what finds its own column again, also after its type was renamed. A label that is no name can be a
+         * place in the union, which another branch may take.
+         */
         List<String> ids() {
             return structOf(shape)
-                    .map(struct -> Stream.concat(struct.names().stream(), Stream.of(label))
+                    .map(struct -> Stream.concat(
+                                    struct.names().stream(),
+                                    Stream.of(label)
+                                            .filter(any -> struct.names().isEmpty()
+                                                    || struct.names().get(0).endsWith(label)))
                             .map(name -> TYPE + " " + name)
                             .toList())
                     .orElse(List.of(label));

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.iceberg.Schema;
@@ -75,7 +76,7 @@ final class DerivedColumns {
      * @param route is valid only if the layout has not grown
      * @param steps about the number of parts of the route
      * @param hasSelector whether the route keeps a schema in memory
-     * @param typeName of a struct, the first of its names that the table has known; else empty
+     * @param typeName of a key that is a struct, the first of its names that the table has known; else empty
      */
     record Plan(TableLayout layout, Route route, int steps, boolean hasSelector, String typeName) {}
 
@@ -122,12 +123,24 @@ final class DerivedColumns {
         Route route = shape instanceof Shape.Choice choice
                 ? ofUnionAtTop(choice)
                 : Branches.structOf(shape).map(this::ofStructAtTop).orElseGet(() -> ofWholeValue(shape));
-        List<String> names = Branches.structOf(shape).map(Shape.Struct::names).orElse(List.of());
-        String typeName = tags.of(rowPath).stream()
-                .flatMap(tag -> names.stream().filter(name -> tag.equals(ColumnTags.tag(Branches.TYPE, name))))
-                .findFirst()
-                .orElse(names.isEmpty() ? "" : names.get(0));
+        List<String> names = Branches.structOf(shape).map(Branches::tagsOf).orElse(List.of());
+        String typeName = part == RecordPart.KEY && !names.isEmpty() ? firstNameOf(names) : "";
         return new Plan(new TableLayout(new Schema(row.toType().fields()), tags), route, steps, hasSelector, typeName);
+    }
+
+    /** A later version may drop the alias that leads to the first name. So a renamed type gets that name as a tag. */
+    private String firstNameOf(List<String> nameTags) {
+        String own = nameTags.get(0);
+        String known =
+                tags.of(rowPath).stream().filter(nameTags::contains).findFirst().orElse(own);
+        String first = Stream.of(own, known)
+                .flatMap(name -> tags.of(rowPath + name).stream())
+                .findFirst()
+                .orElse(known);
+        if (!first.equals(own)) {
+            tags.addIfRoom(rowPath + own, List.of(first));
+        }
+        return first.substring(Branches.TYPE.length() + 1);
     }
 
     private Route ofStructAtTop(Shape.Struct struct) {
@@ -239,11 +252,13 @@ final class DerivedColumns {
     /** The rule itself. A value with a meaning, such as a number that is a time, also fills a column for that. */
     private Route ofValue(StructColumns struct, Column home, boolean mayGoHome, Branch branch, int depth) {
         Optional<Way> first = mayGoHome ? into(home, branch.shape(), depth) : Optional.empty();
-        Route route = first.filter(Way::holdsAll).map(Way::route).orElseGet(() -> {
-            Route own = ofOwnType(struct, Optional.of(home), branch, depth);
-            return first.<Route>map(way -> new Route.Either(home.cell(), way.route(), own))
-                    .orElse(own);
-        });
+        Route route = first.filter(Way::holdsAll)
+                .map(way -> orAsText(struct, Optional.of(home), home, way, branch, depth))
+                .orElseGet(() -> {
+                    Route own = ofOwnType(struct, Optional.of(home), branch, depth);
+                    return first.<Route>map(way -> new Route.Either(home.cell(), way.route(), own))
+                            .orElse(own);
+                });
         return meaningOf(branch.shape(), depth)
                 .map(meaning ->
                         Route.each(List.of(route, ofOwnType(struct, Optional.of(home), Branch.of(meaning), depth))))
@@ -251,13 +266,23 @@ final class DerivedColumns {
     }
 
     private static Optional<Shape> meaningOf(Shape shape, int depth) {
+        return changed(
+                shape,
+                depth,
+                each -> each instanceof Shape.Encoded encoded ? Optional.of(encoded.meaning()) : Optional.empty());
+    }
+
+    /** Changes a shape, or the elements of its lists and maps. Returns empty if the change does not apply. */
+    private static Optional<Shape> changed(Shape shape, int depth, Function<Shape, Optional<Shape>> change) {
         if (depth < MAX_DEPTH && shape instanceof Shape.ListOf list) {
-            return meaningOf(list.element().get(), depth + 1).map(each -> new Shape.ListOf(list.sources(), () -> each));
+            return changed(list.element().get(), depth + 1, change)
+                    .map(each -> new Shape.ListOf(list.sources(), () -> each));
         }
         if (depth < MAX_DEPTH && shape instanceof Shape.MapOf map) {
-            return meaningOf(map.value().get(), depth + 1).map(each -> new Shape.MapOf(map.sources(), () -> each));
+            return changed(map.value().get(), depth + 1, change)
+                    .map(each -> new Shape.MapOf(map.sources(), () -> each));
         }
-        return shape instanceof Shape.Encoded encoded ? Optional.of(encoded.meaning()) : Optional.empty();
+        return change.apply(shape);
     }
 
     private Route ofBranch(StructColumns struct, Branch branch, int depth) {
@@ -275,7 +300,18 @@ final class DerivedColumns {
             return added;
         });
         struct.claimBeside(column, home, branch.ids());
-        return into(column, branch.shape(), depth).map(Way::route).orElseGet(() -> misfitOf(column));
+        return into(column, branch.shape(), depth)
+                .map(way -> orAsText(struct, home, column, way, branch, depth))
+                .orElseGet(() -> misfitOf(column));
+    }
+
+    /** A decimal that has too many digits for its column goes to a string beside the home. */
+    private Route orAsText(
+            StructColumns struct, Optional<Column> home, Column column, Way way, Branch branch, int depth) {
+        return changed(branch.shape(), depth, DerivedValues::textOfWideDecimal)
+                .<Route>map(text ->
+                        new Route.Either(column.cell(), way.route(), ofOwnType(struct, home, Branch.of(text), depth)))
+                .orElse(way.route());
     }
 
     private Route byBranch(

@@ -56,6 +56,18 @@ final class DerivedValues {
                 || (isString(shape) && (type instanceof Types.StringType || type instanceof Types.BinaryType));
     }
 
+    /** Returns the shape of a decimal as text, if its schema allows more digits than a column of its own type holds. */
+    static Optional<Shape> textOfWideDecimal(Shape shape) {
+        if (shape instanceof Shape.Converted converted) {
+            return textOfWideDecimal(converted.result()).map(text -> new Shape.Converted(text, converted.convert()));
+        }
+        return shape instanceof Shape.Decimal decimal
+                        && decimal.precision() > MAX_PRECISION
+                        && decimal.scale() <= MAX_PRECISION
+                ? Optional.of(Shape.Scalar.STRING)
+                : Optional.empty();
+    }
+
     static boolean isBytes(Shape shape) {
         return shape == Shape.Scalar.LATIN1_BYTES || shape == Shape.Scalar.BASE64_BYTES;
     }

@@ -291,6 +291,46 @@ class SchemaChangesTest {
     }
 
     @Test
+    void branchWithoutANameKeepsItsColumnWhenOthersAreAdded() {
+        String second = anyOf("x", "y", "x z");
+        String third = anyOf("y z", "x", "y", "x z");
+
+        copy(
+                value(JSON, anyOf("x", "y"), "{'x':1}"),
+                value(JSON, second, "{'x':2}"),
+                value(JSON, second, "{'x':3,'z':3}"),
+                value(JSON, third, "{'x':4,'z':4}"),
+                value(JSON, third, "{'y':5,'z':5}"),
+                value(JSON, anyOf("x y", "y z", "x", "y", "x z"), "{'x':6,'y':6}"));
+
+        assertThat(rows())
+                .containsExactly("with_x=1", "with_x=2", "with_z=3|3", "with_z=4|4", "option_1=5|5", "option_1__2=6|6");
+    }
+
+    @Test
+    void branchWithoutANameKeepsItsColumnWhenItGainsAProperty() {
+        String second = anyOf("a? x", "b? x y", "c? z?");
+
+        copy(
+                value(JSON, anyOf("x", "x y", "z?"), "{'x':1}"),
+                value(JSON, second, "{'x':2}"),
+                value(JSON, second, "{'z':3}"));
+
+        assertThat(rows()).containsExactly("option_1=1|null", "option_1=2|null", "with_z=3|null");
+    }
+
+    /** Returns a union of closed objects with these integers. A question mark makes one optional. */
+    private static String anyOf(String... objects) {
+        return Stream.of(objects)
+                .map(names -> "{'type':'object','additionalProperties':false,'properties':{%s},'required':[%s]}"
+                        .formatted(
+                                names.replaceAll("(\\w)\\??", "'$1':{'type':'integer'}"),
+                                names.replaceAll("\\w\\? ?", "").replaceAll("\\w", "'$0'"))
+                        .replace(' ', ','))
+                .collect(Collectors.joining(",", "{'anyOf':[", "]}"));
+    }
+
+    @Test
     void objectWithCommonPropertiesGetsThoseOfItsBranchesToo() {
         String events = """
                 {'properties':{'id':{'type':'integer'}},'oneOf':[
@@ -337,6 +377,20 @@ class SchemaChangesTest {
         assertThat(rows()).containsExactly(cells);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            AVRO; {'type':'bytes','logicalType':'decimal','precision':65,'scale':30}; 1.5; a=1.500000000000000000000000000000
+            AVRO; {'type':'bytes','logicalType':'decimal','precision':65,'scale':30}; 123456789.5; a__string=123456789.500000000000000000000000000000
+            AVRO; {'type':'array','items':{'type':'bytes','logicalType':'decimal','precision':39}}; [1,1e38]; a__list_string=[1, 100000000000000000000000000000000000000]
+            AVRO; {'type':'record','name':'V','connect.name':'io.debezium.data.VariableScaleDecimal','fields':[{'name':'scale','type':'int'},{'name':'value','type':'bytes'}]}; {'scale':20,'value':'a'}; a=20|61 a__string=9.7E-19
+            JSON; {'type':'string','title':'org.apache.kafka.connect.data.Decimal','connect.parameters':{'scale':'38','connect.decimal.precision':'77'}}; 'cNjy/IfKJrcOTzNgAAAAAA=='; a=cNjy/IfKJrcOTzNgAAAAAA== a__string=1.50000000000000000000000000000000000000
+            """)
+    void decimalThatItsSqlTypeCannotHoldIsKeptAsText(SchemaType format, String type, String json, String cells) {
+        copy(field(format, type, json));
+
+        assertThat(rows()).containsExactly(cells);
+    }
+
     @Test
     void timesOfTwoPrecisionsShareOneColumn() {
         String type = "{'type':'long','connect.name':'io.debezium.time.%s'}";
@@ -364,6 +418,15 @@ class SchemaChangesTest {
                         "{'k':1}"));
 
         assertThat(rows()).hasSize(4).containsOnly("kafka_identity=R{'id':'1'} kafka_key_id=1");
+    }
+
+    @Test
+    void renamedKeyKeepsItsIdentityWithoutItsFirstAlias() {
+        copyTombstones(Stream.of("'n.A'", "'n.B','aliases':['A']", "'n.B'", "'n.C','aliases':['B']")
+                .map(name -> encode("orders-key", AVRO, A.replace("'n.A'", name), "{'x':1}"))
+                .toArray(Bytes[]::new));
+
+        assertThat(rows()).hasSize(4).containsOnly("kafka_identity=n.A{'x':'1'} kafka_key_x=1");
     }
 
     @Test

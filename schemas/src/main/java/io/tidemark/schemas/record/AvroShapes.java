@@ -16,13 +16,13 @@ final class AvroShapes {
     static Shape of(Schema schema) {
         Shape plain = plain(schema);
         return schema.getObjectProp("connect.name") instanceof String name
-                ? ConnectTypes.of(plain, name, scaleOf(schema), Shape.Scalar.LATIN1_BYTES)
+                ? ConnectTypes.of(plain, name, key -> parameterOf(schema, key), Shape.Scalar.LATIN1_BYTES)
                 : plain;
     }
 
-    private static String scaleOf(Schema schema) {
+    private static String parameterOf(Schema schema, String key) {
         return schema.getObjectProp("connect.parameters") instanceof Map<?, ?> parameters
-                ? String.valueOf(parameters.get("scale"))
+                ? String.valueOf(parameters.get(key))
                 : "";
     }
 
@@ -34,7 +34,7 @@ final class AvroShapes {
             case NULL, STRING, ENUM -> Shape.Scalar.STRING;
             case BYTES, FIXED ->
                 schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
-                        ? new Shape.Decimal(decimal.getScale())
+                        ? new Shape.Decimal(decimal.getPrecision(), decimal.getScale())
                         : Shape.Scalar.LATIN1_BYTES;
             case UNION -> ofUnion(schema);
             case ARRAY -> new Shape.ListOf(List.of(schema), () -> of(schema.getElementType()));

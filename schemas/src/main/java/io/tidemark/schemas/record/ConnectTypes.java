@@ -15,11 +15,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** The dates, times and decimals of Kafka Connect and Debezium. A schema only names them, beside a plain type. */
 final class ConnectTypes {
-    /** For a decimal whose schema has no scale. It leaves 20 digits before the point. */
-    private static final int OPEN_SCALE = 18;
+    /** For a decimal whose schema has no scale. A column then has 20 digits before the point. */
+    private static final Shape.Decimal ANY_DECIMAL = new Shape.Decimal(Integer.MAX_VALUE, 18);
 
     /** No time and no decimal that a table can hold has a longer JSON. */
     private static final int MAX_JSON_CHARS = 1_000;
@@ -32,17 +33,20 @@ final class ConnectTypes {
     /**
      * Returns the plain shape, with its meaning if the name is known and the format itself has not given it.
      *
-     * @param scale of a decimal; any other text if the schema has none
+     * @param parameters gives a parameter of the type, such as the scale; a text that is no number if it is missing
      * @param bytes how the format spells bytes
      */
-    static Shape of(Shape plain, String name, String scale, Shape.Scalar bytes) {
-        return meaningOf(name, scale, bytes)
-                .filter(meaning -> !meaning.result().equals(plain) && plain != Shape.Scalar.JSON)
+    static Shape of(Shape plain, String name, UnaryOperator<String> parameters, Shape.Scalar bytes) {
+        return meaningOf(name, parameters, bytes)
+                .filter(meaning -> !meaning.result().equals(plain)
+                        && plain != Shape.Scalar.JSON
+                        && !(plain instanceof Shape.Decimal))
                 .<Shape>map(meaning -> new Shape.Encoded(plain, meaning))
                 .orElse(plain);
     }
 
-    private static Optional<Shape.Converted> meaningOf(String name, String scale, Shape.Scalar bytes) {
+    private static Optional<Shape.Converted> meaningOf(
+            String name, UnaryOperator<String> parameters, Shape.Scalar bytes) {
         return switch (name) {
             case "org.apache.kafka.connect.data.Date", "io.debezium.time.Date" ->
                 count(Shape.Scalar.DATE, ChronoUnit.DAYS);
@@ -61,21 +65,27 @@ final class ConnectTypes {
             case "google.type.Date" -> converted(Shape.Scalar.DATE, ConnectTypes::dateOfFields);
             case "google.type.TimeOfDay" -> converted(Shape.Scalar.TIME, ConnectTypes::timeOfFields);
             case "org.apache.kafka.connect.data.Decimal" ->
-                scaleOf(scale)
-                        .flatMap(places -> converted(
-                                new Shape.Decimal(places),
-                                value -> value.isNumber() ? text(value) : decimal(value, places, bytes)));
+                decimalOf(parameters)
+                        .flatMap(type -> converted(
+                                type, value -> value.isNumber() ? text(value) : decimal(value, type.scale(), bytes)));
             case "io.debezium.data.VariableScaleDecimal", "confluent.type.Decimal" ->
                 converted(
-                        new Shape.Decimal(scaleOf(scale).orElse(OPEN_SCALE)),
+                        decimalOf(parameters).orElse(ANY_DECIMAL),
                         value ->
                                 decimal(value.path("value"), value.path("scale").asInt(), bytes));
             default -> Optional.empty();
         };
     }
 
-    private static Optional<Integer> scaleOf(String text) {
-        return Optional.of(text).filter(any -> text.matches("\\d\\d?")).map(Integer::valueOf);
+    private static Optional<Shape.Decimal> decimalOf(UnaryOperator<String> parameters) {
+        int precision = numberOf(parameters.apply("connect.decimal.precision"))
+                .or(() -> numberOf(parameters.apply("precision")))
+                .orElse(0);
+        return numberOf(parameters.apply("scale")).map(scale -> new Shape.Decimal(precision, scale));
+    }
+
+    private static Optional<Integer> numberOf(String text) {
+        return Optional.of(text).filter(any -> text.matches("\\d{1,4}")).map(Integer::valueOf);
     }
 
     private static Optional<Shape.Converted> count(Shape.Scalar result, ChronoUnit unit) {

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
  * names them, and finds a value's branch: by its type, and if several have that, by validation.
  */
 final class JsonChoice implements Shape.Selector {
+    /** A table stores them for each branch. */
+    private static final int MAX_TRAITS = 6;
+
     /** @param type as JSON Schema spells it; empty for any */
     record Branch(JsonNode member, String type, Shape shape) {}
 
@@ -72,6 +76,10 @@ final class JsonChoice implements Shape.Selector {
         Map<String, Long> nameUses = count(branches.stream()
                 .flatMap(branch ->
                         branch.shape() instanceof Shape.Struct struct ? struct.names().stream() : Stream.of()));
+        List<List<String>> traits = IntStream.range(0, branches.size())
+                .mapToObj(i -> traitsOf(branches.get(i), properties.get(i), propertyUses))
+                .toList();
+        Map<String, Long> traitUses = count(traits.stream().flatMap(List::stream));
         // Formats are not validated, so they cannot tell strings apart.
         boolean hasMixedStrings = ofType("string").map(Branch::shape).distinct().count() > 1;
         Map<String, Shape> taken = new HashMap<>();
@@ -82,7 +90,12 @@ final class JsonChoice implements Shape.Selector {
             String name = branch.type();
             if (shape instanceof Shape.Struct struct) {
                 List<String> names = unique(struct.names().stream(), nameUses).toList();
-                shape = new Shape.Struct(struct.sources(), names, struct.fields());
+                List<String> ids = names.isEmpty()
+                        ? unique(traits.get(i).stream(), traitUses)
+                                .limit(MAX_TRAITS)
+                                .toList()
+                        : names;
+                shape = new Shape.Struct(struct.sources(), ids, struct.fields());
                 name = Stream.concat(
                                 names.stream(),
                                 unique(properties.get(i).stream(), propertyUses).map(property -> "with_" + property))
@@ -96,6 +109,24 @@ final class JsonChoice implements Shape.Selector {
             result.add(new Named(name, new Branch(branch.member(), branch.type(), shape), properties.get(i)));
         }
         return result;
+    }
+
+    /** Returns what can find an object without a name again in another version of its union, the surest first. */
+    private static List<String> traitsOf(Branch branch, Set<String> properties, Map<String, Long> propertyUses) {
+        List<String> required = branch.member()
+                .path("required")
+                .valueStream()
+                .map(JsonNode::asText)
+                .sorted()
+                .toList();
+        // Many branches can share long names. Java specifies these hash codes, so a table can store them.
+        List<String> traits = new ArrayList<>(
+                List.of("has " + properties.stream().sorted().toList().hashCode()));
+        if (!required.isEmpty()) {
+            traits.add("requires " + required.hashCode());
+        }
+        unique(properties.stream(), propertyUses).forEach(property -> traits.add("with_" + property));
+        return traits;
     }
 
     private Stream<Branch> ofType(String type) {

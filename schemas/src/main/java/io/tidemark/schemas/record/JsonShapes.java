@@ -59,8 +59,11 @@ final class JsonShapes {
             default -> Shape.Scalar.JSON;
         };
         // Connect's converter writes the name of a type as its title.
-        String scale = first(parts, "connect.parameters").path("scale").asText();
-        return ConnectTypes.of(plain, first(parts, "title").asText(), scale, Shape.Scalar.BASE64_BYTES);
+        return ConnectTypes.of(
+                plain,
+                first(parts, "title").asText(),
+                key -> first(parts, "connect.parameters").path(key).asText(),
+                Shape.Scalar.BASE64_BYTES);
     }
 
     /** Returns the shape of a value to which one of the members applies, and all the common parts. */

@@ -57,7 +57,7 @@ final class ProtobufShapes {
         String name = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
                 ? field.getMessageType().getFullName()
                 : parameters.getOrDefault("connect.name", "");
-        return ConnectTypes.of(plain(field), name, parameters.getOrDefault("scale", ""), Shape.Scalar.BASE64_BYTES);
+        return ConnectTypes.of(plain(field), name, key -> parameters.getOrDefault(key, ""), Shape.Scalar.BASE64_BYTES);
     }
 
     /** Returns the params of the option confluent.field_meta. Its bytes are the same for a text and for a descriptor. */
@@ -86,7 +86,7 @@ final class ProtobufShapes {
         return switch (field.getType()) {
             case BOOL -> Shape.Scalar.BOOLEAN;
             case INT32, UINT32, SINT32, FIXED32, SFIXED32, INT64, SINT64, SFIXED64 -> Shape.Scalar.LONG;
-            case UINT64, FIXED64 -> new Shape.Decimal(0);
+            case UINT64, FIXED64 -> new Shape.Decimal(20, 0);
             case FLOAT, DOUBLE -> Shape.Scalar.DOUBLE;
             case STRING, ENUM -> Shape.Scalar.STRING;
             case BYTES -> Shape.Scalar.BASE64_BYTES;

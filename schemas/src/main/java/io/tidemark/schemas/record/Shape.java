@@ -37,7 +37,8 @@ public sealed interface Shape {
         JSON
     }
 
-    record Decimal(int scale) implements Shape {}
+    /** @param precision the most digits that the schema allows; 0 if it does not say */
+    record Decimal(int precision, int scale) implements Shape {}
 
     /** A value that stands for another one by a convention, such as a number for a time. */
     record Encoded(Shape raw, Converted meaning) implements Shape {}
@@ -82,7 +83,7 @@ public sealed interface Shape {
     }
 
     /**
-     * @param names what the schema calls this type, and has called it; may be empty
+     * @param names what the schema calls this type, and has called it, or else what sets it apart in its union; may be empty
      * @param fields by name, in the order of the schema
      */
     record Struct(List<?> sources, List<String> names, Supplier<Map<String, Field>> fields) implements Nested {}
