@@ -9,11 +9,14 @@ import java.util.Optional;
  * What the first lines of a feed have settled. Its later lines and files are read the same way, and a doubt about them
  * is only a warning. A file that is read without a doubt must give the same records with its own decision.
  *
- * @param hasZones whether nearly all times of a log have a zone
+ * @param hasZones whether most times of a log have a zone
+ * @param hasDatesAlone whether a record has a date without a time of day
  */
-public record Decision(Optional<String> timeField, Optional<Boolean> isDayFirst, boolean hasZones) {
+public record Decision(
+        Optional<String> timeField, Optional<Boolean> isDayFirst, boolean hasZones, boolean hasDatesAlone) {
     public ObjectNode encode() {
-        ObjectNode json = JsonNodeFactory.instance.objectNode().put("zones", hasZones);
+        ObjectNode json =
+                JsonNodeFactory.instance.objectNode().put("zones", hasZones).put("dates_alone", hasDatesAlone);
         timeField.ifPresent(name -> json.put("time_field", name));
         isDayFirst.ifPresent(order -> json.put("day_first", order));
         return json;
@@ -23,6 +26,7 @@ public record Decision(Optional<String> timeField, Optional<Boolean> isDayFirst,
         return new Decision(
                 Optional.ofNullable(json.get("time_field")).map(JsonNode::asText),
                 Optional.ofNullable(json.get("day_first")).map(JsonNode::asBoolean),
-                json.path("zones").asBoolean());
+                json.path("zones").asBoolean(),
+                json.path("dates_alone").asBoolean());
     }
 }

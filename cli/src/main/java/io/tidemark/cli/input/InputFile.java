@@ -99,7 +99,8 @@ public final class InputFile {
                 Optional.of(reading.isDayFirst())
                         .filter(any -> pass.times().isOrderProven())
                         .or(() -> earlier.flatMap(Decision::isDayFirst)),
-                pass.times().spellings().zones().expectsZones());
+                pass.times().spellings().zones().expectsZones(),
+                pass.times().hasDatesAlone());
         this.firstUndatedTime = pass.times().firstUndatedTime();
         this.endsInsideTime = pass.parser().endsInsideTime();
     }
@@ -196,7 +197,8 @@ public final class InputFile {
      *
      * @param skippedRows gets a message for each appended row that is left out, and for doubts
      * @param awaitMore is called when all bytes are read. It gets the last record if more lines can belong to it; the
-     *     action has not got that one yet. The reading ends only with an exception.
+     *     action has not got that one yet. The reading returns only at a date whose order of day and month is not
+     *     settled. The file then needs a new check.
      */
     public void follow(
             Consumer<InputRecord> action, Consumer<String> skippedRows, Consumer<Optional<InputRecord>> awaitMore) {
@@ -204,7 +206,26 @@ public final class InputFile {
         Pass pass = Pass.of(source, ofFeed, reading, true);
         pass.badRows().announceAfter(badRows, skippedRows);
         RecordParser parser = pass.parser();
-        parse(ofFeed, source.file().follow(() -> awaitMore.accept(parser.openRecord())), parser, action);
+        InputStream bytes = source.file().follow(() -> {
+            requireSettledOrder(pass);
+            awaitMore.accept(parser.openRecord());
+        });
+        try {
+            parse(ofFeed, bytes, parser, record -> {
+                requireSettledOrder(pass);
+                action.accept(record);
+            });
+        } catch (InputException e) {
+            if (!pass.times().isOrderOpen()) {
+                throw e;
+            }
+        }
+    }
+
+    private static void requireSettledOrder(Pass pass) {
+        if (pass.times().isOrderOpen()) {
+            throw new InputException("either number can be the month");
+        }
     }
 
     /** If both orders of day and month fail, the one that came further has the better message. */

@@ -157,7 +157,7 @@ public final class InputOptions implements Cloneable {
     }
 
     /** Returns whether records get the time of the load. A field that is named "now" counts more. */
-    boolean asksForNow() {
+    public boolean asksForNow() {
         return time.filter("now"::equalsIgnoreCase).isPresent();
     }
 }

@@ -141,11 +141,11 @@ final class LogLayout {
         return w3cDateColumn().isPresent() && headerLines().stream().noneMatch("#Time Format: Local"::equals);
     }
 
-    /** Returns whether nearly all of the first times of day have a zone. */
+    /** Returns whether most of the first times of day have a zone. */
     boolean hasZones() {
         List<Style> styles =
                 timedLines.stream().map(this::style).filter(Style::hasTimeOfDay).toList();
-        return TextBesideTime.isNearlyAll(styles.stream().filter(Style::hasZone).count(), styles.size());
+        return styles.isEmpty() || styles.stream().filter(Style::hasZone).count() * 2 > styles.size();
     }
 
     /** Returns whether the line describes the file, and so belongs to no record. */

@@ -58,9 +58,10 @@ final class LogParser implements RecordParser {
         }
         times.spellings()
                 .zones()
-                .expectZones(options.decision.map(Decision::hasZones).orElseGet(layout::hasZones));
+                .expectZones(options.otherTimes.equals(Optional.of(InputOptions.OtherTimes.SPLIT))
+                        || options.decision.map(Decision::hasZones).orElseGet(layout::hasZones));
         this.starts = new RecordStarts(options, times, layout, badRows);
-        this.beside = new TextBesideTime(options, times);
+        this.beside = new TextBesideTime(options, times, badRows);
         this.trial = options.trial.map(TrialOfLog::new);
     }
 
@@ -141,7 +142,7 @@ final class LogParser implements RecordParser {
             return timeOfNewRecord(number, line);
         } catch (InputException e) {
             if ((e instanceof BadRow && options.skipsBad)
-                    || (e instanceof TimeDoubt && ++unclearTimes > MAX_UNCLEAR_TIMES)) {
+                    || (e instanceof TimeDoubt && (times.isOrderOpen() || ++unclearTimes > MAX_UNCLEAR_TIMES))) {
                 throw e;
             }
             badRows.doubt(e);

@@ -109,6 +109,12 @@ final class RecordStarts {
                 .orElseGet(() -> isSame(style.orElseThrow(), other)
                         ? Verdict.CONTINUES_RECORD
                         : judge(style.get(), line, found));
+        if (verdict != Verdict.CONTINUES_RECORD && options.otherTimes.isEmpty() && isNewToFeed(found.time())) {
+            throw new InputException(
+                    number,
+                    InputException.quote(line)
+                            + " has a kind of date that no earlier record has. If such a line begins one, give --other-times split.");
+        }
         if (verdict == Verdict.DOUBT) {
             throw doubt(new Line(number, line, other.hasZone()));
         }
@@ -119,6 +125,17 @@ final class RecordStarts {
             }
         }
         return verdict != Verdict.CONTINUES_RECORD;
+    }
+
+    /** A feed cannot wait for later lines to confirm a date alone, or to show the order of its day and month. */
+    private boolean isNewToFeed(WrittenTime time) {
+        boolean needsOrder = time instanceof WrittenTime.Calendar date
+                && date.form() == Form.UNKNOWN_ORDER
+                && date.day() != date.month();
+        return options.decision
+                .filter(settled -> (!time.hasTimeOfDay() && !settled.hasDatesAlone())
+                        || (needsOrder && settled.isDayFirst().isEmpty()))
+                .isPresent();
     }
 
     /** Returns whether the line begins with a bare, unrelated time, while the records have theirs in brackets. */

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 /**
  * Refuses a log if the text beside its times could change their meaning. Used for one pass.
  *
- * <p>A message can begin with anything. So text is a zone or a time of day only if nearly all records have one.
+ * <p>A message can begin with anything. So text may be a zone or a time of day only if nearly all records have one, or
+ * if they repeat it as they would a zone.
  */
 final class TextBesideTime {
     private static final String IGNORE = " If it does not belong to the time, give --ignore-beside-time.";
@@ -32,6 +33,7 @@ final class TextBesideTime {
     private static final Pattern FRACTION =
             Pattern.compile("(?<=:\\d\\d:\\d\\d)(?:\\.\\d+(?![\\d.])|" + COMMA + "\\d{3}(?![\\d,]|\\.\\d))");
     private static final Pattern SIGNED_NUMBER = Pattern.compile("[-+]\\d\\d?");
+    private static final Pattern PADDED_OFFSET = Pattern.compile("[-+]0\\d(?::\\d\\d)?");
     private static final Pattern STATED_ZONE = Pattern.compile(
             "(?i:\\btime ?zone(?: is)?|\\btz|\\b(?:times|timestamps) (?:are in|are|in))[:= ]+\"?([\\w/:+-]+)");
     private static final Pattern CLOCK_NEXT = Pattern.compile(
@@ -48,6 +50,7 @@ final class TextBesideTime {
 
     private final InputOptions options;
     private final TimeParser times;
+    private final BadRows badRows;
     private final ZoneSpellings zones;
     private final boolean isChosenByUser;
     private final Matcher noChange = NO_CHANGE.matcher("").useTransparentBounds(true);
@@ -64,6 +67,9 @@ final class TextBesideTime {
     private final Map<Form, Boolean> hasHalf = new EnumMap<>(Form.class);
 
     private long recordsWithZone;
+    private long paddedOffsets;
+    private long repeatedZones;
+    private String lastZone = "";
     private Optional<TimeDoubt> zoneNearby = Optional.empty();
     private final IntSummaryStatistics signedNumbers = new IntSummaryStatistics();
     private String lastDate = "";
@@ -73,7 +79,8 @@ final class TextBesideTime {
     private boolean hasNumberAfterComma;
     private Optional<TimeDoubt> fractionBeforeComma = Optional.empty();
 
-    TextBesideTime(InputOptions options, TimeParser times) {
+    TextBesideTime(InputOptions options, TimeParser times, BadRows badRows) {
+        this.badRows = badRows;
         this.options = options;
         this.times = times;
         this.zones = times.spellings().zones();
@@ -249,15 +256,36 @@ final class TextBesideTime {
                 .map(Zone::name)
                 .or(() -> zones.unknownAfter(line, end));
         recordsWithZone += near.isPresent() || doubt.isPresent() ? 1 : 0;
-        doubt.filter(SIGNED_NUMBER.asMatchPredicate()).map(Integer::parseInt).ifPresent(signedNumbers::accept);
-        if (doubt.isPresent() && zoneNearby.isEmpty()) {
+        doubt.ifPresent(text -> noteUnreadZone(number, time, text, zones.isReadable(line, end)));
+        return time;
+    }
+
+    private void noteUnreadZone(long number, Calendar time, String text, boolean isReadable) {
+        if (SIGNED_NUMBER.matcher(text).matches()) {
+            signedNumbers.accept(Integer.parseInt(text));
+        }
+        paddedOffsets += PADDED_OFFSET.matcher(text).matches() ? 1 : 0;
+        repeatedZones += text.equals(lastZone) ? 1 : 0;
+        lastZone = text;
+        if (zoneNearby.isEmpty()) {
             zoneNearby = Optional.of(new TimeDoubt(
                     number,
                     time.text(),
-                    "stands beside " + InputException.quote(doubt.get()) + ", which may be its zone. Name the zone of"
-                            + " the times with --zone, and give --ignore-beside-time."));
+                    "stands beside " + InputException.quote(text) + ", which may be its zone. Name the zone of"
+                            + " the times with --zone, and give --ignore-beside-time."
+                            + (isReadable
+                                    ? " If only such lines have this zone, give --other-times split instead."
+                                    : "")));
         }
-        return time;
+        // A feed has no last line to wait for.
+        if (options.decision.isPresent() && isZoneRepeated()) {
+            badRows.doubt(zoneNearby.orElseThrow());
+        }
+    }
+
+    /** Hardly any other number is written like +03. Other text must stay the same, in over a third of the records. */
+    private boolean isZoneRepeated() {
+        return paddedOffsets > 1 || (repeatedZones > 0 && (repeatedZones + 1) * 3 > records);
     }
 
     private Optional<Zone> zoneBefore(String line, Found found) {
@@ -266,7 +294,7 @@ final class TextBesideTime {
                 : zones.near(" " + line.substring(0, found.start()), 0);
     }
 
-    static boolean isNearlyAll(long count, long all) {
+    private static boolean isNearlyAll(long count, long all) {
         return count * 10 >= all * 9;
     }
 
@@ -276,8 +304,8 @@ final class TextBesideTime {
         return clockElsewhere
                 .filter(any -> isNearlyAll(datesWithClockElsewhere, records - datesWithoutText))
                 .or(() -> fractionBeforeComma.filter(any -> hasNumberAfterComma))
-                .or(() -> zoneNearby.filter(
-                        any -> options.trial.isEmpty() && isSteady && isNearlyAll(recordsWithZone, records)));
+                .or(() -> zoneNearby.filter(any -> options.trial.isEmpty()
+                        && (isZoneRepeated() || (isSteady && isNearlyAll(recordsWithZone, records)))));
     }
 
     Optional<String> note() {

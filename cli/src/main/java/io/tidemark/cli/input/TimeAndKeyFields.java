@@ -152,18 +152,30 @@ final class TimeAndKeyFields {
                         + ". In a pattern, dd, MM and HH need two digits; d, M and H also take one.")
                 .orElse("no field has a time in a clear spelling. Name it with --time, and give --time-format"
                         + " if necessary. If there is none, give --time now. For a log, give --format log.");
-        Optional<String> likely = firstField(
-                fields,
-                (name, value) -> TimeAdvice.resemblesDate(value, 0)
-                        || (name.matches("(?i).*(date|time|day).*")
-                                && !TimeAdvice.patterns(value).isEmpty()));
+        Optional<String> likely = firstField(fields, TimeAndKeyFields::mayBeDate);
         return missingField(line, reason, fields)
                 .withExample(likely.map(fields::get).map(String::strip).orElse(null));
     }
 
+    /** Many numbers fit a pattern such as yyMMdd. Without a century, only the name of a date makes them one. */
+    private static boolean mayBeDate(String name, String value) {
+        String names = value.matches("(?!(?:19|20)\\d{6})[\\d.]{1,11}") ? "date|day" : "date|time|day";
+        return !isDuration(name, value)
+                && (TimeAdvice.resemblesDate(value, 0)
+                        || (name.matches("(?i).*(" + names + ").*")
+                                && !TimeAdvice.patterns(value).isEmpty()));
+    }
+
+    private static boolean isDuration(String name, String value) {
+        return value.matches("[\\d:]+(?:\\.\\d+)?") && TimeSpellings.namesDuration(name, value);
+    }
+
     private static BadRow missingField(long line, String reason, Map<String, String> fields) {
-        String names =
-                fields.keySet().stream().limit(20).map(InputException::quote).collect(Collectors.joining(", "));
+        String names = fields.entrySet().stream()
+                .limit(20)
+                .map(field -> InputException.quote(field.getKey())
+                        + (isDuration(field.getKey(), field.getValue()) ? " (a duration, not a time)" : ""))
+                .collect(Collectors.joining(", "));
         return new BadRow(line, reason + (names.isEmpty() ? "" : " The fields are " + names + "."), false);
     }
 
@@ -190,8 +202,7 @@ final class TimeAndKeyFields {
             return times.parse(line, time);
         } catch (TimeDoubt e) {
             // While the order of day and month is open, another pass tries the other one.
-            if (times.orderMatters().isPresent()
-                    && options.decision.flatMap(Decision::isDayFirst).isEmpty()) {
+            if (times.isOrderOpen()) {
                 throw e;
             }
             badRows.doubt(e);

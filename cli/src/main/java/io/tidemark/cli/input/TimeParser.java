@@ -61,6 +61,7 @@ final class TimeParser {
     private Optional<LocalDate> firstDateFromAbove = Optional.empty();
     private boolean isOrderProven;
     private boolean usedZone;
+    private boolean hasDatesAlone;
 
     TimeParser(InputOptions options, Clock clock, Reading reading) {
         this(options, clock, reading, Optional.empty(), new BadRows(options));
@@ -97,6 +98,16 @@ final class TimeParser {
     /** Returns the first time that would be another one if day and month changed places. */
     Optional<String> orderMatters() {
         return orderMatters;
+    }
+
+    /** Returns whether the order of day and month matters, and this pass only tries one. */
+    boolean isOrderOpen() {
+        return orderMatters.isPresent()
+                && options.decision.flatMap(Decision::isDayFirst).isEmpty();
+    }
+
+    boolean hasDatesAlone() {
+        return hasDatesAlone || options.decision.filter(Decision::hasDatesAlone).isPresent();
     }
 
     /** Returns whether a date exists only with this order of day and month. */
@@ -147,6 +158,7 @@ final class TimeParser {
         if (timeMs < 0) {
             throw bad(line, time, "is before 1970, which a record cannot be.");
         }
+        hasDatesAlone |= !time.hasTimeOfDay();
         if (firstTime.isEmpty()) {
             firstTime = Optional.of(time.text());
         }

@@ -94,7 +94,7 @@ final class TimeSpellings {
 
     private static final Pattern WORD_GAP = Pattern.compile("[^A-Za-z]+|(?<=[a-z])(?=[A-Z])");
     private static final Pattern DURATION =
-            Pattern.compile("elapsed|duration|latency|time taken|spent|remaining|timeout"
+            Pattern.compile("elapsed|duration|latency|time taken|took|spent|remaining|timeout"
                     + "|\\b(?:up|down|life|run|cpu|wall|idle|wait|total|response|processing|execution) ?time\\b");
 
     /** Each unit adds three digits to a count of seconds. */
@@ -174,19 +174,21 @@ final class TimeSpellings {
                 || (pattern.isEmpty() && isNumber(text) && namesTime(fieldName, text));
     }
 
-    /** The name of a duration says so, or has a unit in which the number is too small for a time since 1970. */
-    private static boolean namesTime(String fieldName, String number) {
+    static boolean namesTime(String fieldName, String number) {
         String name = fieldName.toLowerCase(Locale.ROOT);
-        if (!name.contains("time")) {
-            return name.equals("ts") || name.endsWith(".ts");
-        }
+        return name.contains("time") ? !namesDuration(fieldName, number) : name.equals("ts") || name.endsWith(".ts");
+    }
+
+    /** The name of a duration says so, or has a unit in which the value is too small for a time since 1970. */
+    static boolean namesDuration(String fieldName, String value) {
+        int digits = value.indexOf('.') < 0 ? value.length() : value.indexOf('.');
         String words = WORD_GAP.matcher(fieldName.substring(fieldName.lastIndexOf('.') + 1))
                 .replaceAll(" ")
                 .strip()
                 .toLowerCase(Locale.ROOT);
-        return !DURATION.matcher(words).find()
-                && IntStream.range(0, UNITS_IN_NAMES.size())
-                        .noneMatch(i -> Double.parseDouble(number) < Math.pow(1_000, i + 4)
+        return DURATION.matcher(words).find()
+                || IntStream.range(0, UNITS_IN_NAMES.size())
+                        .anyMatch(i -> digits <= 3 * (i + 4)
                                 && UNITS_IN_NAMES.get(i).matcher(words).find());
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.cli.input;
 
 import io.tidemark.cli.input.LinePlaces.Found;
+import io.tidemark.cli.input.WrittenTime.Form;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -16,11 +17,14 @@ final class TrialOfLog {
             "\\d[:h]\\d\\d|\\d(?:\\D{0,2}+\\d){4}|\\d\\W{0,2}\\p{L}{1,9}\\W{0,2}\\d\\d|\\b\\p{L}{3}\\W{1,2}\\d\\d?\\W+\\d\\d");
 
     private static final Pattern ADDRESS = Pattern.compile("(?<![\\d.])\\d{1,3}(?:\\.\\d{1,3}){3}(?::\\d+)?(?![\\d.])");
+    private static final Pattern LABEL = Pattern.compile("(?:(?<key>\\w+)(?:=|\": ?)\"?|(?:\\w+ )?\\w+[ :(\\[]{1,3})$");
+    private static final Pattern UNIT = Pattern.compile(" ?(?:[nuµm]?s|(?:nano|micro|milli)?sec(?:ond)?s?|bytes)\\b");
     private static final Pattern FIRST_WORD = Pattern.compile("[^\\p{L}\\d]*+[\\p{L}\\d]{0,40}");
 
     /** A time begins so near to the start of its line, or to its time of day. */
     private static final int NEAR_CHARS = 16;
 
+    private static final int LABEL_CHARS = 60;
     private static final int MAX_WORDS = 10_000;
 
     private final TimeAdvice.Options advice;
@@ -60,6 +64,21 @@ final class TrialOfLog {
         add(wordsOfRecords, word);
         require(!choosesPlace() || !mayHaveTime(line.substring(0, Math.min(time.start(), time.end()))));
         require(!advice.needsDate() || !mayHaveTime(near(line, time.end())));
+        require(!isAmount(line, time));
+    }
+
+    /** A number or a clock without a date can be a duration or a size. Its label or its unit shows that. */
+    private static boolean isAmount(String line, Found found) {
+        WrittenTime time = found.time();
+        if (time.form() != Form.NUMBER && time.form() != Form.NO_DATE) {
+            return false;
+        }
+        Matcher label = LABEL.matcher(line).region(Math.max(0, found.start() - LABEL_CHARS), found.start());
+        return UNIT.matcher(near(line, found.end())).lookingAt()
+                || (label.find()
+                        && (label.group("key") == null
+                                ? TimeSpellings.namesDuration(label.group(), time.text())
+                                : !TimeSpellings.namesTime(label.group("key"), time.text())));
     }
 
     /** With a --time-format alone, the times are in a usual place, and a banner or header is what it always is. */

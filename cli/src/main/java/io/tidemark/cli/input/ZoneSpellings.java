@@ -78,10 +78,13 @@ final class ZoneSpellings {
     private static final Pattern ZONE_NEARBY = Pattern.compile(
             "[\\h\\])\\[(|,;/\"']{1,5}+(?:(?i:tz|zone|timezone)[=:] ?\"?)?(?:(" + NAME + ")|([A-Z]{3,5})\\b)");
 
+    /** What a number counts, as in "+10 credits for Ann". In "+10 postgres started", the word names a program. */
+    private static final String PLURAL = " [a-z]+[a-z&&[^isu]]s(?:[.!]?\\h*$| (?:for|from|to|in|on|at|by|of) )";
+
     /** Text that is like a zone, or stands where only a zone is usual, such as before the process id of PostgreSQL. */
     private static final Pattern UNKNOWN_ZONE = Pattern.compile(SIGN + "\\d{1,4}(?::\\d\\d)?(?![\\w.])"
             + "|\\h{1,2}+(?:" + SIGN
-            + "(?:1[0-4](?![\\w%]|[.,]\\d)|[01]\\d[0-5]\\d(?![\\w%]|[.,]\\d)|\\d(?::\\d\\d|(?=]| \\[)))"
+            + "(?:1[0-4](?![\\w%]|[.,]\\d|" + PLURAL + ")|[01]\\d[0-5]\\d(?![\\w%]|[.,]\\d)|\\d(?::\\d\\d|(?=]| \\[)))"
             + "|(?!" + LinePlaces.LEVEL + ")"
             + "(?:[A-Z][SD]T\\b|[A-Z]{2,3}T(?=])|\\p{L}{2,9}(?= \\[\\d+(?:-\\d+)?]:? .*?[A-Z]{3,}:  ?)"
             + "|[A-Z]{2,5}(?= \\[\\d+] )|[ECMP]T\\b|Z(?= ))"
@@ -121,8 +124,7 @@ final class ZoneSpellings {
 
     /** Returns the zone that follows a time which ends at this position. */
     Optional<Zone> after(String text, int position) {
-        if (!mayFollow(text, position)
-                || !zone.reset(text).region(position, text.length()).lookingAt()) {
+        if (!isReadable(text, position)) {
             return Optional.empty();
         }
         int length = zone.end() - position;
@@ -131,6 +133,13 @@ final class ZoneSpellings {
                 : name(zone, 2)
                         .filter(name -> expectsZones || !mayBeginMessage(name, text, zone.end()))
                         .map(name -> new Zone(name, length, false));
+    }
+
+    /** Returns whether the text at this position has a spelling that {@link #after} reads in a file with zones. */
+    boolean isReadable(String text, int position) {
+        return mayFollow(text, position)
+                && zone.reset(text).region(position, text.length()).lookingAt()
+                && (zone.start(1) >= 0 || name(zone, 2).isPresent());
     }
 
     /** UTC and +01:00 are clear, and so is a zone that ends the line or stands at a bracket. */

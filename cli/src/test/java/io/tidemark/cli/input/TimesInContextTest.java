@@ -88,7 +88,7 @@ class TimesInContextTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '^', quoteCharacter = '`', textBlock = """
-            a.log ^ 2024-03-09 08:15:02 -12 degrees                  ^                            ^ "-12", which may be its zone
+            a.log ^ 2024-03-09 08:15:02 -12 started                  ^                            ^ "-12", which may be its zone
             a.log ^ [2024-03-09 08:15:02 +3] a                       ^                            ^ "+3", which may be its zone
             a.log ^ [2024-03-09 08:15:02] [UTC] a                    ^                            ^ "UTC", which may be its zone
             a.log ^ 2024-03-09 08:15:02 | +03:00 | a                 ^                            ^ "+03:00", which may be its zone
@@ -165,6 +165,10 @@ class TimesInContextTest {
             2026-03-09 08:15:02 | +10 credits                   | login
             2026-03-09 08:15:02 | +10 credits~-12 credits       |
             2026-03-09 08:15:02 | +05 credits                   | login
+            2026-03-09 08:15:02 | +10 credits~+10 credits       |
+            2026-03-09 08:15:02 | -12 degrees in Oslo           | -11 degrees
+            2026-03-09 08:15:02 | +10 EUR~-12 EUR               |
+            2026-03-09 08:15:09 | CAT 1~IBM 2~GE 3~CAT 4~IBM 5  | GE 6
             2026-03-09 08:15:09 | MSFT 101.5                    | MSFT 101.6
             2026-03-09 08:15:09 | CAT 101.5~WEST 7~QST 1        | IBM 7
             2026-03-09 08:15:09 | Asia/Tokyo selected           | login
@@ -184,12 +188,51 @@ class TimesInContextTest {
     @CsvSource({
         "2026-03-09 08:15:02 +10 a, 2026-03-09 08:15:02 a",
         "2026-03-09 08:15:02 +03 a, 2026-03-09 08:15:02 QST a",
+        "2026-03-09 08:15:02 +10 postgres started, 2026-03-09 08:15:02 +10 credits",
         "2026-03-09 1415 a, 2026-03-09 a",
         "2026-03-09 web1 08:15 a, 2026-03-09 a"
     })
     void textThatMayBeAZoneOrTimeOfDayInNearlyAllLinesIsADoubt(String usual, String first) {
         assertThatThrownBy(() -> load("a.log", first + "\n" + (usual + "\n").repeat(19)))
                 .hasMessageContaining("--ignore-beside-time");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"+03", "Europe/Moscow"})
+    void zoneOfMostLinesIsRead(String zone) {
+        String lines = ("2024-03-09 11:15:02 " + zone + " INFO a\n").repeat(3) + "2024-03-09 09:15:02 INFO b\n";
+
+        assertThat(load("a.log", lines).times()).hasSize(4).containsOnly(Instant.parse("2024-03-09T08:15:02Z"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "+03, 2, 2",
+        "-05, 2, 2000",
+        "+10, 3, 1",
+        "PST, 3, 1",
+        "PST, 2, 2",
+        "Asia/Tokyo, 2, 3",
+        "| +03:00 |, 3, 1"
+    })
+    void zoneThatSomeLinesRepeatIsADoubt(String zone, int linesWith, int linesWithout) {
+        String lines = "2024-03-09 09:15:02 b\n".repeat(linesWithout)
+                + ("2024-03-09 09:15:02 " + zone + " a\n").repeat(linesWith);
+
+        assertThatThrownBy(() -> load("a.log", lines)).hasMessageContaining("--ignore-beside-time");
+        assertThat(load("a.log", lines, "--ignore-beside-time").times())
+                .hasSize(linesWith + linesWithout)
+                .containsOnly(Instant.parse("2024-03-09T08:15:02Z"));
+    }
+
+    @Test
+    void zoneOfFewLinesIsReadWithTheOptionThatTheDoubtNames() {
+        String lines = "2024-03-09 09:15:02 b\n".repeat(5) + "2024-03-09 11:15:02 +03 a\n".repeat(2);
+
+        assertThatThrownBy(() -> load("a.log", lines)).hasMessageContaining("--other-times split");
+        assertThat(load("a.log", lines, "--other-times=split").times())
+                .hasSize(7)
+                .containsOnly(Instant.parse("2024-03-09T08:15:02Z"));
     }
 
     @Test

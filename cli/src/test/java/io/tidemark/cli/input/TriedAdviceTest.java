@@ -30,12 +30,31 @@ class TriedAdviceTest {
                 "@4000000065ec1a86 started~@4000000065ec1a87 paid on 2020-01-01 10:00:00",
                 "job 7 ran 2024-03-09 08:15:02~45360.34 other job",
                 "job a started~job b is due 2024-03-09 08:15:02~job c started",
+                "level=info elapsed_time_ns=1500000000 msg=a",
+                "job a sent bytes=1500000000",
+                "job a done in 1500000000 ns",
+                "job a took 00:00:05~job b took 00:00:03",
+                "job a Elapsed time: 00:10:05",
                 "the licence ends 2031-01-01 00:00:00"
             })
     void optionsThatWouldMisreadALogAreNotSuggested(String lines) {
         assertThat(refusal("a.log", lines))
                 .contains("format of the times is unknown", "--time-regex")
                 .doesNotContain("--time-regex '", "--date");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"elapsed_time_ns, 1503101230", "responseTime, 20120315", "time_ms, 20120315", "query_time, 120315"})
+    void durationGetsNoTimeFormat(String name, String number) {
+        assertThat(refusal("a.csv", name + ",v~" + number + ",1"))
+                .contains("--time now")
+                .doesNotContain("--time-format '");
+    }
+
+    @Test
+    void listOfFieldsMarksADuration() {
+        assertThat(refusal("a.jsonl", "{\"elapsed_time_ns\":1500000000,\"v\":1}"))
+                .contains("\"elapsed_time_ns\" (a duration, not a time), \"v\".");
     }
 
     @Test
