@@ -33,11 +33,6 @@ record CheckedFile(
         return source.name();
     }
 
-    /** Returns the name that the file had before its rotation. */
-    String logName() {
-        return SourceFile.name(RotatedFiles.logOf(source.path()));
-    }
-
     boolean isUndated() {
         return content.firstUndatedTime().isPresent();
     }
@@ -48,10 +43,22 @@ record CheckedFile(
 
     /** Returns the file with hashes that only its path and its time of change give. Each pipe gets new ones. */
     CheckedFile asSnapshot() {
-        RecordHashes own = new RecordHashes(
+        return withSalt(
                 source.isPipe()
                         ? UUID.randomUUID().toString()
                         : SourceFile.pathHash(source.path()) + source.modified());
+    }
+
+    /** Returns the file with the hashes by which the notes know it. */
+    CheckedFile asKnownTo(LoadHistory history) {
+        Origin origin = Origin.of(this);
+        return hashes.salt().isEmpty() && !source.isPipe() && history.hasMark(origin.salted())
+                ? withSalt(origin.directory())
+                : this;
+    }
+
+    CheckedFile withSalt(String salt) {
+        RecordHashes own = new RecordHashes(salt);
         content.read(own::add);
         return new CheckedFile(source, content, own, bytes, growth, startOption, schema);
     }

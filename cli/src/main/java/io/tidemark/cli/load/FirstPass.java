@@ -200,13 +200,14 @@ record FirstPass(
         }
         requireFitsRequest(content.summary());
         return new CheckedFile(
-                file,
-                content,
-                content.summary().hashes(),
-                size,
-                LastValue.Growth.of(content.summary().format(), isLineEnd),
-                options.start(),
-                encoder.flatMap(FileEncoder::choice));
+                        file,
+                        content,
+                        content.summary().hashes(),
+                        size,
+                        LastValue.Growth.of(content.summary().format(), isLineEnd),
+                        options.start(),
+                        encoder.flatMap(FileEncoder::choice))
+                .asKnownTo(history);
     }
 
     static void requireFitsRequest(InputSummary summary) {

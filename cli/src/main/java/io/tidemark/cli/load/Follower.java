@@ -30,6 +30,7 @@ final class Follower {
 
     private final Path path;
 
+    private final FirstPass withoutDecision;
     private final Loader loader;
     private final LoadHistory history;
     private final Pace pace;
@@ -57,6 +58,7 @@ final class Follower {
     Follower(Path path, FirstPass firstPass, Loader loader) {
         this.path = path;
         this.firstPass = firstPass.with(loader.notes().history());
+        this.withoutDecision = this.firstPass;
         this.loader = loader;
         this.history = loader.notes().history();
         this.pace = firstPass.pace();
@@ -71,6 +73,7 @@ final class Follower {
         boolean isPipe = first.filter(SourceFile::isPipe).isPresent();
         last.filter(any -> !isPipe).flatMap(LoadHistory.LastLoad::decision).ifPresent(this::settle);
         isRunning = isPipe || last.isPresent();
+        last.ifPresent(any -> loader.takeEqualRowsAsNew());
         if (history.firstSeen(SourceFile.name(path)).isEmpty()) {
             Instant modified = first.map(SourceFile::modified).orElseGet(pace::now);
             loader.notes().write(LoadHistory.seenNote(SourceFile.name(path), modified));
@@ -126,6 +129,7 @@ final class Follower {
         List<Object> checkedState = state;
         loadRotated(Optional.of(file));
         Optional<CheckedFile> checked = loadWholeLines(file);
+        loader.takeEqualRowsAsNew();
         Optional<Prefix> end = checked.filter(this::growsByLines).flatMap(this::loadedPrefix);
         if (end.isPresent()) {
             try (Progress progress = report.progress()) {
@@ -144,7 +148,7 @@ final class Follower {
         try {
             CheckedFile checked = check(file, FirstPass::checkWholeLines);
             load(checked);
-            return Optional.of(checked);
+            return Optional.of(checked.asKnownTo(history));
         } catch (InputException.NoRecords e) {
             return Optional.empty();
         } catch (InputException e) {
@@ -261,7 +265,7 @@ final class Follower {
             }
             try (SourceFile file = opened.get()) {
                 // A file that has just changed may be a copy that is not complete.
-                CheckedFile checked = isAtRest ? firstPass.checkEnded(file) : firstPass.checkWholeLines(file);
+                CheckedFile checked = checkRotated(file, isAtRest ? FirstPass::checkEnded : FirstPass::checkWholeLines);
                 load(checked);
                 return file.is(found.attributes())
                         && (isAtRest || checked.bytes() == found.attributes().size());
@@ -274,6 +278,28 @@ final class Follower {
             }
             return isAtRest;
         }
+    }
+
+    /** A load before the feed may have read the file without a doubt. Its records must stay the same. */
+    private CheckedFile checkRotated(SourceFile file, BiFunction<FirstPass, SourceFile, CheckedFile> pass) {
+        CheckedFile ofFeed = pass.apply(firstPass, file);
+        if (ofFeed.summary().badRows().isEmpty()
+                || history.isFinished(ofFeed.hashes().all())) {
+            return ofFeed;
+        }
+        try {
+            CheckedFile alone = pass.apply(withoutDecision, file);
+            return loadedRecords(alone) > loadedRecords(ofFeed) ? alone : ofFeed;
+        } catch (InputException e) {
+            return ofFeed;
+        }
+    }
+
+    private long loadedRecords(CheckedFile file) {
+        return Comparison.of(file, history)
+                .loaded()
+                .map(part -> part.to().records())
+                .orElse(0L);
     }
 
     private void load(CheckedFile file) {

@@ -32,7 +32,7 @@ final class GrowingEnd {
     private final Loader loader;
     private final Pace pace;
     private final Progress progress;
-    private final RecordHashes hashes = new RecordHashes();
+    private final RecordHashes hashes;
     private final List<InputRecord> collected = new ArrayList<>();
     private Prefix loaded;
     private Optional<InputRecord> open = Optional.empty();
@@ -50,6 +50,7 @@ final class GrowingEnd {
     /** The topic has all records of the checked file, which are those of {@code loaded}. */
     GrowingEnd(CheckedFile file, Prefix loaded, Loader loader, Pace pace, Progress progress) {
         this.file = file;
+        this.hashes = new RecordHashes(file.hashes().salt());
         this.loaded = loaded;
         this.loader = loader;
         this.pace = pace;
@@ -58,8 +59,8 @@ final class GrowingEnd {
     }
 
     /**
-     * Returns when another run has continued the file, or {@code awaitMore} says false. The caller must then load the
-     * file again, because records may be left.
+     * Returns when another run has continued the file, a line needs a new check, or {@code awaitMore} says false. The
+     * caller must then load the file again, because records may be left.
      */
     void follow(BooleanSupplier awaitMore, Consumer<String> skippedRows) {
         try {
@@ -77,6 +78,7 @@ final class GrowingEnd {
                     throw new Stop();
                 }
             });
+            writePart();
         } catch (FileBytes.ChangedException e) {
             // The log was emptied, perhaps without a copy. Then only this run has its last lines.
             open.ifPresent(this::takeOpen);

@@ -5,7 +5,6 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
-import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
 import java.nio.file.Path;
@@ -42,10 +41,6 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class LoadCommand implements Callable<Integer> {
-    enum EqualRows {
-        NEW,
-        LOADED
-    }
 
     @Spec
     CommandSpec spec;
@@ -86,7 +81,8 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--equal-rows",
             paramLabel = "new|loaded",
-            description = "with --time now: what the rows are with which a loaded file begins too")
+            description =
+                    "what the rows are with which a loaded file begins too, in another directory or with --time now")
     Optional<EqualRows> equalRows = Optional.empty();
 
     @Option(names = "--dry-run", description = "only check the files, and print what they contain")
@@ -112,7 +108,8 @@ public final class LoadCommand implements Callable<Integer> {
         }
         if (follow && hasSnapshots()) {
             throw new ParameterException(
-                    spec.commandLine(), "--follow continues a file, so it cannot have --equal-rows new");
+                    spec.commandLine(),
+                    "--follow continues a file, so it cannot have --equal-rows new with --time now");
         }
         Report report =
                 new Report(spec.commandLine().getOut(), spec.commandLine().getErr());
@@ -142,7 +139,7 @@ public final class LoadCommand implements Callable<Integer> {
         List<CheckedFile> checked = checkAll(opened, firstPass);
         Loader loader = existing.orElseGet(() -> loader(api, create(api, checked, report), report));
         List<Optional<Comparison>> plans = checked.stream()
-                .map(file -> Report.about(file.source().path(), () -> loader.plan(identified(file, loader))))
+                .map(file -> Report.about(file.source().path(), () -> loader.plan(loader.identify(file))))
                 .toList();
         for (int i = 0; i < checked.size(); i++) {
             CheckedFile file = checked.get(i);
@@ -153,7 +150,7 @@ public final class LoadCommand implements Callable<Integer> {
                     return write(loader, file, plan, firstPass);
                 }
                 // A file of this command may have had the same rows.
-                CheckedFile own = identified(file, loader);
+                CheckedFile own = loader.identify(file);
                 return write(loader, own, loader.plan(own), firstPass);
             });
             report.written(
@@ -165,28 +162,7 @@ public final class LoadCommand implements Callable<Integer> {
     }
 
     private boolean hasSnapshots() {
-        return equalRows.equals(Optional.of(EqualRows.NEW));
-    }
-
-    /** A file without times can be a loaded one that has grown, or the next snapshot. Lines grow, but a table is replaced unless its notes show that it grows. */
-    private CheckedFile identified(CheckedFile file, Loader loader) {
-        LoadHistory history = loader.notes().history();
-        boolean isKnownLog = file.logName().endsWith(".log") && history.knows(file.logName());
-        boolean mayGrow = equalRows.isEmpty()
-                && !file.source().isPipe()
-                && (List.of(InputFormat.LOG, InputFormat.JSONL)
-                                .contains(file.summary().format())
-                        || history.wasContinued(file.logName()));
-        if (equalRows.map(EqualRows.LOADED::equals).orElse(isKnownLog) || !loader.hasEqualRows(file, mayGrow)) {
-            return file;
-        }
-        if (equalRows.isEmpty()) {
-            throw new CommandFailure(
-                    "Its rows have no times, and begin like those of a loaded file. Nothing was written of it."
-                            + " If it is a new snapshot, give --equal-rows new. If it is that file, perhaps with more rows, give"
-                            + " --equal-rows loaded.");
-        }
-        return file.asSnapshot();
+        return input.asksForNow() && equalRows.equals(Optional.of(EqualRows.NEW));
     }
 
     private static long write(Loader loader, CheckedFile file, Optional<Comparison> plan, FirstPass firstPass) {
@@ -202,6 +178,8 @@ public final class LoadCommand implements Callable<Integer> {
                 throw e;
             }
             return write(loader, longer, loader.plan(longer), firstPass);
+        } catch (Loader.EqualRowsException e) {
+            throw e;
         } catch (CommandFailure | FileBytes.ChangedException e) {
             throw new CommandFailure(
                     e.getMessage() + " The same command continues this load, and writes no record twice.");
@@ -337,7 +315,7 @@ public final class LoadCommand implements Callable<Integer> {
     }
 
     private Loader loader(ApiClient api, TargetTopic topic, Report report) {
-        return new Loader(api, topic, again || hasSnapshots(), pace, report);
+        return new Loader(api, topic, again || hasSnapshots(), equalRows, pace, report);
     }
 
     private TargetTopic create(ApiClient api, List<CheckedFile> checked, Report report) {

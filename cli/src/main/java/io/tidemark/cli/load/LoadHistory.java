@@ -65,7 +65,7 @@ final class LoadHistory {
     /** The parts of a summary whose successors may be missing. */
     private final Set<String> cut = new HashSet<>();
 
-    /** The {@link OldFiles#mark marks} of what a summary has left out. */
+    /** The {@link OldFiles#mark marks} of what a summary has left out, and of each {@link Origin}. */
     private final Set<String> marks = new HashSet<>();
 
     private final Runnable readAll;
@@ -115,6 +115,13 @@ final class LoadHistory {
     /** Returns the note that all records with this hash are stored, so that a later run need not read them. */
     static ObjectNode finishNote(String hash) {
         return JsonNodeFactory.instance.objectNode().put("records_sha256", hash).put("finished", true);
+    }
+
+    /** Returns the note that the file belongs to its directory. The note of a part says that too. */
+    static ObjectNode originNote(CheckedFile file) {
+        ObjectNode note = JsonNodeFactory.instance.objectNode();
+        Origin.keysOf(file).stream().map(OldFiles::mark).forEach(note.putArray("origin")::add);
+        return note;
     }
 
     /** Returns notes that give the state of this history to {@link #takeFromSummary}. */
@@ -178,9 +185,23 @@ final class LoadHistory {
 
     /** Reads all notes if the summary has left out something with one of these keys. */
     void recall(Stream<String> keys) {
-        if (keys.map(OldFiles::mark).anyMatch(marks::contains)) {
+        if (keys.anyMatch(this::hasMark)) {
             readAll.run();
         }
+    }
+
+    boolean hasMark(String key) {
+        return marks.contains(OldFiles.mark(key));
+    }
+
+    private void addMarks(JsonNode array) {
+        array.forEach(mark -> marks.add(mark.asText()));
+    }
+
+    /** Returns whether a file ends with this part, and its note does not tell its directory. */
+    boolean lacksOrigin(Part part) {
+        JsonNode note = outerNotes.get(part.to().hash());
+        return note != null && note.path("origin").isEmpty();
     }
 
     void takeFromSummary(JsonNode note) {
@@ -190,7 +211,7 @@ final class LoadHistory {
         } else if (note.has("old")) {
             addReading(note.path("old").asText(), note);
         } else if (note.has("marks")) {
-            note.path("marks").forEach(mark -> marks.add(mark.asText()));
+            addMarks(note.path("marks"));
             children.put(ROOT, note.path("files").asInt());
         } else {
             take(note);
@@ -241,6 +262,8 @@ final class LoadHistory {
             takePart(note);
         } else if (note.has("producer_id")) {
             takeWholeFile(file, note);
+        } else {
+            addMarks(note.path("origin"));
         }
     }
 
@@ -267,6 +290,7 @@ final class LoadHistory {
         }
         addReading(part.to().hash(), note);
         parts.put(part.to().hash(), part);
+        addMarks(note.path("origin"));
         Optional<TimeSpan> times = Optional.ofNullable(note.get("times")).map(TimeSpan::decode);
         Instant modified = Instant.parse(note.path("modified").asText());
         Optional<Decision> decision = Optional.ofNullable(note.get("decision")).map(Decision::decode);
@@ -351,7 +375,7 @@ final class LoadHistory {
     }
 
     boolean isFinished(String hash) {
-        return finished.contains(hash) || marks.contains(OldFiles.mark(hash));
+        return finished.contains(hash) || hasMark(hash);
     }
 
     /** Returns the id of the schema of the last load that had this {@link FileEncoder.Choice#beginning}. */
@@ -401,14 +425,16 @@ final class LoadHistory {
     }
 
     /** Returns whether a file of this log has got further records after its first load. */
-    boolean wasContinued(String logName) {
-        return outerNotes.values().stream()
-                .filter(note -> note.has("from"))
-                .anyMatch(
-                        note -> RotatedFiles.logName(note.path("file").asText()).equals(logName));
+    boolean wasContinued(Path log) {
+        return outerNotes.values().stream().filter(note -> note.has("from")).anyMatch(note -> {
+            String name = note.path("file").asText();
+            return RotatedFiles.logName(name).equals(SourceFile.name(log))
+                    && List.of(name, SourceFile.pathHash(log.resolveSibling(name)))
+                            .contains(pathOf(note));
+        });
     }
 
     boolean knows(String file) {
-        return lastLoads.containsKey(file) || firstSeen.containsKey(file) || marks.contains(OldFiles.mark(file));
+        return lastLoads.containsKey(file) || firstSeen.containsKey(file) || hasMark(file);
     }
 }

@@ -9,6 +9,8 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -30,6 +32,7 @@ final class Loader {
     private Optional<Part.Producer> ownProducer = Optional.empty();
 
     private boolean isOwnProducerIdle;
+    private Optional<EqualRows> equalRows;
 
     /** Thrown if the file may be an older copy of one whose records are not all in the topic. */
     static final class UndecidedException extends CommandFailure {
@@ -41,8 +44,19 @@ final class Loader {
         }
     }
 
+    /** Thrown if only the user knows whether the first rows of a file are loaded. */
+    static final class EqualRowsException extends CommandFailure {
+        private static final long serialVersionUID = 1L;
+
+        EqualRowsException(String problem, String newFile) {
+            super(problem + " Nothing was written of it. If it is " + newFile + ", give --equal-rows new. If it is"
+                    + " that file, perhaps with more rows, give --equal-rows loaded.");
+        }
+    }
+
     /** With {@code again}, it also loads a file that may repeat stored records. */
-    Loader(ApiClient api, TargetTopic topic, boolean again, Pace pace, Report report) {
+    Loader(ApiClient api, TargetTopic topic, boolean again, Optional<EqualRows> equalRows, Pace pace, Report report) {
+        this.equalRows = equalRows;
         this.api = api;
         this.topic = topic;
         this.notes = new LoadNotes(api, topic);
@@ -78,18 +92,72 @@ final class Loader {
         return Optional.of(comparison);
     }
 
+    /** The later files of a feed are its own, whatever other directories have. */
+    void takeEqualRowsAsNew() {
+        equalRows = equalRows.or(() -> Optional.of(EqualRows.NEW));
+    }
+
     /**
-     * Returns whether the file begins like another loaded one. Without times, that does not make it the same file.
-     *
-     * @param mayGrow whether more lines at the same path are the same file
+     * Returns the file with hashes of its own if its equal rows are new. Without times, it can be a loaded file that has
+     * grown, or the next snapshot. Only the name of a log, or earlier growth, decides that without the user.
      */
-    boolean hasEqualRows(CheckedFile file, boolean mayGrow) {
-        if (file.hashes().first().hasOwnTime() || history.isLastLoad(file)) {
-            return false;
+    CheckedFile identify(CheckedFile checked) {
+        CheckedFile file = identifyAmongDirectories(checked);
+        Path log = RotatedFiles.logOf(file.source().path());
+        boolean isKnownLog = SourceFile.name(log).endsWith(".log") && history.knows(SourceFile.name(log));
+        if (file.hashes().first().hasOwnTime()
+                || equalRows.map(EqualRows.LOADED::equals).orElse(isKnownLog)
+                || history.isLastLoad(file)) {
+            return file;
         }
         Comparison comparison = Comparison.of(file, history);
-        return !(mayGrow && comparison.extendsNamesake())
-                && (comparison.loaded().isPresent() || isOlderCopy(file, comparison));
+        boolean mayGrow = equalRows.isEmpty()
+                && !file.source().isPipe()
+                && (file.name().endsWith(".log") || history.wasContinued(log));
+        if ((mayGrow && comparison.extendsNamesake()) || !hasEqualRows(file, comparison)) {
+            return file;
+        }
+        if (equalRows.isEmpty()) {
+            throw new EqualRowsException(
+                    "Its rows have no times, and begin like those of a loaded file.", "a new snapshot");
+        }
+        return file.asSnapshot();
+    }
+
+    /** Equal rows in another directory can be a copy, or those of another machine. The notes keep the user's answer. */
+    private CheckedFile identifyAmongDirectories(CheckedFile checked) {
+        CheckedFile file = checked.asKnownTo(history);
+        Origin origin = Origin.of(file);
+        if (!file.hashes().salt().isEmpty()
+                || file.source().isPipe()
+                || !history.hasMark(origin.beginning())
+                || history.hasMark(origin.plain())
+                || (equalRows.isEmpty() && isArchived(file))) {
+            return file;
+        }
+        Comparison comparison = Comparison.of(file, history);
+        if (comparison.loaded().filter(history::lacksOrigin).isPresent() || !hasEqualRows(file, comparison)) {
+            return file;
+        }
+        if (equalRows.isEmpty()) {
+            throw new EqualRowsException(
+                    "It begins like a file that was loaded from another directory.", "another file");
+        }
+        if (equalRows.get() == EqualRows.NEW) {
+            return file.withSalt(origin.directory());
+        }
+        notes.write(LoadHistory.originNote(file));
+        return file;
+    }
+
+    /** Returns whether the file is a rotation of a known log that is not beside it, as old/app.log.1 is. */
+    private boolean isArchived(CheckedFile file) {
+        Path log = RotatedFiles.logOf(file.source().path());
+        return !log.endsWith(file.name()) && history.knows(SourceFile.name(log)) && !Files.exists(log);
+    }
+
+    private boolean hasEqualRows(CheckedFile file, Comparison comparison) {
+        return comparison.loaded().isPresent() || isOlderCopy(file, comparison);
     }
 
     void requireKept(InputSummary records) {
@@ -103,6 +171,11 @@ final class Loader {
         long written = 0;
         Optional<Comparison> plan = firstPlan;
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            // Each new note can be that of another directory.
+            CheckedFile own = identifyAmongDirectories(file);
+            if (!own.equals(file)) {
+                return written + load(own, plan(own));
+            }
             if (plan.isEmpty() || history.isFinished(file.hashes().all())) {
                 return written;
             }
@@ -151,6 +224,7 @@ final class Loader {
         ObjectNode note =
                 history.beginNote(part, file.name(), fileBytes, file.source().modified());
         note.put("path_sha256", SourceFile.pathHash(file.source().path()));
+        note.setAll(LoadHistory.originNote(file));
         note.set("decision", file.content().decision().encode());
         note.set("times", TimeSpan.of(hashes).encode());
         UndatedLogs.describe(file).ifPresent(description -> note.set("undated", description));

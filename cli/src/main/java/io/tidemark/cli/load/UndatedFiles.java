@@ -36,7 +36,8 @@ final class UndatedFiles {
     static void requireClearOrder(List<CheckedFile> checked, LoadHistory history) {
         List<CheckedFile> files =
                 checked.stream().filter(CheckedFile::isUndated).toList();
-        if (files.stream().allMatch(file -> history.knows(file.name()) || history.knows(file.logName()))) {
+        if (files.stream()
+                .allMatch(file -> history.knows(file.name()) || history.knows(RotatedFiles.logName(file.name())))) {
             return;
         }
         for (int i = 0; i < files.size(); i++) {

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DifferentFilesIT {
     private static final String NOW = "--time=now";
     private static final String NEW = "--equal-rows=new";
+    private static final String DAY = "2024-03-09 ";
     private static final String TWO_ROWS = "item,count\na,1\nb,2\n";
     private static final String THREE_ROWS = TWO_ROWS + "c,3\n";
 
@@ -148,15 +151,154 @@ class DifferentFilesIT {
         assertThat(rig.values()).containsExactly("a", "b");
     }
 
+    @ParameterizedTest
+    @CsvSource({"a.jsonl, jsonl", "a.json, jsonl", "a.txt, log"})
+    void longerSnapshotOfLinesIsRefusedUntilItsRowsAreCalledNew(String name, String format) {
+        rig.append(name, "{\"id\":1}\n");
+        rig.load(name, NOW, "--format=" + format);
+        rig.overwrite(name, "{\"id\":1}\n{\"id\":2}\n");
+
+        assertThat(rig.load(name, NOW, "--format=" + format).err()).contains("--equal-rows");
+        assertThat(rig.load(name, NOW, "--format=" + format, NEW).out()).contains("Wrote 2 records");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'2024-03-09 ', --zone=UTC, 1",
+        "'2024-03-09 ', --zone=UTC, 2",
+        "'2024-03-09 ', --zone=UTC, 3",
+        "'', --date=2024-03-09, 3",
+        "'', --time=now, 3"
+    })
+    void logOfAnotherDirectoryThatBeginsAlikeNeedsTheOptionOnce(String date, String option, int lines) {
+        appendIn("oslo/rain.log", hours(date, 0, 2));
+        rig.load("oslo/rain.log", option);
+        appendIn("lisbon/rain.log", hours(date, 0, lines));
+
+        assertThat(rig.load("lisbon/rain.log", option).err()).contains("another directory", "--equal-rows");
+        assertThat(rig.load("lisbon/rain.log", option, NEW).out()).doesNotContain("Already loaded");
+        rig.age();
+        appendIn("oslo/rain.log", hours(date, 2, 5));
+        rig.load("oslo/rain.log", option);
+        appendIn("lisbon/rain.log", hours(date, lines, 5));
+        rig.rename("lisbon/rain.log", "lisbon/rain.log.1");
+
+        assertThat(rig.load("lisbon/rain.log.1", option).err()).isEmpty();
+        assertThat(rig.values()).hasSize(10);
+    }
+
+    @Test
+    void equalFilesOfTwoDirectoriesInOneCommandAreEachWrittenOnce() {
+        appendIn("oslo/day.csv", "t,v\n2024-03-09 08:00,0\n");
+        appendIn("lisbon/day.csv", "t,v\n2024-03-09 08:00,0\n");
+
+        assertThat(rig.load("oslo/day.csv", "lisbon/day.csv").err())
+                .contains("lisbon", "--equal-rows")
+                .doesNotContain("The same command");
+        rig.load("oslo/day.csv", "lisbon/day.csv", NEW);
+        appendIn("lisbon/day.csv", "2024-03-09 09:00,0\n");
+        rig.load("lisbon/day.csv", "oslo/day.csv", NEW);
+
+        assertThat(rig.values()).hasSize(3);
+    }
+
+    @Test
+    void rivalOfAnotherDirectoryAtAnyRequestTakesNoRows() {
+        for (int moment = 1; moment < 12; moment++) {
+            createTopic();
+            appendIn("a/app.log", hours(DAY, 0, 2));
+            appendIn("b/app.log", hours(DAY, 0, 2));
+            int chosen = moment;
+
+            rig.load(
+                    request -> {
+                        if (request == chosen) {
+                            rig.load("b/app.log", NEW);
+                        }
+                        return Fate.FORWARD;
+                    },
+                    "a/app.log",
+                    NEW);
+
+            assertThat(rig.values()).as("request %d", moment).hasSize(4);
+        }
+    }
+
+    @Test
+    void movedLogNeedsTheOptionOnce() {
+        appendIn("a/app.log", hours(DAY, 0, 2));
+        rig.load("a/app.log");
+        rig.rename("a", "b");
+
+        assertThat(rig.load("b/app.log", "--equal-rows=loaded").out()).contains("Wrote 0 records");
+        appendIn("b/app.log", hours(DAY, 2, 3));
+        assertThat(rig.load("b/app.log").out()).contains("Wrote 1 record");
+    }
+
+    @Test
+    void logThatIsRotatedIntoAnotherDirectoryIsContinued() {
+        rig.append("app.log", hours(DAY, 0, 2));
+        rig.load("app.log");
+        appendIn("old/app.log.1", hours(DAY, 0, 3));
+
+        assertThat(rig.load("old/app.log.1").out()).contains("Wrote 1 record");
+    }
+
+    @Test
+    void runningFeedKeepsTheLinesThatAnotherDirectoryHasToo() {
+        appendIn("a/app.log", hours(DAY, 1, 2));
+        rig.load("a/app.log");
+        appendIn("b/app.log", hours(DAY, 0, 1));
+
+        rig.follow(
+                pause -> {
+                    if (pause == 2) {
+                        rig.overwrite("b/app.log", hours(DAY, 1, 2));
+                    } else if (pause == 20) {
+                        rig.append("b/app.log", hours(DAY, 2, 3));
+                    }
+                    return pause < 40;
+                },
+                "b/app.log");
+
+        assertThat(rig.load("b/app.log").out()).contains("Wrote 0 records");
+        assertThat(rig.values()).hasSize(4);
+    }
+
+    @Test
+    void growthOfATableSaysNothingAboutItsNamesakeInAnotherDirectory() {
+        appendIn("a/stock.csv", "item,count\nx,1\n");
+        appendIn("b/stock.csv", TWO_ROWS);
+        rig.load("a/stock.csv", "b/stock.csv", NOW);
+        appendIn("a/stock.csv", "y,2\n");
+        rig.load("a/stock.csv", NOW, "--equal-rows=loaded");
+        rig.overwrite("b/stock.csv", THREE_ROWS);
+
+        assertThat(rig.load("b/stock.csv", NOW).err()).contains("--equal-rows");
+    }
+
     @Test
     void jsonLinesWithoutTimesMayGrowButNotShrink() {
         rig.append("a.jsonl", "{\"id\":1}\n");
         rig.load("a.jsonl", NOW);
         rig.append("a.jsonl", "{\"id\":2}\n");
+        rig.load("a.jsonl", NOW, "--equal-rows=loaded");
+        rig.append("a.jsonl", "{\"id\":3}\n");
         assertThat(rig.load("a.jsonl", NOW).out()).contains("Wrote 1 record");
         rig.overwrite("a.jsonl", "{\"id\":1}\n");
 
         assertThat(rig.load("a.jsonl", NOW).err()).contains("--equal-rows");
+    }
+
+    private void appendIn(String path, String text) {
+        LoadRig.io(() -> Files.createDirectories(rig.path(path).resolveSibling("")));
+        rig.append(path, text);
+    }
+
+    private static String hours(String date, int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(hour -> date + "1" + hour + ":00:00 dry\n")
+                .collect(Collectors.joining());
     }
 
     private CommandResult pipe(String... options) {

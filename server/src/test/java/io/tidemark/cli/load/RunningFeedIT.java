@@ -35,7 +35,17 @@ class RunningFeedIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"24/03/09 was the day", "2024-03-08 07:28:00 ann", "08:15:03 b", "2024-02-30T00:00:00Z x"})
+    @ValueSource(
+            strings = {
+                "24/03/09 was the day",
+                "2024-03-08 07:28:00 ann",
+                "08:15:03 b",
+                "2024-02-30T00:00:00Z x",
+                "03/04/2024",
+                "25/03/2024 is the day",
+                "2024-04-03",
+                "03/04/2024 10:00 INFO due"
+            })
     void lineThatLooksLikeADateJoinsItsRecordAlsoAfterARestartAndARotation(String odd) {
         rig.append(LOG, line(1) + "\n");
 
@@ -76,6 +86,60 @@ class RunningFeedIT {
         rig.append(LOG, json(1, true));
 
         assertThat(followWhile(() -> {}).err()).endsWith("Choose one with --time.");
+    }
+
+    @Test
+    void rotatedFileThatWasLoadedWithoutTheDecisionIsNotWrittenAgain() {
+        rig.append(LOG, line(1) + "\n2024-03-10 midnight\n");
+        rig.load(LOG);
+        rig.rename(LOG, "app.log.1");
+        rig.append(LOG, line(2) + "\n");
+        rig.load(LOG);
+
+        followWhile(() -> {});
+
+        assertThat(rig.values()).hasSize(3);
+    }
+
+    @Test
+    void dateAloneBeginsARecordIfOneOfTheFirstLinesDid() {
+        rig.append(LOG, line(1) + "\n2024-03-10 midnight\n");
+
+        followWhile(() -> rig.append(LOG, "2024-03-11 midnight\n"));
+        followWhile(() -> rig.append(LOG, "2024-03-12 midnight\n"));
+
+        assertThat(times()).map(time -> time.substring(8, 10)).containsExactly("09", "10", "11", "12");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LOG, "a.csv"})
+    void dateWithAnOpenOrderWaitsForOneThatShowsIt(String file) {
+        rig.append(file, "t,v\n3/3/2024 08:00,a\n");
+
+        CommandResult waiting = followWhile(file, () -> rig.append(file, "3/4/2024 08:00,b\n"));
+        followWhile(file, () -> rig.append(file, "3/13/2024 08:00,c\n"));
+
+        assertThat(waiting.err()).contains("either number can be the month");
+        assertThat(times()).map(time -> time.substring(5, 10)).containsExactly("03-03", "03-04", "03-13");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"12/13/2024", "13/12/2024"})
+    void appendedDateSettlesAnOpenOrder(String date) {
+        rig.append(LOG, "12/12/2024 08:00 a\n");
+
+        followWhile(() -> rig.append(LOG, date + " 08:00 b\n"));
+
+        assertThat(times()).containsExactly("2024-12-12T08:00:00Z", "2024-12-13T08:00:00Z");
+    }
+
+    @Test
+    void zoneThatOnlyLaterLinesHaveGetsAWarning() {
+        rig.append(LOG, "2024-03-09 08:15:00 a\n");
+
+        CommandResult result = followWhile(() -> rig.append(LOG, "2024-03-09 11:15:01 +03 b\n".repeat(2)));
+
+        assertThat(result.err()).contains("may be its zone", "goes on").endsWith("killed");
     }
 
     @Test

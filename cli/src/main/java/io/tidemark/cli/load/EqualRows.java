@@ -1,0 +1,7 @@
+package io.tidemark.cli.load;
+
+/** What the rows of a file are with which a loaded file begins too. */
+enum EqualRows {
+    NEW,
+    LOADED
+}
