@@ -63,16 +63,20 @@ public final class FileBytes {
     }
 
     /** Returns the bytes at this position; fewer if the file ends. */
-    byte[] readAt(long position, int count) throws IOException {
+    byte[] readAt(long position, int count) {
         ByteBuffer bytes = ByteBuffer.allocate(count);
         int read = 0;
         while (bytes.hasRemaining() && read >= 0) {
-            read = file.read(bytes, position + bytes.position());
+            try {
+                read = file.read(bytes, position + bytes.position());
+            } catch (IOException e) {
+                throw new InputException(Archives.describe(e));
+            }
         }
         return bytes.hasRemaining() ? Arrays.copyOf(bytes.array(), bytes.position()) : bytes.array();
     }
 
-    private byte[] verifiedBlock(long position) throws IOException {
+    private byte[] verifiedBlock(long position) {
         int count = (int) Math.min(BLOCK_BYTES, size - position);
         byte[] block = readAt(position, count);
         CRC32C checksum = new CRC32C();
@@ -92,11 +96,11 @@ public final class FileBytes {
         private long end;
 
         /** Returns the bytes from this position on; none at the end of the stream. */
-        byte[] next(long position) throws IOException {
+        byte[] next(long position) {
             return position < size ? verifiedBlock(position) : new byte[0];
         }
 
-        private boolean fill() throws IOException {
+        private boolean fill() {
             if (!block.hasRemaining()) {
                 block = ByteBuffer.wrap(next(end));
                 end += block.remaining();
@@ -105,12 +109,12 @@ public final class FileBytes {
         }
 
         @Override
-        public int read() throws IOException {
+        public int read() {
             return fill() ? Byte.toUnsignedInt(block.get()) : -1;
         }
 
         @Override
-        public int read(byte[] target, int offset, int length) throws IOException {
+        public int read(byte[] target, int offset, int length) {
             if (length > 0 && !fill()) {
                 return -1;
             }
@@ -135,7 +139,7 @@ public final class FileBytes {
         }
 
         @Override
-        byte[] next(long position) throws IOException {
+        byte[] next(long position) {
             byte[] block = position < size ? verifiedBlock(position) : appended(position);
             while (block.length == 0) {
                 awaitMore.run();
@@ -150,7 +154,7 @@ public final class FileBytes {
             return block;
         }
 
-        private byte[] appended(long position) throws IOException {
+        private byte[] appended(long position) {
             byte[] block = readAt(position, BLOCK_BYTES);
             if (!Arrays.equals(overlap, readAt(position - overlap.length, overlap.length))) {
                 throw new ChangedException();

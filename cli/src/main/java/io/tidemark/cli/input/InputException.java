@@ -67,13 +67,13 @@ public class InputException extends RuntimeException {
         }
 
         InputException withAdvice(String sentence) {
-            return new BadRow(line(), problem + sentence, isLikelyAlone).withExampleOf(this);
+            return new BadRow(line(), problem + sentence, isLikelyAlone).withExample(super.example);
         }
 
         /** Returns the refusal of the whole file. */
         InputException refusal() {
             return new InputException(line(), problem + (isLikelyAlone ? " --skip-bad leaves such rows out." : ""))
-                    .withExampleOf(this);
+                    .withExample(super.example);
         }
     }
 
@@ -81,10 +81,6 @@ public class InputException extends RuntimeException {
     InputException withExample(@Nullable String text) {
         example = text;
         return this;
-    }
-
-    InputException withExampleOf(InputException other) {
-        return withExample(other.example);
     }
 
     Optional<String> example() {

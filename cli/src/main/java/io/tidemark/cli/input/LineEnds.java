@@ -1,6 +1,5 @@
 package io.tidemark.cli.input;
 
-import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -15,12 +14,12 @@ public final class LineEnds {
     private LineEnds() {}
 
     /** Returns whether the file is packed with gzip or zstd. Nobody appends lines to such a file. */
-    public static boolean isPacked(FileBytes file) throws IOException {
+    public static boolean isPacked(FileBytes file) {
         return firstBytes(file).matches("1f8b.*|28b52ffd|5.2a4d18");
     }
 
     /** Returns the size of the file without a last line that has no end. A packed file has no such line. */
-    public static long sizeOfWholeLines(FileBytes file, InputOptions options) throws IOException {
+    public static long sizeOfWholeLines(FileBytes file, InputOptions options) {
         if (isPacked(file)) {
             return file.size();
         }
@@ -41,7 +40,7 @@ public final class LineEnds {
     }
 
     /** Returns where one of the last lines begins that opens a quote which nothing closes. Knows no UTF-16. */
-    public static Optional<Long> startOfOpenQuote(FileBytes file) throws IOException {
+    public static Optional<Long> startOfOpenQuote(FileBytes file) {
         long start = Math.max(0, file.size() - STEP_BYTES);
         byte[] bytes = file.readAt(start, (int) (file.size() - start));
         boolean isOpen = false;
@@ -66,7 +65,7 @@ public final class LineEnds {
         return code == '\n' || code == '\r';
     }
 
-    private static int bytesOfLineEnd(FileBytes file, InputOptions options) throws IOException {
+    private static int bytesOfLineEnd(FileBytes file, InputOptions options) {
         String first = firstBytes(file);
         if (first.matches("fffe0000|0000feff")) {
             return 4;
@@ -80,7 +79,7 @@ public final class LineEnds {
         return encoding.contains("UTF-32") ? 4 : encoding.contains("UTF-16") ? 2 : 1;
     }
 
-    private static String firstBytes(FileBytes file) throws IOException {
+    private static String firstBytes(FileBytes file) {
         return HexFormat.of().formatHex(file.readAt(0, 4));
     }
 }

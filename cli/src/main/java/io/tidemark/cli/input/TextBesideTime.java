@@ -1,6 +1,7 @@
 package io.tidemark.cli.input;
 
 import static io.tidemark.cli.input.TimeSpellings.COMMA;
+import static io.tidemark.cli.input.TimeSpellings.isAt;
 
 import io.tidemark.cli.input.LinePlaces.Found;
 import io.tidemark.cli.input.LinePlaces.Place;
@@ -315,9 +316,5 @@ final class TextBesideTime {
     private static InputException readInPart(long number, String line, Found found, String rest) {
         String problem = "is followed by " + InputException.quote(rest) + ", which would change it." + IGNORE;
         return new TimeDoubt(number, found.time().text(), problem).withExample(line.substring(found.start()));
-    }
-
-    private static boolean isAt(Matcher matcher, String text, int position) {
-        return matcher.reset(text).region(position, text.length()).lookingAt();
     }
 }

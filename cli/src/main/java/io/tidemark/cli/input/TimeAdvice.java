@@ -101,10 +101,8 @@ final class TimeAdvice {
         if (!TimeSpellings.isDigit(text, position) && !TimeSpellings.beginsWithName(text, position)) {
             return false;
         }
-        if (DATE_LIKE.matcher(text).region(position, text.length()).lookingAt()) {
-            return true;
-        }
-        return looseTimeAt(text, position).isPresent();
+        return TimeSpellings.isAt(DATE_LIKE.matcher(text), text, position)
+                || looseTimeAt(text, position).isPresent();
     }
 
     /** Returns a date with a time of day in any spelling. Without a colon, it would more often be another number. */

@@ -419,7 +419,7 @@ final class TimeSpellings {
         return zone.isPresent() ? zone.get().length() : 0;
     }
 
-    private static boolean isAt(Matcher matcher, String text, int position) {
+    static boolean isAt(Matcher matcher, String text, int position) {
         return matcher.reset(text).region(position, text.length()).lookingAt();
     }
 

@@ -9,7 +9,6 @@ import io.tidemark.cli.input.InputOptions;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.LineEnds;
 import io.tidemark.cli.input.ValueEncoder;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -109,7 +108,7 @@ record FirstPass(
                     .filter(all -> all > wholeLines)
                     .flatMap(all -> tryCheck(file, all, false))
                     .filter(checked -> checked.summary().format() == InputFormat.JSON)
-                    .or(() -> startOfOpenQuote(file, wholeLines)
+                    .or(() -> LineEnds.startOfOpenQuote(file.firstBytes(wholeLines))
                             .flatMap(wholeRows -> tryCheck(file, wholeRows, true))
                             .filter(checked -> checked.summary().format() == InputFormat.CSV))
                     .orElseThrow(() -> e);
@@ -228,19 +227,7 @@ record FirstPass(
         return file.size() != size;
     }
 
-    private static Optional<Long> startOfOpenQuote(SourceFile file, long size) {
-        try {
-            return LineEnds.startOfOpenQuote(file.firstBytes(size));
-        } catch (IOException e) {
-            throw SourceFile.unreadable(e);
-        }
-    }
-
     private long sizeOfWholeLines(SourceFile file, long size) {
-        try {
-            return LineEnds.sizeOfWholeLines(file.firstBytes(size), options);
-        } catch (IOException e) {
-            throw SourceFile.unreadable(e);
-        }
+        return LineEnds.sizeOfWholeLines(file.firstBytes(size), options);
     }
 }

@@ -7,7 +7,6 @@ import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
 import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.LineEnds;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
@@ -186,12 +185,8 @@ final class Follower {
     }
 
     private boolean growsByLines(CheckedFile file) {
-        try {
-            return file.summary().format() != InputFormat.JSON
-                    && !LineEnds.isPacked(file.source().firstBytes(file.bytes()));
-        } catch (IOException e) {
-            throw SourceFile.unreadable(e);
-        }
+        return file.summary().format() != InputFormat.JSON
+                && !LineEnds.isPacked(file.source().firstBytes(file.bytes()));
     }
 
     /** Returns empty if no part ends exactly where the file does, as for an older copy. */
@@ -313,11 +308,7 @@ final class Follower {
         lastWarning = "";
         if (isFirst || written > 0) {
             file.summary().badRows().forEach(row -> report.warn(file.source().path(), row.strip()));
-            report.written(
-                    SourceFile.label(file.source().path()) + ": ",
-                    loader.topicName(),
-                    written,
-                    file.hashes().count());
+            report.written(file, true, loader.topicName(), written);
         }
     }
 

@@ -153,11 +153,7 @@ public final class LoadCommand implements Callable<Integer> {
                 CheckedFile own = loader.identify(file);
                 return write(loader, own, loader.plan(own), firstPass);
             });
-            report.written(
-                    files.size() == 1 ? "" : SourceFile.label(path) + ": ",
-                    topicName,
-                    written,
-                    file.hashes().count());
+            report.written(file, files.size() > 1, topicName, written);
         }
     }
 
@@ -303,13 +299,7 @@ public final class LoadCommand implements Callable<Integer> {
                 checkedSoFar(sources, firstPass.with(loader.notes().history()))) {
             if (file.isUndated()) {
                 long written = Report.about(file.source().path(), () -> loader.load(file, loader.plan(file)));
-                firstPass
-                        .report()
-                        .written(
-                                SourceFile.label(file.source().path()) + ": ",
-                                topicName,
-                                written,
-                                file.hashes().count());
+                firstPass.report().written(file, true, topicName, written);
             }
         }
     }

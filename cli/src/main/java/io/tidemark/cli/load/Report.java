@@ -50,7 +50,9 @@ record Report(PrintWriter out, PrintWriter err) {
         badRows.forEach(line -> print("  " + line));
     }
 
-    void written(String prefix, String topic, long written, long records) {
+    void written(CheckedFile file, boolean namesFile, String topic, long written) {
+        String prefix = namesFile ? SourceFile.label(file.source().path()) + ": " : "";
+        long records = file.hashes().count();
         print(prefix + "Wrote " + count(written) + " to " + topic + "."
                 + (written >= records ? "" : " Already loaded: " + count(records - written) + "."));
     }
