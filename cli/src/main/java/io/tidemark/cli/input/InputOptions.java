@@ -125,6 +125,16 @@ public final class InputOptions implements Cloneable {
         return skipsBad || decision.isPresent();
     }
 
+    /** A feed cannot wait for later lines to confirm a date alone, or to show the order of its day and month. */
+    boolean isNewToFeed(WrittenTime time) {
+        if (decision.isEmpty() || otherTimes.isPresent() || !(time instanceof WrittenTime.Calendar date)) {
+            return false;
+        }
+        boolean needsOrder = date.form() == WrittenTime.Form.UNKNOWN_ORDER && date.day() != date.month();
+        return (!date.hasTimeOfDay() && !decision.get().hasDatesAlone())
+                || (needsOrder && decision.get().isDayFirst().isEmpty());
+    }
+
     private InputOptions copy() {
         try {
             return (InputOptions) super.clone();

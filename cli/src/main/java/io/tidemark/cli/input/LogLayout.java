@@ -77,7 +77,12 @@ final class LogLayout {
                 .toList();
         List<String> rows = timed.stream().filter(line -> !line.startsWith("#")).toList();
         this.hashMarksHeader = !hasRecordsWithHash(timed, rows, options);
-        this.timedLines = hashMarksHeader ? rows : timed;
+        List<String> all = hashMarksHeader ? rows : timed;
+        List<String> settled = all.stream()
+                .filter(line ->
+                        !options.isNewToFeed(places.find(line).orElseThrow().time()))
+                .toList();
+        this.timedLines = settled.stream().anyMatch(line -> style(line).place() != Place.AFTER_LABEL) ? settled : all;
     }
 
     /** Lines with # and a time can be the records themselves, as in MySQL's log of slow queries. */
@@ -127,7 +132,7 @@ final class LogLayout {
         return lines;
     }
 
-    /** Returns those of the first lines that have a time. */
+    /** Returns those of the first lines that have a time. In a feed, the kinds that it has settled count more. */
     List<String> timedLines() {
         return timedLines;
     }

@@ -57,6 +57,7 @@ final class RecordStarts {
     private final InputOptions options;
     private final TimeParser times;
     private final BadRows badRows;
+    private final String firstTimedLine;
     private final Matcher clock = CLOCK.matcher("");
     private Optional<Found> typical;
     private Optional<Style> style;
@@ -85,6 +86,7 @@ final class RecordStarts {
         this.badRows = badRows;
         this.options = options;
         this.times = times;
+        this.firstTimedLine = layout.timedLines().stream().findFirst().orElse("");
         this.typical = layout.typicalTime();
         this.style = typical.map(Style::of);
     }
@@ -109,7 +111,7 @@ final class RecordStarts {
                 .orElseGet(() -> isSame(style.orElseThrow(), other)
                         ? Verdict.CONTINUES_RECORD
                         : judge(style.get(), line, found));
-        if (verdict != Verdict.CONTINUES_RECORD && options.otherTimes.isEmpty() && isNewToFeed(found.time())) {
+        if (verdict != Verdict.CONTINUES_RECORD && options.isNewToFeed(found.time())) {
             throw new InputException(
                     number,
                     InputException.quote(line)
@@ -125,17 +127,6 @@ final class RecordStarts {
             }
         }
         return verdict != Verdict.CONTINUES_RECORD;
-    }
-
-    /** A feed cannot wait for later lines to confirm a date alone, or to show the order of its day and month. */
-    private boolean isNewToFeed(WrittenTime time) {
-        boolean needsOrder = time instanceof WrittenTime.Calendar date
-                && date.form() == Form.UNKNOWN_ORDER
-                && date.day() != date.month();
-        return options.decision
-                .filter(settled -> (!time.hasTimeOfDay() && !settled.hasDatesAlone())
-                        || (needsOrder && settled.isDayFirst().isEmpty()))
-                .isPresent();
     }
 
     /** Returns whether the line begins with a bare, unrelated time, while the records have theirs in brackets. */
@@ -252,7 +243,7 @@ final class RecordStarts {
         splitOthers += isOther ? 1 : 0;
         recordLine = line;
         recordTimeEnd = found.end();
-        if (records == 0 && suspects.stream().anyMatch(banner -> hasClockLikeRecords(banner.text()))) {
+        if (records == 0 && suspects.stream().anyMatch(banner -> hasClockLike(recordLine, banner.text()))) {
             badRows.doubt(timesElsewhere());
         }
         recordMs = timeMs;
@@ -287,7 +278,7 @@ final class RecordStarts {
         if (TimeAdvice.resemblesDate(line, LinePlaces.afterBracket(line, 0))) {
             throw unread(number, line, " seems to begin with a date, but not in " + expected());
         }
-        if (hasClockLikeRecords(line)) {
+        if (hasClockLike(recordLine, line)) {
             throw unread(number, line, " seems to have a time, but not with a date in " + expected());
         }
         noteSuspect(number, line);
@@ -305,11 +296,11 @@ final class RecordStarts {
                 .withExample(line.substring(LinePlaces.afterBracket(line, 0)));
     }
 
-    /** Returns whether a time of day begins the line, or follows the same kind of text as in the last record. */
-    private boolean hasClockLikeRecords(String line) {
+    /** Returns whether a time of day begins the line, or follows the same kind of text as in the record. */
+    private boolean hasClockLike(String record, String line) {
         Optional<String> before = shapeBeforeClock(line);
         return before.filter(shape -> shape.isEmpty() || shape.equals("[")).isPresent()
-                || (before.isPresent() && before.equals(shapeBeforeClock(recordLine)));
+                || (before.isPresent() && before.equals(shapeBeforeClock(record)));
     }
 
     private Optional<String> shapeBeforeClock(String line) {
@@ -333,7 +324,8 @@ final class RecordStarts {
                 && options.otherTimes.isEmpty()
                 && options.timeRegex.isEmpty()
                 && !LinePlaces.isLabelled(line)
-                && (TimeAdvice.hasTime(line, times.spellings()) || (records == 0 && hasManyDigits(line)))) {
+                && (TimeAdvice.hasTime(line, times.spellings())
+                        || (records == 0 && (hasManyDigits(line) || hasClockLike(firstTimedLine, line))))) {
             suspects.add(new Line(number, line.substring(0, Math.min(line.length(), 1_000))));
         }
     }

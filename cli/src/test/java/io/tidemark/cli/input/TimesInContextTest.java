@@ -104,6 +104,7 @@ class TimesInContextTest {
             a.log ^ 2024-03-09 08:15:02 a~08:15:03 b                 ^                            ^ line 2: "08:15:03 b" seems to have a time
             a.log ^ w | 2024-03-09 8:16:40Z a~17 bytes~w | 2024-03-09 9:3:17Z b ^                 ^ line 3
             a.log ^ w | 2024-03-09 8:16:40AM a~w | 2024-03-09 9:3:17AM b ^                        ^ line 2
+            a.log ^ WARN 22/Apr/2023:8:5:19 a~WARN 22/Apr/2023:9:11:13 b ^                        ^ line 1
             a.log ^ Mar  9 08:15:02 a~Okt  9 08:15:03 b              ^ --year=2024                ^ line 2
             a.log ^ Jan  5 08:15:02 a~Dec 20 08:15:03 b              ^ --year=2024                ^ its year is not clear
             a.json ^ {"generated_at":"2024-03-09T09:00Z","rows":[["2024-03-09T08:15Z",1]]} ^      ^ "rows"

@@ -101,6 +101,17 @@ class RunningFeedIT {
         assertThat(rig.values()).hasSize(3);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"03/04/2024\n05/06/2024\n", "2024-04-03\n2024-04-04\n", "03/04/2024 10:00 due\n"})
+    void datesAtTheStartOfALaterFileDoNotChooseItsFormat(String odd) {
+        rig.append(LOG, line(1) + "\n");
+
+        followWhile(() -> rig.overwrite(LOG, odd + line(2) + "\n"));
+
+        assertThat(rig.values()).containsExactly(line(1), odd + line(2));
+        assertThat(times()).containsExactly(time(1), time(2));
+    }
+
     @Test
     void dateAloneBeginsARecordIfOneOfTheFirstLinesDid() {
         rig.append(LOG, line(1) + "\n2024-03-10 midnight\n");
