@@ -7,6 +7,7 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
 import java.nio.file.Files;
@@ -113,7 +114,7 @@ final class Loader {
         Comparison comparison = Comparison.of(file, history);
         boolean mayGrow = equalRows.isEmpty()
                 && !file.source().isPipe()
-                && (file.name().endsWith(".log") || history.wasContinued(log));
+                && (file.name().endsWith(".log") || history.wasContinued(log) || hasLinesOfOlderRelease(file));
         if ((mayGrow && comparison.extendsNamesake()) || !hasEqualRows(file, comparison)) {
             return file;
         }
@@ -122,6 +123,15 @@ final class Loader {
                     "Its rows have no times, and begin like those of a loaded file.", "a new snapshot");
         }
         return file.asSnapshot();
+    }
+
+    /** Up to release 0.4.0, lines grew without an option. A cron job that relies on that must go on after an upgrade. */
+    private boolean hasLinesOfOlderRelease(CheckedFile file) {
+        return List.of(InputFormat.LOG, InputFormat.JSONL)
+                        .contains(file.summary().format())
+                && history.lastLoad(file.source().path())
+                        .filter(last -> last.decision().isEmpty())
+                        .isPresent();
     }
 
     /** Equal rows in another directory can be a copy, or those of another machine. The notes keep the user's answer. */
