@@ -10,7 +10,10 @@ import io.tidemark.topic.TopicName;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Finds topics by id. The store has no index by id, so this class caches the topic name of each id. On a cache miss, it
@@ -23,12 +26,16 @@ final class TopicByIdFinder {
      */
     static final Duration LIST_INTERVAL = Duration.ofSeconds(1);
 
-    private static final int MAX_IDS = 10_000;
+    static final int MAX_IDS = 10_000;
 
     private final UncachedTopicReader store;
     private final TopicCache cache;
     private final Clock clock;
     private final LruCache<TopicId, TopicName> names = new LruCache<>(MAX_IDS);
+
+    /** All names of the last list. The cache can be too small for them, and would lose the one that is wanted. */
+    private volatile Map<TopicId, TopicName> listed = Map.of();
+
     private Instant lastList = Instant.MIN;
 
     TopicByIdFinder(UncachedTopicReader store, TopicCache cache, Clock clock) {
@@ -48,14 +55,18 @@ final class TopicByIdFinder {
      * Returns the topic with this id, or UNKNOWN_TOPIC_ID. The topic comes from the cache, so its configs may be stale.
      */
     ResultOrError<Topic> find(TopicId id) {
-        if (names.get(id).isEmpty()) {
+        if (nameOf(id).isEmpty()) {
             readList();
         }
-        return names.get(id)
+        return nameOf(id)
                 .flatMap(name -> current(id, name))
                 .map(ResultOrError::of)
                 .orElseGet(() -> ResultOrError.failure(
                         KafkaError.UNKNOWN_TOPIC_ID, "There is no topic with the id " + id + "."));
+    }
+
+    private Optional<TopicName> nameOf(TopicId id) {
+        return names.get(id).or(() -> Optional.ofNullable(listed.get(id)));
     }
 
     /** Looks up a topic by name. Returns empty if it was deleted, or was created again and so has another id. */
@@ -72,7 +83,9 @@ final class TopicByIdFinder {
         if (now.isBefore(lastList.plus(LIST_INTERVAL)) && !now.isBefore(lastList)) {
             return;
         }
-        store.all().forEach(this::add);
-        lastList = now;
+        List<Topic> all = store.all();
+        all.forEach(cache::forgetIfOutdatedBy);
+        listed = all.stream().collect(Collectors.toUnmodifiableMap(Topic::id, Topic::name, (first, second) -> second));
+        lastList = clock.instant();
     }
 }

@@ -11,7 +11,9 @@ import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class TopicByIdFinderTest {
@@ -39,6 +41,28 @@ final class TopicByIdFinderTest {
         env.passes(Duration.ofMinutes(1));
         assertThat(error(other.find(old.id()))).isEqualTo(KafkaError.UNKNOWN_TOPIC_ID);
         assertThat(given(other.find(young.id()))).isEqualTo(young);
+    }
+
+    @Test
+    void eachTopicIsFoundIfThereAreMoreThanTheCacheHolds() {
+        List<Topic> all = IntStream.rangeClosed(0, TopicByIdFinder.MAX_IDS)
+                .mapToObj(i -> given(topics.create(request("t" + i, 1))))
+                .toList();
+        TopicAdmin other = env.topics();
+
+        all.forEach(topic -> assertThat(given(other.find(topic.id()))).isEqualTo(topic));
+    }
+
+    @Test
+    void slowTopicScanIsNotRepeatedAtOnce() {
+        FaultInjector calls = new FaultInjector().afterEach(call -> env.passes(TopicByIdFinder.LIST_INTERVAL));
+        TopicAdmin slow = env.topics(calls);
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(error(slow.find(TopicId.random(new Random(i))))).isEqualTo(KafkaError.UNKNOWN_TOPIC_ID);
+        }
+
+        assertThat(calls.count()).isEqualTo(1);
     }
 
     @Test
