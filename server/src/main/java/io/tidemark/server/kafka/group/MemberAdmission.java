@@ -230,7 +230,14 @@ final class MemberAdmission {
             Object replaced,
             GroupPart wanted,
             Supplier<CompletableFuture<T>> call) {
-        return patterns.call(() -> takeMemory(coordinator, groupId, replaced, wanted))
+        return patterns.call(
+                        () -> takeMemory(coordinator, groupId, replaced, wanted),
+                        () -> groups.state(coordinator, groupId)
+                                .memberMemory()
+                                .unmatchedPatterns(
+                                        groupId,
+                                        wanted,
+                                        coordinator.topicUpdater().partitionCounts()))
                 .thenCompose(admission -> callAndClose(admission, call));
     }
 

@@ -79,7 +79,7 @@ final class MemberMemory {
         while (true) {
             Set<String> patterns;
             synchronized (this) {
-                patterns = find(groupId).orElseGet(GroupSize::new).unmatchedPatterns(wanted, topics);
+                patterns = unmatchedPatterns(groupId, wanted, topics);
                 patterns.removeAll(matches.keySet());
                 if (patterns.isEmpty()) {
                     return admit(groupId, replaced, wanted, topics, matches);
@@ -114,6 +114,11 @@ final class MemberMemory {
             throw refusal(groupId, growth);
         }
         return admission;
+    }
+
+    /** Returns the patterns that {@link #admit} would have to match. */
+    synchronized Set<String> unmatchedPatterns(String groupId, GroupPart wanted, PartitionCounts topics) {
+        return find(groupId).orElseGet(GroupSize::new).unmatchedPatterns(wanted, topics);
     }
 
     private GroupMaxSizeReachedException refusal(String groupId, long bytes) {

@@ -8,6 +8,7 @@ import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.concurrent.DaemonThreadFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -79,12 +80,36 @@ final class PatternThreadTest {
         assertThat(waiting).noneMatch(CompletableFuture::isDone);
     }
 
+    @Test
+    void smallPatternIsMatchedBeforeLargerOnesThatCameEarlier() {
+        CompletableFuture<List<String>> large = match(LARGE, 8);
+        CompletableFuture<Boolean> isFirst = match("t0", 8).thenApply(topics -> !large.isDone());
+
+        mayMatch.complete(true);
+
+        assertThat(isFirst.join()).isTrue();
+    }
+
+    @Test
+    void smallPatternTakesThePlaceOfALargerOneInAFullQueue() {
+        List<CompletableFuture<List<String>>> large = Stream.generate(() -> match("t{9}", 8))
+                .limit(PatternThread.MAX_WAITING)
+                .toList();
+
+        CompletableFuture<List<String>> small = match("t0", 8);
+
+        mayMatch.complete(true);
+        assertThat(small.join()).containsExactly("t0");
+        assertThatThrownBy(large.get(large.size() - 1)::join)
+                .hasCauseInstanceOf(CoordinatorLoadInProgressException.class);
+    }
+
     private CompletableFuture<List<String>> match(String pattern, int topics) {
         PartitionCounts counts = new PartitionCounts(
                 1,
                 IntStream.range(0, topics)
                         .mapToObj(i -> "t" + i)
                         .collect(Collectors.toMap(Function.identity(), t -> 1)));
-        return patterns.call(() -> counts.matching(pattern));
+        return patterns.call(() -> counts.matching(pattern), () -> Set.of(pattern));
     }
 }
