@@ -174,8 +174,10 @@ final class CoordinatorLeaderElection {
         if (isRetired) {
             return;
         }
-        elected.add(partition);
-        coordinator.orElseThrow().onElection(partition, epochs.incrementAndGet());
+        synchronized (partition(partition)) {
+            elected.add(partition);
+            coordinator.orElseThrow().onElection(partition, epochs.incrementAndGet());
+        }
     }
 
     /**
@@ -183,9 +185,12 @@ final class CoordinatorLeaderElection {
      * server from now on.
      */
     void resign(CoordinatorPartitionState partition) {
-        elected.remove(partition.number());
-        partition.markUnloaded();
-        coordinator.orElseThrow().onResignation(partition.number(), OptionalInt.of(epochs.incrementAndGet()));
+        // An election between these steps would leave the partition elected, and nothing would ever load it.
+        synchronized (partition) {
+            elected.remove(partition.number());
+            partition.markUnloaded();
+            coordinator.orElseThrow().onResignation(partition.number(), OptionalInt.of(epochs.incrementAndGet()));
+        }
     }
 
     /**

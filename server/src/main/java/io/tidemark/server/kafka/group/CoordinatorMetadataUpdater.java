@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -31,6 +32,7 @@ final class CoordinatorMetadataUpdater {
     private final TopicAdmin topics;
     private final GroupCoordinator coordinator;
     private final LongSupplier nanoTime;
+    private final AtomicLong begunReads = new AtomicLong();
     private volatile boolean isUsed;
 
     private volatile Map<TopicId, Topic> known = Map.of();
@@ -39,6 +41,7 @@ final class CoordinatorMetadataUpdater {
     // The topic metadata that the group coordinator last received. Guarded by "this".
     private MetadataImage image = MetadataImage.EMPTY;
     private long refreshedNanos;
+    private long lastCompleteRead;
 
     CoordinatorMetadataUpdater(TopicAdmin topics, GroupCoordinator coordinator, LongSupplier nanoTime) {
         this.topics = topics;
@@ -108,8 +111,22 @@ final class CoordinatorMetadataUpdater {
         return found instanceof ResultOrError.Success<Topic> success ? Optional.of(success.value()) : Optional.empty();
     }
 
-    /** Reads the list of topics, and tells the coordinator what has changed. */
-    synchronized void refresh() {
+    /**
+     * Reads the list of topics, and tells the coordinator what has changed. Callers that wait together share one read,
+     * which begins after they have called.
+     */
+    void refresh() {
+        long begunBefore = begunReads.get();
+        synchronized (this) {
+            if (lastCompleteRead <= begunBefore) {
+                long number = begunReads.incrementAndGet();
+                update();
+                lastCompleteRead = number;
+            }
+        }
+    }
+
+    private void update() {
         Map<TopicId, Topic> current = all();
         MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
         boolean isChanged = false;

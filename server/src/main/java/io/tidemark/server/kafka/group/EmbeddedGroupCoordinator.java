@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.metrics.Metrics;
@@ -123,8 +124,18 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
         }
     }
 
+    /** Skips a run while the last one goes on. With a slow store, the runs would pile up until they hold all workers. */
     private void repeat(ServerScheduler timer, Duration interval, Runnable action) {
-        Runnable guarded = timer.guard(action);
+        AtomicBoolean isRunning = new AtomicBoolean();
+        Runnable guarded = timer.guard(() -> {
+            if (isRunning.compareAndSet(false, true)) {
+                try {
+                    action.run();
+                } finally {
+                    isRunning.set(false);
+                }
+            }
+        });
         timer.repeat(Duration.ZERO, interval, () -> workers.execute(guarded));
     }
 
