@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -312,8 +313,10 @@ public final class LoadCommand implements Callable<Integer> {
         List<InputSummary> summaries =
                 checked.stream().map(CheckedFile::summary).toList();
         String hint = api.hints().newTopic(topicName);
-        if (api.createTopic(topicName, partitions, TargetTopic.configsFor(summaries, follow, pace.now()))) {
-            report.print("Created the topic " + topicName + ". It keeps records of any age.");
+        Map<String, String> configs = TargetTopic.configsFor(summaries, follow, pace.now());
+        if (api.createTopic(topicName, partitions, configs)) {
+            report.print("Created the topic " + topicName + ". It keeps records of any age."
+                    + (configs.containsKey(TargetTopic.FUTURE_LIMIT) ? " It accepts any time in the future." : ""));
             if (!hint.isEmpty()) {
                 spec.commandLine().getErr().println("tidemark: the topic " + topicName + " is new." + hint);
             }

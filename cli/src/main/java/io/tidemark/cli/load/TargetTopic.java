@@ -18,6 +18,8 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
     /** The bytes of a batch and a record besides key, value and headers; more than usual. */
     static final int OVERHEAD_BYTES = 1_000;
 
+    static final String FUTURE_LIMIT = "message.timestamp.after.max.ms";
+
     private static final int DEFAULT_MAX_BATCH_BYTES = 1 << 20;
 
     /** A record that expires sooner would be gone before anyone has read it. */
@@ -27,7 +29,7 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
     static Map<String, String> configsFor(List<InputSummary> files, boolean isFeed, Instant now) {
         Map<String, String> configs = new TreeMap<>(Map.of("retention.ms", "-1"));
         if (isFeed || files.stream().anyMatch(file -> file.maxTimestampMs() > now.toEpochMilli())) {
-            configs.put("message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
+            configs.put(FUTURE_LIMIT, Long.toString(Long.MAX_VALUE));
         }
         long batchBytes =
                 files.stream().mapToLong(InputSummary::largestRecordBytes).max().orElse(0) + OVERHEAD_BYTES;
@@ -88,9 +90,9 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
                 "reject old records",
                 "message.timestamp.before.max.ms" + any);
         refuseIf(
-                file.maxTimestampMs() - now.toEpochMilli() > number("message.timestamp.after.max.ms"),
+                file.maxTimestampMs() - now.toEpochMilli() > number(FUTURE_LIMIT),
                 "reject records from the future",
-                "message.timestamp.after.max.ms" + any);
+                FUTURE_LIMIT + any);
         refuseIf(
                 batchBytes > number("max.message.bytes"),
                 "reject the large record on line " + file.largestRecordLine(),

@@ -55,7 +55,8 @@ class LoadCommandIT {
                         "log, 5,000 records from 2025-06",
                         "in the zone UTC",
                         "Created",
-                        "Wrote 5,000 records to packages.");
+                        "Wrote 5,000 records to packages.")
+                .doesNotContain("future");
         assertThat(second.out()).contains("Wrote 0 records to packages. Already loaded: 5,000 records.");
         assertThat(values("packages", 0)).isEqualTo(Files.readAllLines(sample));
         assertThat(TargetTopic.find(api, "packages").orElseThrow().number("retention.ms"))
@@ -180,9 +181,10 @@ class LoadCommandIT {
     void newTopicTakesLargeRecordsAndFutureTimes() throws IOException {
         String line = "2999-01-01 " + "x".repeat(2_000_000);
 
-        assertThat(load("large", Files.writeString(directory.resolve("a.log"), line))
-                        .err())
-                .isEmpty();
+        CommandResult result = load("large", Files.writeString(directory.resolve("a.log"), line));
+
+        assertThat(result.err()).isEmpty();
+        assertThat(result.out()).contains("It accepts any time in the future.");
         assertThat(values("large", 0)).containsExactly(line);
     }
 
