@@ -43,7 +43,7 @@ class QueuesPageIT extends PageWithLogins {
 
     @Test
     void queueShowsRecordsThatItsDeadLetterTopicRefuses() throws IOException {
-        admin.json(
+        admin.send(
                 "POST",
                 "topics/dlq." + group + "/configs:alter",
                 "{'data':[{'name':'max.message.bytes','value':'100'}]}");
