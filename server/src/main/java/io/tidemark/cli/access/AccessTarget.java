@@ -21,7 +21,8 @@ import org.apache.kafka.common.errors.ApiException;
 /** Chooses where a command finds users and ACLs: at a server if one is named, and otherwise in the stored data. */
 record AccessTarget(StorageOptions storage, ConnectionOptions connection) {
     static final String HELP = "With --data or --table, the command works on the stored data and needs no login. With"
-            + " --url or --user, it asks a running server, which locks its data directory.";
+            + " --url or --user, it asks a running server, which locks its data directory. With none of these, and"
+            + " no TIDEMARK_URL, it opens the default data directory.";
 
     /** What a command may do to a data directory. */
     enum Use {

@@ -165,6 +165,6 @@ public final class RequestHandlerRegistry {
     /** Some clients send a request without asking ApiVersions. A closed connection would tell them nothing. */
     private static KafkaReply notServed(AbstractRequest request) {
         return KafkaReply.of(request.getErrorResponse(new UnsupportedVersionException("Tidemark does not serve "
-                + request.apiKey().name + " version " + request.version() + ". See docs/kafka-clients.md.")));
+                + request.apiKey().name + " version " + request.version() + ". See docs/internals/protocol.md.")));
     }
 }
