@@ -128,8 +128,13 @@ final class Comparison {
     /** Returns the parts that may have all new records, because this file is an older copy of theirs. */
     List<Part> longerParts() {
         return history.childrenOf(loaded.map(Part::to)).stream()
-                .filter(part -> part.mayContainEndOf(file.hashes()))
+                .filter(part -> part.mayContainEndOf(file.hashes()) || mayEndInFirstRecordOf(part))
                 .toList();
+    }
+
+    /** A record that lacks its last lines has another hash, so only its first line can show that. */
+    private boolean mayEndInFirstRecordOf(Part part) {
+        return file.hashes().count() == 1 && part.from().isEmpty() && history.hasOrigin(part, Origin.keysOf(file));
     }
 
     /** Other files can have a few equal first lines. */

@@ -204,6 +204,14 @@ final class LoadHistory {
         return note != null && note.path("origin").isEmpty();
     }
 
+    /** Returns whether the note of a file's first part has one of these keys of an {@link Origin}. */
+    boolean hasOrigin(Part part, List<String> keys) {
+        JsonNode note = outerNotes.get(part.to().hash());
+        List<String> wanted = keys.stream().map(OldFiles::mark).toList();
+        return note != null
+                && note.path("origin").valueStream().map(JsonNode::asText).anyMatch(wanted::contains);
+    }
+
     void takeFromSummary(JsonNode note) {
         isFromSummary = true;
         if (note.has("to")) {

@@ -339,6 +339,24 @@ class GrowingLogIT {
         assertThat(rig.values()).hasSize(40);
     }
 
+    /** A run that has read a new log just before another run has such a copy, too. */
+    @Test
+    void olderCopyThatEndsInsideTheFirstRecordAddsNothing() {
+        for (int records = 1; records <= 3; records++) {
+            rig = new LoadRig(SERVER.url(), directory, 2);
+            rig.append(LOG, text(1, 1) + "\tat a\n\tat b\n" + text(2, records));
+            rig.load(LOG);
+            rig.append("shortest", text(1, 1));
+            rig.append("shorter", text(1, 1) + "\tat a\n");
+            rig.append("other", text(1, 1) + "\tat c\n");
+
+            assertThat(rig.load("shortest").out()).contains("Wrote 0 records");
+            assertThat(rig.load("shorter").out()).contains("Wrote 0 records");
+            assertThat(rig.load("other").out()).contains("Wrote 1 record");
+            assertThat(rig.values()).hasSize(records + 1);
+        }
+    }
+
     @Test
     void olderCopyOfDeletedRecordsIsNotGuessed() {
         rig.append(LOG, text(1, 9));

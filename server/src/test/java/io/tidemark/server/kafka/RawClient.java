@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -106,6 +107,15 @@ final class RawClient implements AutoCloseable {
     static byte[] withSize(ByteBuffer message) {
         ByteBuffer framed = ByteBuffer.allocate(Integer.BYTES + message.remaining());
         return framed.putInt(message.remaining()).put(message).array();
+    }
+
+    /** Returns how many bytes have arrived and are not read yet. */
+    int unreadBytes() {
+        try {
+            return in.available();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Reads the next response, which must belong to this request. */
