@@ -509,8 +509,6 @@ paths:
           in: query
           description: only records whose stored key or value has the UTF-8 bytes of this text
           schema: {type: string}
-        - $ref: "#/components/parameters/search"
-        - $ref: "#/components/parameters/search_in"
         - name: ignore_case
           in: query
           description: |
@@ -545,6 +543,8 @@ paths:
           in: query
           schema:
             $ref: "#/components/schemas/Format"
+        - $ref: "#/components/parameters/search"
+        - $ref: "#/components/parameters/search_in"
       responses:
         "200":
           description: one page
@@ -787,12 +787,6 @@ paths:
             On AWS, a waiting fetch occupies a Lambda function. This costs about $60 a month for each reader and
             partition that always waits. Without it, readers ask again after a pause.
           schema: {type: integer, minimum: 0, maximum: 20000, default: 0}
-        - $ref: "#/components/parameters/search"
-        - $ref: "#/components/parameters/search_in"
-        - name: ignore_case
-          in: query
-          description: With `true`, capital and small letters of `search` count as equal.
-          schema: {type: boolean, default: false}
         - name: key_format
           in: query
           description: format of keys in JSON; a key that does not have this format is returned as BINARY
@@ -803,6 +797,12 @@ paths:
           description: format of values in JSON; a value that does not have this format is returned as BINARY
           schema:
             $ref: "#/components/schemas/Format"
+        - $ref: "#/components/parameters/search"
+        - $ref: "#/components/parameters/search_in"
+        - name: ignore_case
+          in: query
+          description: With `true`, capital and small letters of `search` count as equal.
+          schema: {type: boolean, default: false}
       responses:
         "200":
           description: the records or batches
@@ -1954,9 +1954,9 @@ paths:
       tags: [schemas]
       summary: Find the version that has a schema
       parameters:
-        - $ref: "#/components/parameters/normalize"
         - $ref: "#/components/parameters/deleted"
         - $ref: "#/components/parameters/registry_format"
+        - $ref: "#/components/parameters/normalize"
       requestBody:
         required: true
         content:
