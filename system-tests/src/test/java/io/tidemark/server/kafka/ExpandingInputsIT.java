@@ -312,11 +312,12 @@ final class ExpandingInputsIT {
         List<RawClient> slow = new ArrayList<>();
         List<RequestHeader> sent = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            double before = usedBytes("kafka_fetched_records");
             slow.add(connect());
             sent.add(slow.get(i).send(fetch("big", 16)));
-            ConditionWaiter.until(() -> usedBytes("kafka_fetched_records"), bytes -> bytes > before);
+            // The pool need not grow each time: the last response can fit into the buffers of its socket.
+            ConditionWaiter.until(slow.get(i)::unreadBytes, bytes -> bytes > 0);
         }
+        assertThat(usedBytes("kafka_fetched_records")).isGreaterThan(48 << 20);
 
         FetchResponse small = (FetchResponse) connect().call(fetch("small", 1));
 
