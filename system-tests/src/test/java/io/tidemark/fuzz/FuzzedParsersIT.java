@@ -67,6 +67,7 @@ final class FuzzedParsersIT {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-Djava.io.tmpdir=" + directory,
+                        "-Djava.util.logging.SimpleFormatter.format=%4$s: %5$s%6$s%n",
                         "-D" + FuzzTarget.PARSER_PROPERTY + "="
                                 + parser.getClass().getName(),
                         "-cp",
@@ -110,11 +111,10 @@ final class FuzzedParsersIT {
         return corpus;
     }
 
-    /** Leaves out progress, and the warnings of Avro. A failure has the stack trace and the input. */
+    /** Leaves out progress, and log lines below errors. A failure has the stack trace and the input. */
     private static String reportOf(Path log) throws IOException {
         return Files.readAllLines(log, ISO_8859_1).stream()
-                .filter(line -> !line.matches("#.*|INFO: .*|\\s+NEW_FUNC.*|\".*# Uses: \\d+"))
-                .filter(line -> !line.matches(".* org.apache.avro.\\w+ \\w+|WARNING: .*"))
+                .filter(line -> !line.matches("#.*|(INFO|WARNING): .*|\\s+NEW_FUNC.*|\".*# Uses: \\d+"))
                 .limit(SHOWN_LINES)
                 .collect(Collectors.joining("\n"));
     }
