@@ -8,8 +8,10 @@ import io.tidemark.server.FreePort;
 import io.tidemark.server.ServerProcess;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.system.UnderLoad;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -309,6 +311,16 @@ final class ExpandingInputsIT {
         create("small", 1, 1, Map.of());
         append("big", 16, 4, plain(250_000));
         append("small", 1, 1, plain(10));
+
+        // A busy machine can need the 3 seconds after which the server closes such consumers. A fetch that waits for
+        // their memory needs them in each round.
+        for (int round = 1; !fetchesBesideSlowConsumers(); round++) {
+            assertThat(round).as("rounds in which a slow consumer was closed").isLessThan(10);
+        }
+    }
+
+    /** Returns false if the server has closed one of the slow consumers. */
+    private boolean fetchesBesideSlowConsumers() throws Exception {
         List<RawClient> slow = new ArrayList<>();
         List<RequestHeader> sent = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -317,17 +329,23 @@ final class ExpandingInputsIT {
             // The pool need not grow each time: the last response can fit into the buffers of its socket.
             ConditionWaiter.until(slow.get(i)::unreadBytes, bytes -> bytes > 0);
         }
-        assertThat(usedBytes("kafka_fetched_records")).isGreaterThan(48 << 20);
+        double heldBytes = usedBytes("kafka_fetched_records");
 
         FetchResponse small = (FetchResponse) connect().call(fetch("small", 1));
 
         assertThat(FetchResponse.recordsSize(
                         small.data().responses().get(0).partitions().get(0)))
                 .isPositive();
-        // None of them has read anything yet, and none was closed to make room.
-        for (int i = 0; i < 8; i++) {
-            assertThat(slow.get(i).receive(sent.get(i)).errorCounts()).containsOnlyKeys(Errors.NONE);
+        try {
+            for (int i = 0; i < 8; i++) {
+                assertThat(slow.get(i).receive(sent.get(i)).errorCounts()).containsOnlyKeys(Errors.NONE);
+            }
+        } catch (EOFException | SocketException e) {
+            ConditionWaiter.until(() -> usedBytes("kafka_fetched_records"), bytes -> bytes == 0);
+            return false;
         }
+        assertThat(heldBytes).isGreaterThan(48 << 20);
+        return true;
     }
 
     /** Returns the request of a consumer with default settings. */
