@@ -175,7 +175,7 @@ public final class LoadCommand implements Callable<Integer> {
                 throw e;
             }
             return write(loader, longer, loader.plan(longer), firstPass);
-        } catch (Loader.EqualRowsException e) {
+        } catch (Loader.EqualRowsException | TargetTopic.DeletedException e) {
             throw e;
         } catch (CommandFailure | FileBytes.ChangedException e) {
             throw new CommandFailure(

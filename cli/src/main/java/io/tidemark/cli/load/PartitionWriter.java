@@ -29,10 +29,11 @@ final class PartitionWriter {
     /** A partition forgets an idle producer after a day, and then accepts any sequence. */
     private static final Duration MAX_PAUSE = Duration.ofHours(1);
 
-    /** A batch that overtakes another is sent twice. So many then travel alone, which keeps that cost near 3 %. */
+    /** A batch that overtakes another is sent twice. So many then travel alone, which keeps repeats near a tenth. */
     private static final int ALONE_AFTER_REFUSAL = 32;
 
     private final ApiClient api;
+    private final TargetTopic topic;
     private final String path;
     private final Part.Producer producer;
     private final Clock clock;
@@ -52,6 +53,7 @@ final class PartitionWriter {
 
     PartitionWriter(ApiClient api, TargetTopic topic, int partition, Part.Producer producer, Clock clock) {
         this.api = api;
+        this.topic = topic;
         this.path = topic.partitionPath(partition);
         this.producer = producer;
         this.clock = clock;
@@ -90,7 +92,7 @@ final class PartitionWriter {
     /** Takes the results of {@link #sendAhead} in the order of the batches, and stores what was refused. */
     void finishAhead(long firstNumber, List<InputRecord> records, Optional<Receipt> receipt) {
         receipt.ifPresentOrElse(this::note, () -> {
-            aloneBatches += ALONE_AFTER_REFUSAL;
+            aloneBatches = ALONE_AFTER_REFUSAL;
             write(firstNumber, records);
         });
     }
@@ -112,6 +114,7 @@ final class PartitionWriter {
                     findStored();
                 }
                 if (stored == before) {
+                    topic.requireNotDeleted(api);
                     throw new CommandFailure("lines " + rest.get(0).line() + " to "
                             + rest.get(rest.size() - 1).line() + ": " + e.getMessage());
                 }

@@ -25,6 +25,16 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
     /** A record that expires sooner would be gone before anyone has read it. */
     private static final Duration MIN_LIFE = Duration.ofHours(1);
 
+    /** The notes of loads belong to the id of a topic, so no run can continue in a new one with the same name. */
+    static final class DeletedException extends CommandFailure {
+        private static final long serialVersionUID = 1L;
+
+        DeletedException(String name) {
+            super("The topic " + name + " was deleted during this load. A new topic with this name may have got some"
+                    + " of the records. Load into an empty topic.");
+        }
+    }
+
     /** Returns the configs of a new topic that keeps the records of these files. A later line of a feed can have any time. */
     static Map<String, String> configsFor(List<InputSummary> files, boolean isFeed, Instant now) {
         Map<String, String> configs = new TreeMap<>(Map.of("retention.ms", "-1"));
@@ -52,6 +62,12 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
                     topic.path("partitions_count").asInt(),
                     configs);
         });
+    }
+
+    void requireNotDeleted(ApiClient api) {
+        if (find(api, name).filter(now -> now.id.equals(id)).isEmpty()) {
+            throw new DeletedException(name);
+        }
     }
 
     String partitionPath(int partition) {

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -68,6 +69,48 @@ class BatchesInFlightIT {
         }
         assertThat(rig.values()).isEqualTo(lines);
         assertThat(batches.get()).isBetween(31, 34);
+    }
+
+    @Test
+    void batchesThatOvertakeTheSameOneCauseOnePauseOfSendingAhead() {
+        PartitionWriter writer = writer();
+        writer.write(0, batch(0));
+        List<Optional<Receipt>> receipts = IntStream.of(4, 3, 2, 1)
+                .mapToObj(number -> writer.sendAhead(number, batch(number)))
+                .toList();
+        IntStream.rangeClosed(1, 4)
+                .forEach(number -> writer.finishAhead(number, batch(number), receipts.get(4 - number)));
+
+        int next = 5;
+        for (; !writer.maySendAhead(); next++) {
+            writer.write(next, batch(next));
+        }
+
+        assertThat(next).isEqualTo(4 + 32);
+    }
+
+    @Test
+    void loadIntoATopicThatIsReplacedMeanwhileDoesNotPromiseToContinue() throws IOException {
+        rig.append(
+                "app.log",
+                "2024-03-09 08:15:00 %s\n".formatted("x".repeat(1_000)).repeat(9));
+        AtomicInteger batches = new AtomicInteger();
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), any -> Fate.FORWARD)) {
+            // The proxy refuses batches as the new topic does once a later one has reached it first.
+            proxy.refuse(409, request -> {
+                int batch = request.contains("x".repeat(1_000)) ? batches.incrementAndGet() : 0;
+                if (batch == 1) {
+                    rig.api().json(ApiCall.delete(ApiCall.topicPath(rig.topic())));
+                    rig.api().createTopic(rig.topic(), Optional.of(1), Map.of());
+                }
+                return batch > 1;
+            });
+
+            CommandResult result =
+                    CommandResult.of("load", rig.topic(), rig.path("app.log").toString(), "--url", proxy.url());
+
+            assertThat(result.err()).contains("was deleted during this load").doesNotContain("continues");
+        }
     }
 
     @Test
