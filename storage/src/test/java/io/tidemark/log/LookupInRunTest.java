@@ -103,14 +103,17 @@ final class LookupInRunTest {
         int start = random.nextInt(30);
         log.deleteBefore(log.name, start);
 
-        Tidemark process = process(true);
+        Tidemark local = process(/* isLocal= */ true);
+        Tidemark remote = process(/* isLocal= */ false);
         for (long time = 0; time < times.size() + 50; time++) {
             long asked = time;
             Optional<Long> first = IntStream.range(start, times.size())
                     .filter(offset -> times.get(offset) >= asked)
                     .mapToObj(offset -> (long) offset)
                     .findFirst();
-            assertThat(offsetAt(process, time)).as("time %d", time).isEqualTo(first);
+            assertThat(List.of(offsetAt(local, time), offsetAt(remote, time)))
+                    .as("time %d", time)
+                    .containsOnly(first);
         }
     }
 

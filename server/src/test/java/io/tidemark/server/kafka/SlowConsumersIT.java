@@ -75,6 +75,24 @@ final class SlowConsumersIT {
         }
     }
 
+    /** Together, they are more than the buffers of the sockets hold. */
+    @Test
+    void unreadSmallResponsesStallNobodyAndArriveInOrder() throws IOException {
+        create("small", 1, 1, 7_000);
+        slow.add(new RawClient(server.port()));
+        List<RequestHeader> sent = new ArrayList<>();
+        try (RawClient other = new RawClient(server.port())) {
+            for (int i = 0; i < 1_500; i++) {
+                sent.add(slow.get(0).send(fetch("small", 1)));
+                assertHasRecords(other.call(fetch("small", 1)));
+            }
+        }
+
+        for (RequestHeader header : sent) {
+            assertHasRecords(slow.get(0).receive(header));
+        }
+    }
+
     private void create(String topic, int partitions, int batches, int valueBytes) {
         TestEnvironment.value(server.process().topics().create(new NewTopic(topic, Optional.of(partitions), Map.of())));
         Bytes batch = RawBatchBuilder.plain("v".repeat(valueBytes), System.currentTimeMillis());
