@@ -116,15 +116,18 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         return request.build();
     }
 
-    private Answer failed(String function, @Nullable Throwable cause) {
-        if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
-            return new Answer.Unavailable("cannot connect to " + UrlSecrets.hide(function), false);
+    Answer failed(String function, @Nullable Throwable failure) {
+        // The client sometimes wraps the reason in a plain IOException.
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
+                return new Answer.Unavailable("cannot connect to " + UrlSecrets.hide(function), false);
+            }
+            if (cause instanceof SSLException) {
+                return new Answer.Unavailable(
+                        "no TLS connection to " + UrlSecrets.hide(function) + ": " + cause.getMessage(), false);
+            }
         }
-        if (cause instanceof SSLException) {
-            return new Answer.Unavailable(
-                    "no TLS connection to " + UrlSecrets.hide(function) + ": " + cause.getMessage(), false);
-        }
-        String reason = cause instanceof HttpTimeoutException
+        String reason = failure instanceof HttpTimeoutException
                 ? "no answer within " + timeout.toSeconds() + " seconds"
                 : "the connection ended without an answer";
         return new Answer.Failed(Optional.empty(), reason);

@@ -13,6 +13,7 @@ import io.tidemark.record.TimestampType;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -208,6 +210,14 @@ class HttpSubscriberInvokerIT {
                 assertThat(answer.join()).isInstanceOf(Answer.Unavailable.class);
             }
         }
+    }
+
+    /** The JDK's HTTP client wraps about one failed handshake in 200, depending on timing. */
+    @Test
+    void wrappedFailureToConnectIsReportedAsUnavailable() {
+        assertThat(List.of(new SSLException("plaintext connection?"), new ConnectException()))
+                .map(cause -> invoker.failed(url(), new IOException("received no bytes", cause)))
+                .hasOnlyElementsOfType(Answer.Unavailable.class);
     }
 
     @Test
