@@ -112,11 +112,18 @@ public final class HttpTransport implements AutoCloseable {
                         header(response, "Tidemark-User"),
                         Duration.ofSeconds(Long.parseLong(seconds.orElse("0"))));
             });
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
+            // If the time ends while the client takes a connection, it can throw anything.
+            if (e instanceof RuntimeException && !request.isCancelled()) {
+                throw e;
+            }
             if (context.getEndpointDetails() == null && !(e instanceof SSLException)) {
                 throw (ConnectException) new ConnectException(e.getMessage()).initCause(e);
             }
-            throw request.isCancelled() ? new IOException("no answer in " + time.toSeconds() + " seconds", e) : e;
+            if (request.isCancelled()) {
+                throw new IOException("no answer in " + time.toSeconds() + " seconds", e);
+            }
+            throw e;
         } finally {
             answered.complete(true);
         }

@@ -1,10 +1,13 @@
 package io.tidemark.client.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -12,6 +15,19 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class HttpTransportTest {
+    @Test
+    void timeThatEndsAtOnceGivesAnIoException() throws IOException {
+        // The server never answers. Each call is cancelled at another step.
+        try (ServerSocket silent = new ServerSocket(0, 500, InetAddress.getLoopbackAddress());
+                HttpTransport transport = new HttpTransport(Optional.empty())) {
+            URI uri = URI.create("http://127.0.0.1:" + silent.getLocalPort());
+            for (int i = 0; i < 300; i++) {
+                assertThatIOException()
+                        .isThrownBy(() -> transport.send("POST", uri, Map.of(), new byte[1], Duration.ZERO));
+            }
+        }
+    }
+
     @Test
     void connectionThatThePeerHasClosedDuringAPauseIsNotUsed() throws Exception {
         HttpTransport transport = new HttpTransport(Optional.empty());
