@@ -175,12 +175,9 @@ public final class Tidemark {
                 new Timing(settings.commitInterval(), settings.promptWindow(), settings.maxEarlyFlushes()),
                 scheduler,
                 environment.clock());
-        this.appendRecords = new RecordProduceService(append, partitions, partitionReader, environment);
-        this.userKeys = new UserIdempotencyKeys(
-                partitions,
-                partitionReader,
-                new IdleProducerStore(heads, environment.executor()),
-                environment.executor());
+        IdleProducerStore idleProducers = new IdleProducerStore(heads, environment.executor());
+        this.appendRecords = new RecordProduceService(append, partitions, partitionReader, idleProducers, environment);
+        this.userKeys = new UserIdempotencyKeys(partitions, partitionReader, idleProducers, environment.executor());
         Executor lookups = objects.isLocal() ? ParallelTaskRunner.CALLER : environment.executor();
         this.listOffsets = new ListOffsetsService(partitions, partitionReader, lookups, environment.sleeper());
         this.ranges = new TimeRangeService(partitions, partitionReader, environment);

@@ -100,9 +100,7 @@ public final class UserIdempotencyKeys {
 
     private Stored find(PartitionId partition, ProducerIdAndSequence shared, List<NewRecord> records) {
         return reader.read(partition, snapshot -> {
-                    Optional<ProducerState> known = snapshot.head()
-                            .knownProducer(shared.producerId())
-                            .or(() -> idleProducers.read(partition, shared.producerId()));
+                    Optional<ProducerState> known = idleProducers.find(partition, snapshot.head(), shared.producerId());
                     if (known.isEmpty()) {
                         return Stored.NOTHING;
                     }

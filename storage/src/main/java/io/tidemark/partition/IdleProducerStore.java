@@ -118,6 +118,11 @@ public final class IdleProducerStore {
         return items.get(key).map(item -> IdleProducerItem.decode(key, item).state());
     }
 
+    /** Returns a producer's state from the head, or else from its item. */
+    public Optional<ProducerState> find(PartitionId partition, PartitionHead head, long producerId) {
+        return head.knownProducer(producerId).or(() -> read(partition, producerId));
+    }
+
     /** Returns whether the head holds so many producer states that the idle ones should move to separate items. */
     public static boolean hasTooManyProducers(PartitionHead head) {
         return head.producers().size()

@@ -1,5 +1,6 @@
 package io.tidemark.produce;
 
+import io.tidemark.partition.IdleProducerStore;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.TopicAndPartitionFinder;
@@ -14,6 +15,7 @@ import io.tidemark.record.RecordError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.ValidatedBatch;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
@@ -39,16 +42,19 @@ public final class RecordProduceService {
     private final BatchProduceService append;
     private final TopicAndPartitionFinder partitions;
     private final PartitionReader reader;
+    private final IdleProducerStore idleProducers;
     private final RuntimeEnvironment environment;
 
     public RecordProduceService(
             BatchProduceService append,
             TopicAndPartitionFinder partitions,
             PartitionReader reader,
+            IdleProducerStore idleProducers,
             RuntimeEnvironment environment) {
         this.append = append;
         this.partitions = partitions;
         this.reader = reader;
+        this.idleProducers = idleProducers;
         this.environment = environment;
     }
 
@@ -177,6 +183,15 @@ public final class RecordProduceService {
                                 .map(content -> append.accept(name, found, content, client))));
     }
 
+    /** Without this, the sender would take the records for not stored, and send them again under another key. */
+    private boolean hasStoredUnderKey(ProduceRecordsRequest request, Topic topic, PartitionId partition) {
+        return request.idempotencyKey()
+                .map(key -> IdempotencyKey.producerId(topic.id(), key))
+                .flatMap(id -> reader.read(partition, snapshot -> idleProducers.find(partition, snapshot.head(), id)))
+                .flatMap(Function.identity())
+                .isPresent();
+    }
+
     private ResultOrError<ValidatedBatch> prepare(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {
         ResultOrError<ValidatedBatch> prepared = writePart(request, topic, group);
         // Build the batch again without its invalid records. One error lists only a limited number of them, so repeat
@@ -186,7 +201,10 @@ public final class RecordProduceService {
                 && group.rejectInvalid(refused.details())) {
             prepared = writePart(request, topic, group);
         }
-        return prepared;
+        return prepared instanceof ResultOrError.Failure<ValidatedBatch> refused
+                        && hasStoredUnderKey(request, topic, topic.partition(group.partition()))
+                ? ResultOrError.failure(IdempotencyKey.refusedRepetition(refused.details()))
+                : prepared;
     }
 
     /** Writes a batch with as many of the next records as fit. If not even one fits, that one is the part that fails. */
@@ -207,16 +225,29 @@ public final class RecordProduceService {
             prepared = write(request, topic, records.subList(0, count));
         }
         if (count < records.size() && idAndSequence(request, topic).isPresent()) {
-            return ResultOrError.failure(
-                    KafkaError.MESSAGE_TOO_LARGE,
-                    "Only the first " + (isTooLarge(prepared) ? 0 : count) + " of the " + records.size()
-                            + " records for partition " + group.partition()
-                            + " fit into one batch; max.message.bytes is "
-                            + maxBytes
-                            + ". Send fewer: a request with an Idempotency-Key or a producer id is not split.");
+            return ResultOrError.failure(KafkaError.MESSAGE_TOO_LARGE, whyNotOneBatch(request, topic, group, count));
         }
         group.limitPart(count);
         return prepared;
+    }
+
+    /** The clients read this text: they halve a request with the caller's key only if each record fits alone. */
+    private String whyNotOneBatch(ProduceRecordsRequest request, Topic topic, PartitionRecords group, int fitting) {
+        List<NewRecord> records = group.part();
+        int maxBytes = topic.config().batchRules().maxBatchSizeBytes();
+        String limit = "; max.message.bytes is " + maxBytes + ". ";
+        for (int i = 0; i < records.size(); i++) {
+            List<NewRecord> alone = records.subList(i, i + 1);
+            // No codec doubles a batch.
+            if (BatchWriter.countFitting(alone, maxBytes / 2) == 0 && isTooLarge(write(request, topic, alone))) {
+                return "Record " + (i + 1) + " of the " + records.size() + " for partition " + group.partition()
+                        + " is too large, with " + records.get(i).payloadBytes() + " bytes" + limit
+                        + "Raise that, or leave the record out.";
+            }
+        }
+        return "Only the first " + fitting + " of the " + records.size() + " records for partition "
+                + group.partition() + " fit into one batch" + limit
+                + "Each fits alone. Send fewer: a request with an Idempotency-Key or a producer id is not split.";
     }
 
     private static boolean isTooLarge(ResultOrError<ValidatedBatch> prepared) {

@@ -30,6 +30,14 @@ public final class IdempotencyKey {
 
     private IdempotencyKey() {}
 
+    /** Returns the error for a request that is invalid, but whose key has stored records. It begins like {@link #REUSED}. */
+    public static KafkaErrorDetails refusedRepetition(KafkaErrorDetails reason) {
+        return new KafkaErrorDetails(
+                KafkaError.INVALID_REQUEST,
+                "An earlier request with this Idempotency-Key has stored records, which may be these. This request is"
+                        + " refused: " + reason.message());
+    }
+
     /**
      * Converts a request's {@code Idempotency-Key} to a producer id, epoch and sequence number. A retry gets the same
      * values, so the partition recognizes its batch as a duplicate.

@@ -163,6 +163,49 @@ final class SplitRequestTest {
         assertThat(batches(0)).isEmpty();
     }
 
+    /** The clients halve a request only after these words. */
+    @Test
+    void requestWithAKeyLearnsThatEachRecordFitsAlone() {
+        env.create("orders", 1, SMALL);
+        List<RecordWithPartition> records = records(0, 5);
+        records.add(record(0, env.clock().millis(), 930));
+
+        assertThat(env.process().produceRecords(withKey(records)))
+                .allSatisfy(result -> assertThat(result)
+                        .asString()
+                        .contains("message=Only the first 3 ", "max.message.bytes is 1000. Each fits alone."));
+    }
+
+    @Test
+    void requestWithAKeyLearnsWhichRecordIsTooLargeAlone() {
+        env.create("orders", 1, SMALL);
+        List<RecordWithPartition> records = records(0, 6);
+        records.set(4, record(0, env.clock().millis(), 950));
+
+        List<ResultOrError<RecordAppendResult>> results = env.process().produceRecords(withKey(records));
+
+        assertThat(outcomes(results)).containsOnly(KafkaError.MESSAGE_TOO_LARGE.name());
+        assertThat(results.get(0)).asString().contains("Record 5 of the 6 for partition 0 is too large");
+        assertThat(results).asString().doesNotContain("Only the first");
+    }
+
+    /** A client would send the records again in halves, under other keys. */
+    @Test
+    void requestWhoseKeyHasStoredRecordsIsNotCalledTooLarge() {
+        env.create("orders", 1, SMALL);
+        List<RecordWithPartition> records = records(0, 7);
+        env.process().produceRecords(withKey(records.subList(0, 2))).forEach(result -> value(result));
+
+        assertThat(env.process().produceRecords(withKey(records)))
+                .allSatisfy(result -> assertThat(result)
+                        .asString()
+                        .contains("INVALID_REQUEST", "message=An earlier request with this Idempotency-Key"));
+    }
+
+    private static ProduceRecordsRequest withKey(List<RecordWithPartition> records) {
+        return request(records).withIdempotencyKey(Optional.of("job-1"));
+    }
+
     private static ProduceRecordsRequest request(List<RecordWithPartition> records) {
         return new ProduceRecordsRequest(TOPIC, records, Optional.empty(), Optional.empty());
     }
