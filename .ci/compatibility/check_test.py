@@ -151,6 +151,7 @@ class CompatibilityTest(unittest.TestCase):
                 ("  newestFirst?", "  order: string;\n  newestFirst?", "newly required"),
                 ("export { onRecords }", "export { onEvent }", "typescript onRecords"),
                 ("  newestFirst?", "  order?: string;\n  newestFirst?", None),
+                ("newestFirst?: boolean", "newestFirst?: boolean | null", None),
                 ("get place()", "get where()", None),
             ],
         )

@@ -71,7 +71,12 @@ def read_typescript(source: str) -> Contract:
             for is_internal, member, rest in MEMBER.findall(body):
                 if not is_internal:
                     line = f"typescript {name}.{member}"
-                    contract.offers.add(line + rest.removeprefix("?") if rest[0] in "?:" else line)
+                    # An option may take further types.
+                    is_input = rest[0] == "?" and name.endswith("Options") and not re.search(r"[<(\[{]", rest)
+                    if is_input:
+                        contract.offers |= {f"{line}: {each};" for each in rest.strip("?:; ").split(" | ")}
+                    else:
+                        contract.offers.add(line + rest.removeprefix("?") if rest[0] in "?:" else line)
                     if rest[0] == "?":
                         contract.offers.add(f"{line} is optional")
                     elif rest[0] == ":" and (name == "NewRecord" or name.endswith("Options")):

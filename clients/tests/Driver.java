@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 public class Driver {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws IOException, InterruptedException {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             JsonNode job = JSON.readTree(line);
@@ -77,13 +77,14 @@ public class Driver {
     }
 
     @SuppressWarnings("unchecked")
-    private static Object run(Tidemark log, JsonNode job) {
+    private static Object run(Tidemark log, JsonNode job) throws InterruptedException {
         Topic topic = log.topic(job.get("topic").asText())
                 .withForm(Form.valueOf(job.path("form").asText("auto").toUpperCase(Locale.ROOT)));
         topic = job.has("subject") ? topic.withSubject(job.get("subject").asText()) : topic;
         JsonNode key = job.path("idempotency_key");
         topic = key.isTextual() ? topic.withIdempotencyKey(key.asText()) : topic;
         topic = key.asBoolean(true) ? topic : topic.withoutIdempotencyKey();
+        topic = job.has("batch_bytes") ? topic.withBatchBytes(job.get("batch_bytes").asInt()) : topic;
         switch (job.get("do").asText()) {
             case "create" ->
                 topic.create(
@@ -102,6 +103,19 @@ public class Driver {
             }
             case "read", "follow" -> {
                 return read(topic, job);
+            }
+            case "copy" -> {
+                return log.topic(job.get("to").asText()).writeAll(topic.read(Query.all()));
+            }
+            case "ask" -> {
+                Iterable<TopicRecord> replies = topic.follow(Query.all().start("latest"));
+                topic.write("request");
+                return replies.iterator().next().text().orElseThrow();
+            }
+            case "write_twice" -> {
+                topic.write("before");
+                Thread.sleep(job.get("sleep_ms").asLong());
+                return topic.write("after").offset();
             }
             case "offsets_at" -> {
                 return topic.offsetsAt(job.get("time").asText()).values().stream()
@@ -149,6 +163,7 @@ public class Driver {
                 case "limit" -> query.limit(value.asLong());
                 case "read_committed" -> query.readCommitted(value.asBoolean());
                 case "max_wait_ms" -> query.maxWait(Duration.ofMillis(value.asLong()));
+                case "keep_trying" -> query.keepTrying();
                 default -> query.cursor(value.textValue());
             };
         }
@@ -165,6 +180,7 @@ public class Driver {
         AtomicInteger calls = new AtomicInteger();
         queue.concurrency(job.path("concurrency").asInt(1))
                 .lockTime(Duration.ofMillis(job.path("lock_ms").asLong(30_000)))
+                .maxWait(Duration.ofMillis(job.path("max_wait_ms").asLong()))
                 .work(record -> {
                     note("begin", record, job);
                     Thread.sleep(job.path("sleep_ms").asLong());
@@ -199,6 +215,11 @@ public class Driver {
         return job.has("records")
                 ? job.get("records").valueStream().map(Driver::newRecord)
                 : IntStream.range(0, job.get("count").asInt())
+                        .peek(n -> {
+                            if (n == job.path("breaks_at").asInt(-1)) {
+                                throw new IllegalArgumentException("the source broke");
+                            }
+                        })
                         .mapToObj(n -> NewRecord.of(
                                         n + "x".repeat(size - String.valueOf(n).length()))
                                 .key("k" + n % 50));

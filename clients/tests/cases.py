@@ -13,7 +13,7 @@ from collections import Counter
 
 import rig
 from proxy import CUT_REPLY, GATEWAY_TIMEOUT, HANG, LOSE_REPLY, PASS, unreliable
-from rig import COMMANDS, DRIVERS, HOST, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
+from rig import COMMANDS, DRIVERS, HOST, LANGUAGES, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
 
 tearDownModule = rig.tearDownModule
 
@@ -21,6 +21,8 @@ ALL_BYTES = bytes(range(256))
 HEADERS = [["tag", text("a")], ["tag", binary(b"\xff")], ["empty", text("")], ["none", None], ["größe", text("🍵")]]
 STORED_HEADERS = [["tag", "YQ=="], ["tag", "/w=="], ["empty", ""], ["none", None], ["größe", base64("🍵")]]
 TEXTS = ["", "🍵 tea", "42", "null", '"quoted"', "\ufeffwith a mark", "\0\n\u2028\\", '{"a": 1}', "x" * 1_000_000]
+# It asks for a pause beyond any timeout, so the request ends at once.
+AWAY = (503, {"error_code": 50300, "message": "Away."}, {"Retry-After": "3600"})
 FORBIDDEN = (403, {"message": "Forbidden"}, {})
 
 
@@ -35,13 +37,6 @@ def first(*fates):
 
 
 class Writing(Case):
-    def assert_each_once_and_in_order(self, rows, count):
-        numbers = [int(value.rstrip("x")) for _, _, value in rows]
-        self.assertEqual(len(numbers), count)
-        for key in range(50):
-            own = [number for number, row in zip(numbers, rows) if row[1] == f"k{key}"]
-            self.assertEqual(own, list(range(key, count, 50)))
-
     def test_100000_records_survive_lost_replies_and_throttling(self):
         for do in "write_all", "produce":
             self.topic += "-2"
@@ -131,28 +126,20 @@ class Writing(Case):
 
     def test_write_without_a_key_is_repeated_only_if_it_had_no_effect(self):
         self.create()
-        self.proxy.fate = first((503, {}, {}), (429, {}, {"Retry-After": "1"}), LOSE_REPLY)
+        self.proxy.fate = first((503, {"error_code": 50300}, {}), (429, {}, {"Retry-After": "1"}), LOSE_REPLY)
 
         answer = self.fails("1 unknown", "write", record={"value": text("a")}, idempotency_key=False)
 
         self.assertEqual((answer["unknown"], len(self.proxy.requests), self.texts()), ([0], 3, ["a"]))
         self.assertNotIn("idempotency-key", self.proxy.requests[0].headers)
 
-    def test_own_key_stores_a_repeated_call_once(self):
-        self.create(partitions=2)
-        for _ in range(2):
-            self.do("write_all", count=12_000, size=100, idempotency_key="import-17")
-
-        self.assert_each_once_and_in_order(self.do("read", url=URL, brief=True), 12_000)
-
-    @only_on("server", "functions")
-    def test_own_key_with_other_content_is_an_error(self):
+    @only_on("server")
+    def test_connection_that_was_idle_for_long_is_not_used(self):
         self.create()
-        self.do("write", record={"value": text("a")}, idempotency_key="k")
 
-        self.assertEqual(
-            self.fails("not stored", "write", record={"value": text("b")}, idempotency_key="k")["refused"], [0]
-        )
+        self.do("write_twice", sleep_ms=11_000)
+
+        self.assertEqual(len({request.port for request in self.proxy.requests}), 2)
 
     def test_producer_takes_only_a_full_buffer_while_the_server_is_away(self):
         self.proxy.fate = lambda _: (429, {}, {})
@@ -171,6 +158,120 @@ class Writing(Case):
         self.assertEqual(self.directly("GET", f"/topics/{self.topic}")["partitions_count"], 3)
         self.assertEqual(self.directly("GET", f"/topics/{self.topic}/configs/retention.ms")["value"], "2592000000")
         self.fails("not a retention", "create", partitions=1, retention="soon")
+
+
+class OwnKey(Case):
+    """Each case repeats a call with the caller's key."""
+
+    def write_job(self, **job):
+        return self.attempt("write_all", idempotency_key="job", **job)
+
+    def assert_all_stored(self, count):
+        self.assert_each_once_and_in_order(self.do("read", url=URL, brief=True), count)
+
+    def register(self, *fields):
+        schema = json.dumps({"type": "record", "name": "Order", "fields": fields})
+        self.directly("POST", f"/subjects/{self.topic}/versions", {"schema": schema}, root=True)
+
+    def test_repeated_call_stores_nothing(self):
+        self.create(partitions=2)
+        for _ in range(2):
+            self.assertEqual(self.write_job(count=12_000, size=100), {"result": 12_000})
+
+        self.assert_all_stored(12_000)
+
+    def test_call_of_the_last_release_sends_the_same_requests(self):
+        records = [{"value": as_json({"é": n}), "headers": HEADERS, "time": at(0), "partition": 0} for n in range(600)]
+        for limit, job in (
+            (1 << 20, {"count": 7000, "size": 400}),
+            (20_000, {"count": 900, "size": 200}),
+            (9000, {"records": records}),
+        ):
+            self.topic += "-2"
+            self.create(partitions=2, max_message_bytes=limit)
+            calls = []
+            for language in f"old_{self.language}", self.language:
+                self.proxy.requests.clear()
+                count = self.write_job(language=language, **job)["result"]
+                calls.append([(request.headers["idempotency-key"], request.body) for request in self.proxy.requests])
+
+            self.assertTrue(len(calls[0]) > 2 and calls[0] == calls[1], limit)
+            self.assertEqual(len(self.texts()), count)
+
+    def test_call_after_the_schema_is_extended_stores_each_record_once(self):
+        self.create()
+        self.register({"name": "n", "type": "int"})
+        job = {"subject": self.topic, "records": [{"value": as_json({"n": n})} for n in (1, 2, 2**40, 4)]}
+        self.assertEqual(self.write_job(**job)["refused"], [0, 1, 2, 3])
+
+        self.register({"name": "n", "type": "long"})
+
+        self.assertEqual(self.write_job(**job), {"result": 4})
+        self.assertEqual([plain(record["value"])["json"]["n"] for record in self.do("read")], [1, 2, 2**40, 4])
+
+    @only_on("server", "release")
+    def test_call_after_the_limit_is_raised_for_one_record_stores_each_once(self):
+        self.create(partitions=2, max_message_bytes=2000)
+        values = ["a", "b", "c" * 3000, "d", "e"]
+        records = [{"value": text(value), "partition": int(value == "e")} for value in values]
+        self.assertEqual(self.write_job(records=records)["stored"], [4])
+
+        self.configure("max.message.bytes", 9000)
+
+        self.assertEqual(self.write_job(records=records), {"result": 5})
+        self.assertEqual(sorted(self.texts()), values)
+
+    def test_call_after_a_value_is_mended_stores_each_record_once(self):
+        self.create()
+        records = [{"value": text("a")}, {"value": text("\ud83c")}, {"value": text("c")}]
+        self.assertEqual(self.write_job(records=records)["refused"], [0, 1])
+
+        records[1] = {"value": text("b")}
+
+        self.assertEqual((self.write_job(records=records), self.texts()), ({"result": 3}, [*"abc"]))
+
+    @only_on("server", "release")
+    def test_fixed_size_is_never_halved_and_survives_a_higher_limit(self):
+        self.create(max_message_bytes=2000)
+        self.assertEqual(self.write_job(count=40, size=400, batch_bytes=9000)["stored"], [])
+        self.assertEqual(self.write_job(count=40, size=400, batch_bytes=2000), {"result": 40})
+
+        self.configure("max.message.bytes", 90_000)
+
+        self.assertEqual(self.write_job(count=40, size=400, batch_bytes=2000), {"result": 40})
+        self.assert_all_stored(40)
+
+    @only_on("server", "functions")
+    def test_records_of_a_source_that_broke_are_not_called_refused(self):
+        for limit in 1 << 20, 2000:
+            self.topic += "-2"
+            self.create(max_message_bytes=limit)
+            self.assertEqual(self.write_job(count=10, size=400, breaks_at=4), {"error": "the source broke"})
+
+            answer = self.write_job(count=10, size=400)
+
+            self.assertEqual((answer["refused"], answer["unknown"]), ([], list(range(10))))
+            self.assert_all_stored(4)
+
+    @only_on("server", "functions")
+    def test_record_in_an_earlier_version_of_its_schema_is_not_called_refused(self):
+        self.create()
+        self.register({"name": "n", "type": "int"})
+        job = {"subject": self.topic, "record": {"value": as_json({"n": 1})}, "idempotency_key": "k"}
+        self.do("write", **job)
+
+        self.register({"name": "n", "type": "long"})
+
+        self.assertEqual(self.fails("earlier version", "write", **job)["unknown"], [0])
+
+    @only_on("server", "functions")
+    def test_other_content_is_an_error(self):
+        self.create()
+        self.do("write", record={"value": text("a")}, idempotency_key="k")
+
+        self.assertEqual(
+            self.fails("not stored", "write", record={"value": text("b")}, idempotency_key="k")["refused"], [0]
+        )
 
 
 class Values(Case):
@@ -220,6 +321,20 @@ class Values(Case):
         self.assertEqual([record["key"] for record in found], keys)
         self.assertEqual([record["time"] for record in found], [0, 63072000001, 1779292800000, 1779292860000])
         self.assertEqual(found[0]["headers"], STORED_HEADERS)
+
+    def test_records_that_were_read_are_copied_exactly(self):
+        self.create()
+        values = [*map(text, TEXTS[:-1]), text("[1.10, 1e400]"), binary(ALL_BYTES), None]
+        keys = [text("42"), text(""), binary(b"\xfe"), None] * 3
+        self.do("write_all", records=[{"value": v, "key": k, "headers": HEADERS} for v, k in zip(values, keys)])
+        source = self.topic
+        self.topic += "-2"
+        self.create()
+
+        self.do("copy", topic=source, to=self.topic)
+
+        copies, originals = (self.directly("GET", f"/topics/{each}/records")["data"] for each in (self.topic, source))
+        self.assertEqual((len(copies), copies), (len(values), originals))
 
     def test_subject_encodes_and_the_read_decodes_with_all_digits(self):
         self.create()
@@ -303,7 +418,7 @@ class Reading(Case):
         self.proxy.fate = unreliable(1)
         found, cursor = [], None
         for turn, take in enumerate([1, 1, 7, 100, 2, 150, 38, 1]):
-            language = self.language if turn % 2 == 0 else list(COMMANDS)[turn % 3]
+            language = self.language if turn % 2 == 0 else LANGUAGES[turn % len(LANGUAGES)]
             records = self.do("follow", language=language, take=take, query={"cursor": cursor, "start": "-1h"})
             found += [(record["partition"], record["offset"]) for record in records]
             cursor = records[-1]["cursor"]
@@ -329,6 +444,40 @@ class Reading(Case):
             self.assertEqual(follower.answer(), {"result": [[0, None, "new"]]})
             self.assertLess(len(self.proxy.requests) - before, 30)
 
+    def test_follow_from_latest_gets_what_is_written_before_its_loop(self):
+        self.create()
+        self.write("old")
+
+        self.assertEqual(self.do("ask"), "request")
+
+    @only_on("server")
+    def test_outage_ends_a_follower_unless_it_keeps_trying(self):
+        self.create()
+        self.write("a")
+        self.proxy.fate = lambda _: AWAY
+        self.fails("Away", "follow", take=1, connect={"timeout_ms": 3000})
+        self.proxy.fate = first(AWAY, AWAY)
+
+        self.assertEqual(self.texts("follow", url=self.proxy.url, take=1, query={"keep_trying": True}), ["a"])
+
+    @only_on("server")
+    def test_long_poll_may_take_longer_than_the_timeout(self):
+        for job in (
+            {"do": "follow", "take": 1, "query": {"max_wait_ms": 15_000}},
+            {"stop_after": 1, "max_wait_ms": 15_000},
+        ):
+            self.topic += "-2"
+            self.create()
+            self.directly("PUT", f"/topics/{self.topic}/queues/{self.topic}", {"start": "earliest"})
+            self.proxy.requests.clear()
+            program = self.start_worker(connect={"timeout_ms": 5000}, **job)
+            wait_until(lambda: any(b"15000" in request.body for request in self.proxy.requests), "it polls")
+            threading.Event().wait(6)
+            self.write("late")
+
+            self.assertIn("result", program.answer())
+            self.assertNotIn("goes on", program.logged())
+
     def test_deleted_records_are_an_error_or_a_call_but_not_those_that_were_read(self):
         self.create()
         self.write(*"abcdefgh")
@@ -350,6 +499,21 @@ class Reading(Case):
         self.assertEqual(len(self.proxy.requests), 2)
         self.proxy.fate = lambda request: FORBIDDEN if request.path.endswith("offsets:list") else PASS
         self.assertEqual(self.do("offsets_at", time=at(15)), [1, None])
+
+
+class Tour(Case):
+    """For each change, this also meets the package of the functions, behind a gateway that checks signatures."""
+
+    def test_records_are_written_found_and_worked_on(self):
+        self.do("create", partitions=1)
+        for _ in range(2):
+            self.do("write_all", records=[{"value": text(each)} for each in ("a:b,c", "d")], idempotency_key="job")
+
+        found = self.directly("GET", f"/topics/{self.topic}/records?search=a:b,c&from=2026-05-20T16:00:00Z")
+        self.work(stop_after=2)
+
+        self.assertEqual([record["offset"] for record in found["data"]], [0])
+        self.assertEqual((self.texts(), self.handled()), (["a:b,c", "d"], ["a:b,c", "d"]))
 
 
 class Errors(Case):
@@ -458,6 +622,18 @@ class Queues(Case):
         self.assertEqual(self.queue()["lag"], 10 - len(self.handled()))
         self.assertLessEqual(max(json.loads(r.body or "{}").get("limit", 0) for r in self.proxy.requests), 3)
 
+    @only_on("server")
+    def test_signal_waits_for_a_handler_that_outlasts_its_lock_time(self):
+        self.create()
+        self.write("slow")
+        worker = self.start_worker(sleep_ms=6000, lock_ms=2000)
+        wait_until(lambda: self.handled("begin"), "the handler runs")
+
+        worker.process.terminate()
+
+        worker.process.communicate(timeout=rig.PATIENCE_S)
+        self.assertEqual(self.handled(), ["slow"])
+
     def deliveries_of_a_slow_record(self, lock_ms=4000):
         self.create()
         self.write("slow")
@@ -546,7 +722,9 @@ class Events(Case):
         return len(result["seen"]), result["answer"]
 
     def failures(self, *offsets):
-        return {"batchItemFailures": [{"itemIdentifier": {"partition": "jobs-1", "offset": each}} for each in offsets]}
+        reasons = {8: "it has failed", 10: "it is refused"}
+        entries = [{"itemIdentifier": {"partition": "jobs-1", "offset": n}, "reason": reasons[n]} for n in offsets]
+        return {"batchItemFailures": entries}
 
     def test_subscription_stops_at_the_first_failure(self):
         self.assertEqual(self.event(), (2, self.failures(8)))
@@ -586,7 +764,7 @@ class Events(Case):
         )
 
 
-@unittest.skipUnless(Case.language == "java", "it uses all languages, so it runs once")
+@unittest.skipUnless(Case.language == LANGUAGES[-1], "it uses all languages, so it runs once")
 class WithKafka(Case):
     @only_on("server")
     def test_all_clients_read_each_other_and_put_a_key_into_the_same_partition(self):
@@ -596,7 +774,7 @@ class WithKafka(Case):
         stored = [
             [base64(k), None if v is None else base64(v), STORED_HEADERS] for k, v in zip(keys, values, strict=True)
         ]
-        for language in COMMANDS:
+        for language in LANGUAGES:
             records = [
                 {"key": binary(k), "value": None if v is None else binary(v), "headers": HEADERS}
                 for k, v in zip(keys, values)
@@ -609,9 +787,9 @@ class WithKafka(Case):
         )
 
         rows = Counter(json.dumps(row) for row in by_kafka)
-        self.assertEqual(set(rows.values()), {4})
+        self.assertEqual(set(rows.values()), {len(LANGUAGES) + 1})
         self.assertTrue(sorted(json.dumps(json.loads(row)[1:]) for row in rows) == sorted(map(json.dumps, stored)))
-        for language in COMMANDS:
+        for language in LANGUAGES:
             found = self.do("read", language=language)
             self.assertTrue(
                 Counter(json.dumps([r["partition"], r["key_bytes"], r["bytes"], r["headers"]]) for r in found) == rows

@@ -56,6 +56,7 @@ const newRecord = (given) => ({
 function* recordsOf(job) {
   yield* job.records?.map(newRecord) ?? [];
   for (let n = 0; n < job.count; n++) {
+    if (n === job.breaks_at) throw new RangeError("the source broke");
     yield { value: String(n).padEnd(job.size, "x"), key: `k${n % 50}` };
   }
 }
@@ -75,7 +76,7 @@ function work(queue, job) {
     if (++calls === job.stop_after) queue.stop();
     handle(record);
   };
-  return queue.work(handler, { concurrency: job.concurrency, lockMs: job.lock_ms });
+  return queue.work(handler, { concurrency: job.concurrency, lockMs: job.lock_ms, maxWaitMs: job.max_wait_ms });
 }
 
 async function read(topic, job) {
@@ -99,7 +100,7 @@ async function run(job) {
       return Object.values(await topic.write(value, { ...others, idempotencyKey }));
     }
     case "write_all":
-      return topic.writeAll(recordsOf(job), { idempotencyKey });
+      return topic.writeAll(recordsOf(job), { idempotencyKey, batchBytes: job.batch_bytes });
     case "produce": {
       const producer = topic.producer();
       for (const { value, ...others } of recordsOf(job)) {
@@ -110,6 +111,19 @@ async function run(job) {
     case "read":
     case "follow":
       return read(topic, job);
+    case "copy":
+      return log.topic(job.to).writeAll(topic.read());
+    case "ask": {
+      const replies = topic.follow({ start: "latest" });
+      await replies.ready;
+      await topic.write("request");
+      for await (const reply of replies) return reply.text;
+      return undefined;
+    }
+    case "write_twice":
+      await topic.write("before");
+      await setTimeout(job.sleep_ms);
+      return (await topic.write("after")).offset;
     case "offsets_at":
       return [...(await topic.offsetsAt(job.time)).values()];
     case "work":

@@ -49,9 +49,11 @@ def new_record(given):
 
 
 def records_of(job):
-    if "records" in job:
-        return map(new_record, job["records"])
-    return (NewRecord(str(n).ljust(job["size"], "x"), f"k{n % 50}") for n in range(job["count"]))
+    yield from map(new_record, job.get("records", ()))
+    for n in range(job.get("count", 0)):
+        if n == job.get("breaks_at"):
+            raise ValueError("the source broke")
+        yield NewRecord(str(n).ljust(job["size"], "x"), f"k{n % 50}")
 
 
 def handle(record):
@@ -77,7 +79,7 @@ def work(queue, job):
             queue.stop()
         handle(record)
 
-    queue.work(handler, concurrency=job.get("concurrency", 1), lock_ms=job.get("lock_ms", 30_000))
+    queue.work(handler, **{name: job[name] for name in ("concurrency", "lock_ms", "max_wait_ms") if name in job})
 
 
 def run(job):
@@ -91,7 +93,7 @@ def run(job):
         case "write":
             return list(topic.write(**new_record(job["record"])._asdict(), idempotency_key=key))
         case "write_all":
-            return topic.write_all(records_of(job), idempotency_key=key)
+            return topic.write_all(records_of(job), idempotency_key=key, batch_bytes=job.get("batch_bytes"))
         case "produce":
             with topic.producer() as producer:
                 for record in records_of(job):
@@ -101,6 +103,16 @@ def run(job):
             on_lost = (lambda e: lost.append([e.partition, e.from_offset, e.to_offset])) if job.get("on_lost") else None
             records = getattr(topic, job["do"])(**job.get("query", {}), on_lost=on_lost)
             return [shown(record, job) for record in islice(records, job.get("take"))] + lost
+        case "copy":
+            return log.topic(job["to"]).write_all(topic.read())
+        case "ask":
+            replies = topic.follow("latest")
+            topic.write("request")
+            return next(replies).text
+        case "write_twice":
+            topic.write("before")
+            time.sleep(job["sleep_ms"] / 1000)
+            return topic.write("after").offset
         case "offsets_at":
             return list(topic.offsets_at(job["time"]).values())
         case "work":

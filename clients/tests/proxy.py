@@ -14,8 +14,8 @@ THROTTLE = (429, {"message": "Too Many Requests"}, {})
 
 
 class Request:
-    def __init__(self, method, path, headers, body):
-        self.method, self.path, self.headers, self.body = method, path, headers, body
+    def __init__(self, method, path, headers, body, port):
+        self.method, self.path, self.headers, self.body, self.port = method, path, headers, body, port
 
 
 def unreliable(seed):
@@ -62,7 +62,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def forward(self):
         proxy = self.server
         headers = {name.lower(): value for name, value in self.headers.items()}
-        request = Request(self.command, self.path, headers, self.rfile.read(int(headers.pop("content-length", 0))))
+        body = self.rfile.read(int(headers.pop("content-length", 0)))
+        request = Request(self.command, self.path, headers, body, self.client_address[1])
         with proxy.lock:
             proxy.requests.append(request)
             fate = proxy.fate(request)

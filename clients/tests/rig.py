@@ -15,7 +15,11 @@ from proxy import Proxy
 
 URL = os.environ["TIDEMARK_URL"]
 HOST = os.environ["CASES_HOST"]
-COMMANDS = {name: shlex.split(os.environ[f"CASES_{name.upper()}"]) for name in ("python", "typescript", "java")}
+LANGUAGES = os.environ["CASES_LANGUAGES"].split()
+# "old_python" is the client of release 0.6.0.
+COMMANDS = {
+    name: shlex.split(os.environ[f"CASES_{name.upper()}"]) for each in LANGUAGES for name in (each, f"old_{each}")
+}
 PATIENCE_S = 300
 
 
@@ -117,10 +121,20 @@ class Case(unittest.TestCase):
         """Calls the API without the proxy."""
         return self.do("request", url=URL, method=method, path=path, body=body, **job)
 
+    def assert_each_once_and_in_order(self, rows, count):
+        numbers = [int(value.rstrip("x")) for _, _, value in rows]
+        self.assertEqual(len(numbers), count)
+        for key in range(50):
+            own = [number for number, row in zip(numbers, rows) if row[1] == f"k{key}"]
+            self.assertEqual(own, list(range(key, count, 50)))
+
     def create(self, partitions=1, **configs):
         configs = [{"name": name.replace("_", "."), "value": str(value)} for name, value in configs.items()]
         configs.append({"name": "retention.ms", "value": "-1"})
         self.directly("POST", "/topics", {"topic_name": self.topic, "partitions_count": partitions, "configs": configs})
+
+    def configure(self, name, value):
+        self.directly("PUT", f"/topics/{self.topic}/configs/{name}", {"value": str(value)})
 
     def write(self, *values):
         self.do("write_all", url=URL, records=[{"value": text(value)} for value in values])

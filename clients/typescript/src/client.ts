@@ -1,12 +1,16 @@
+import { type Encoding, recordOf } from "./encoder.js";
+import { toBase64 } from "./encoding.js";
 import { TidemarkError } from "./errors.js";
 import { trusting, withFetch } from "./exchange.js";
 import { Http, isDenied, segment } from "./http.js";
 import { checkedUrl, chooseLogin, type ConnectOptions, variable } from "./login.js";
+import { checkedOptions } from "./options.js";
+import { Producer } from "./producer.js";
 import { Queue } from "./queue.js";
-import { parseCursor, Reader, type ReaderOptions } from "./read.js";
-import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord } from "./records.js";
+import { type Follower, parseCursor, Reader, type ReaderOptions } from "./read.js";
+import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord, toStored } from "./records.js";
 import { durationMs, forApi, type Time, timeMs } from "./times.js";
-import { type Encoding, Producer, Writer } from "./write.js";
+import { Writer } from "./write.js";
 
 export interface TopicOptions {
   /** Fixes the type of all values that are written and read. */
@@ -36,7 +40,7 @@ interface SearchOptions extends ReaderOptions {
   start?: Time;
   /** A text in the key, the value or a header. */
   search?: string;
-  key?: string;
+  key?: string | number | bigint | Uint8Array | object;
   /** Patterns as for a subscription, such as `[{ value: { city: ["Oslo"] } }]`. */
   filters?: object[];
   partition?: number;
@@ -56,17 +60,23 @@ export interface FollowOptions extends SearchOptions {
   cursor?: string | undefined;
   /** Lets each request wait for records. That is free on a server, but not on Lambda. */
   maxWaitMs?: number;
+  /** Lets an outage of any length only give warnings. */
+  keepTrying?: boolean;
 }
+
+const CONNECT = ["token", "user", "password", "ca", "sign", "credentials", "timeoutMs"] as const;
+const SEARCH = ["start", "search", "key", "filters", "partition", "readCommitted", "onLost", "signal"] as const;
 
 /** A connection to a server or an API Gateway. Make one, and keep it. */
 export class Tidemark {
   readonly #http: Http;
 
   /** @param url by default TIDEMARK_URL, or else the local server. Requests to an API Gateway are signed. */
-  constructor(url?: string | URL, options: ConnectOptions = {}) {
+  constructor(url?: string | URL, given: ConnectOptions = {}) {
     if (url && typeof url !== "string" && !(url instanceof URL)) {
       throw new TypeError("The options come after the URL, as in new Tidemark(undefined, { token }).");
     }
+    const options = checkedOptions("Tidemark", given, CONNECT);
     const ca = options.ca ?? variable("TIDEMARK_CA");
     const checked = checkedUrl(url?.toString(), Boolean(ca ?? options.user ?? variable("TIDEMARK_USER")));
     const exchange = ca && checked.startsWith("https:") ? trusting(ca) : withFetch;
@@ -74,7 +84,8 @@ export class Tidemark {
   }
 
   /** Returns a topic, without a request. `V` is the type of its values. */
-  topic<V = unknown>(name: string, { form, subject, keySubject }: TopicOptions = {}): Topic<V> {
+  topic<V = unknown>(name: string, options: TopicOptions = {}): Topic<V> {
+    const { form, subject, keySubject } = checkedOptions("topic", options, ["form", "subject", "keySubject"]);
     return new Topic(this.#http, name, { form: checkedForm(form), subject, keySubject });
   }
 
@@ -89,7 +100,8 @@ export class Tidemark {
       throw new RangeError("The path must begin with a slash, such as /topics.");
     }
     const name = method.toUpperCase();
-    return this.#http.json<T>(name, path, body, { root: options.root, repeatable: name === "GET" || name === "PUT" });
+    const { root } = checkedOptions("request", options, ["root"]);
+    return this.#http.json<T>(name, path, body ?? undefined, { root, repeatable: name === "GET" || name === "PUT" });
   }
 }
 
@@ -109,7 +121,12 @@ export class Topic<V = unknown> {
   }
 
   /** Creates the topic, unless it exists. */
-  async create({ partitions = 1, retention, configs }: CreateOptions = {}): Promise<void> {
+  async create(options: CreateOptions = {}): Promise<void> {
+    const {
+      partitions = 1,
+      retention,
+      configs,
+    } = checkedOptions("create", options, ["partitions", "retention", "configs"]);
     const settings = { ...configs, ...(retention === undefined ? {} : { "retention.ms": retentionMs(retention) }) };
     const entries = Object.entries(settings).map(([name, value]) => ({ name, value: String(value) }));
     try {
@@ -128,27 +145,36 @@ export class Topic<V = unknown> {
     }
   }
 
-  /** Stores one record, or throws a `WriteError`. Bytes and text stay as they are, and null is a tombstone. All else becomes JSON. */
-  async write(value: V | null, options: Omit<NewRecord, "value"> & WriteOptions = {}): Promise<Position> {
-    const { idempotencyKey, ...others } = options;
-    const writer = new Writer(this.#http, this.#path, idempotencyKey);
-    await writer.writeAll([{ ...others, value }], this.#encoding);
+  /**
+   * Stores one record, or throws a `WriteError`. Bytes and text stay as they are, and null is a tombstone. All else
+   * becomes JSON. A record that was read is copied, and one from a `WriteError` is sent again.
+   */
+  async write(value: V | null | TopicRecord, options: Omit<NewRecord, "value"> & WriteOptions = {}): Promise<Position> {
+    const { idempotencyKey, ...record } = recordOf(value, options, this.#encoding) as NewRecord & WriteOptions;
+    const writer = new Writer(this.#http, this.#path, idempotencyKey ?? true);
+    await writer.writeAll([record], this.#encoding);
     return writer.position();
   }
 
-  /** Stores any number of records, such as `{ value, key }`, and returns how many. Stops at the first that fails. */
+  /**
+   * Stores any number of records, such as `{ value, key }`, and returns how many. Stops at the first that fails.
+   *
+   * `batchBytes` fixes the size of the requests. Give it with your own key if the topic takes less than 1 MiB.
+   */
   async writeAll(
-    records: Iterable<NewRecord<V>> | AsyncIterable<NewRecord<V>>,
-    options: WriteOptions = {},
+    records: Iterable<NewRecord<V> | TopicRecord> | AsyncIterable<NewRecord<V> | TopicRecord>,
+    options: WriteOptions & { batchBytes?: number } = {},
   ): Promise<number> {
-    return new Writer(this.#http, this.#path, options.idempotencyKey).writeAll(records, this.#encoding);
+    const { idempotencyKey, batchBytes } = checkedOptions("writeAll", options, ["idempotencyKey", "batchBytes"]);
+    return new Writer(this.#http, this.#path, idempotencyKey, batchBytes).writeAll(records, this.#encoding);
   }
 
   /** Returns a producer, whose records wait up to `lingerMs` for others. Close it. */
-  producer({
-    lingerMs = 20,
-    idempotencyKey = true,
-  }: { lingerMs?: number; idempotencyKey?: boolean } = {}): Producer<V> {
+  producer(options: { lingerMs?: number; idempotencyKey?: boolean } = {}): Producer<V> {
+    const { lingerMs = 20, idempotencyKey = true } = checkedOptions("producer", options, [
+      "lingerMs",
+      "idempotencyKey",
+    ]);
     if (typeof idempotencyKey !== "boolean") {
       throw new TypeError("A producer takes no key of yours, because its requests differ from run to run.");
     }
@@ -156,18 +182,23 @@ export class Topic<V = unknown> {
   }
 
   /** Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed. */
-  read(options: ReadOptions = {}): AsyncGenerator<TopicRecord<V>, void> {
+  read(given: ReadOptions = {}): AsyncGenerator<TopicRecord<V>, void> {
+    const options = checkedOptions("read", given, [...SEARCH, "end", "newestFirst", "limit"]);
+    if (!((options.limit ?? 0) >= 0)) {
+      throw new RangeError("limit must be 0 or more. For all records, leave it out.");
+    }
     const query = { ...queryOf(options), to: forApi(options.end), order: options.newestFirst ? "newest" : undefined };
     return this.#reader(options).read(query, options.limit);
   }
 
-  /** Works like `read`, and goes on with new records. With `start: "latest"`, it yields only those. */
-  follow(options: FollowOptions = {}): AsyncGenerator<TopicRecord<V>, void> {
+  /** Works like `read`, and goes on with new records. With `start: "latest"`, it yields only those; await its `ready`. */
+  follow(given: FollowOptions = {}): Follower<V> {
+    const options = checkedOptions("follow", given, [...SEARCH, "cursor", "maxWaitMs", "keepTrying"]);
     const token = options.start === "latest" ? "latest" : undefined;
     const start = options.cursor
       ? parseCursor(this.name, options.cursor)
       : { query: queryOf(token ? { ...options, start: undefined } : options), token, seen: {} };
-    return this.#reader(options).follow(start, options.maxWaitMs || undefined);
+    return this.#reader(options).follow(start);
   }
 
   /** Returns for each partition the first offset at or after the time, or null if it has none. */
@@ -199,7 +230,7 @@ export class Topic<V = unknown> {
     return new Queue({ http: this.#http, topic: this.name, group, form: this.#encoding.form });
   }
 
-  #reader(options: ReaderOptions): Reader<V> {
+  #reader(options: FollowOptions): Reader<V> {
     return new Reader(this.#http, this.#path, this.name, this.#encoding.form, options);
   }
 }
@@ -210,6 +241,12 @@ function retentionMs(retention: string): number {
     throw new RangeError(`${JSON.stringify(retention)} is not a retention. Give a time such as "30d", or "forever".`);
   }
   return ms;
+}
+
+/** Returns the text with which a read finds what `write` has stored for this key. */
+function keyText(key: unknown): string {
+  const stored = toStored(key);
+  return typeof stored === "string" ? stored : `base64:${toBase64(stored)}`;
 }
 
 function queryOf({
@@ -223,7 +260,7 @@ function queryOf({
   return {
     from: forApi(start),
     search,
-    key,
+    key: key === undefined ? undefined : keyText(key),
     filters,
     partition,
     isolation_level: readCommitted ? "read_committed" : "read_uncommitted",

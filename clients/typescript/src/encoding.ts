@@ -31,12 +31,15 @@ export const fromBase64 = (text: string): Uint8Array =>
 /** Stands before the digits of a bigint while that is a string. No user's text has it. */
 const newMark = (): string => crypto.randomUUID();
 
-const kindOf = (value: object): string => Object.prototype.toString.call(value).slice("[object ".length, -1);
+export const kindOf = (value: unknown): string => Object.prototype.toString.call(value).slice("[object ".length, -1);
 
 /** Works like JSON.stringify, but writes a bigint, and refuses what would turn into null or nothing. */
 export function toJson(data: unknown): string {
   let mark: string | undefined;
-  const json = JSON.stringify(data, (_, value: unknown) => {
+  const json = JSON.stringify(data, function (this: Record<string, unknown>, name, value: unknown) {
+    if (value === null && kindOf(this[name]) === "Date") {
+      throw new TypeError("JSON has no invalid Date.");
+    }
     if (typeof value === "number" && !Number.isFinite(value)) {
       throw new TypeError(`JSON has no ${value}.`);
     }

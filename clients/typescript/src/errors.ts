@@ -1,5 +1,3 @@
-import type { NewRecord } from "./records.js";
-
 /** A call has failed. The message says why, and what to do. */
 export class TidemarkError extends Error {
   override name = "TidemarkError";
@@ -16,43 +14,6 @@ export class TidemarkError extends Error {
     super(message);
     this.status = status;
     this.kafkaError = kafkaError;
-  }
-}
-
-/** A write has stopped. Records are numbered from 0, in the order in which the call or the producer took them. */
-export class WriteError extends TidemarkError {
-  override name = "WriteError";
-  /** The records that are certainly not stored, each with the reason. */
-  readonly refused: ReadonlyMap<number, string>;
-  /** The records that may or may not be stored. */
-  readonly unknown: readonly number[];
-  readonly #records: ReadonlyMap<number, NewRecord>;
-  readonly #taken: number;
-
-  /** @internal */
-  constructor(
-    cause: TidemarkError,
-    taken: number,
-    refused: Map<number, string>,
-    unknown: number[],
-    records: Map<number, NewRecord>,
-  ) {
-    const counts = `${taken - records.size} stored, ${refused.size} refused, ${unknown.length} unknown`;
-    super(`${cause.message} (Records: ${counts}.)`, cause.status, cause.kafkaError);
-    this.refused = refused;
-    this.unknown = unknown;
-    this.#records = records;
-    this.#taken = taken;
-  }
-
-  /** The records that are stored. */
-  get stored(): number[] {
-    return Array.from({ length: this.#taken }, (_, number) => number).filter((number) => !this.#records.has(number));
-  }
-
-  /** The refused and the unknown records themselves. */
-  get records(): ReadonlyMap<number, NewRecord> {
-    return this.#records;
   }
 }
 
@@ -75,12 +36,17 @@ export class RecordsLost extends TidemarkError {
   }
 }
 
-/** Throw it in the handler of a worker to make the record a dead letter at once. */
+/** Throw it in a handler to make the record a dead letter at once. */
 export class Reject extends Error {
   override name = "Reject";
 }
 
-export const messageOf = (failure: unknown): string =>
-  failure instanceof Error ? failure.message || failure.name : String(failure);
+export function messageOf(failure: unknown): string {
+  try {
+    return String(failure instanceof Error ? failure.message || failure.name : failure);
+  } catch {
+    return "An object without a text was thrown.";
+  }
+}
 
 export const warn = (message: string, ...details: unknown[]): void => console.warn("tidemark: %s", message, ...details);

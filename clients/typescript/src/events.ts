@@ -1,8 +1,9 @@
 /** Turns a handler of single records into the function of a subscription or a queue. */
 
 import { fromBase64, fromJson, textOrBytes, toBase64 } from "./encoding.js";
-import { TidemarkError, warn } from "./errors.js";
-import type { Handler } from "./queue.js";
+import { Reject, TidemarkError } from "./errors.js";
+import { call, checkHandler, type Handler, report } from "./handlers.js";
+import { checkedOptions } from "./options.js";
 import { checkedForm, type Fields, type Form, TopicRecord } from "./records.js";
 
 interface EventRecord {
@@ -19,7 +20,7 @@ interface EventRecord {
 }
 
 interface EventAnswer {
-  batchItemFailures: { itemIdentifier: { partition: string; offset: number } }[];
+  batchItemFailures: { itemIdentifier: { partition: string; offset: number }; reason: string; reject?: true }[];
   othersHandled?: true;
 }
 
@@ -27,12 +28,15 @@ interface EventAnswer {
  * Returns a Lambda handler that calls `handler` for each record of an event, and reports the records that fail.
  *
  * For a subscription it stops at the first failure, so that the order holds. For a queue it goes on.
+ * With `deadLetters`, `Reject` makes the record a dead letter of its queue at once.
  */
 export function onRecords<V = unknown>(
   handler: Handler<V>,
-  options: { form?: Form } = {},
+  options: { form?: Form; deadLetters?: boolean } = {},
 ): (event: unknown) => Promise<EventAnswer> {
-  const form = checkedForm(options.form);
+  checkHandler(handler);
+  const { form: given, deadLetters } = checkedOptions("onRecords", options, ["form", "deadLetters"]);
+  const form = checkedForm(given);
   return async (event) => {
     const sources = (event as { records?: Record<string, EventRecord[]> } | undefined)?.records;
     if (!sources || Array.isArray(sources)) {
@@ -43,10 +47,13 @@ export function onRecords<V = unknown>(
       for (const fields of records) {
         const record = new TopicRecord<V>(fields.topic, asInTheApi(fields), form);
         try {
-          await handler(record);
+          await call(handler, record);
         } catch (failure) {
-          warn(`The handler has failed for ${record.place}.`, failure);
-          batchItemFailures.push({ itemIdentifier: { partition: source, offset: record.offset } });
+          batchItemFailures.push({
+            itemIdentifier: { partition: source, offset: record.offset },
+            reason: report(record, failure),
+            ...(deadLetters && failure instanceof Reject ? { reject: true } : {}),
+          });
           if (record.deliveryCount === undefined) {
             return { batchItemFailures };
           }

@@ -5,12 +5,15 @@ import { messageOf, TidemarkError } from "./errors.js";
 import type { Answer, Exchange } from "./exchange.js";
 import type { Login } from "./login.js";
 
+export const OUTAGE_PAUSE_MS = 2000;
+
 /** API Gateway ends a request after 30 seconds. */
 const ATTEMPT_MS = 35_000;
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 5000;
 /** A URL that has never answered is probably wrong, so its error comes soon. */
 const ATTEMPTS_BEFORE_CONTACT = 5;
+const CLOCK_ADVICE = "The clock of this machine differs from that of AWS by more than five minutes. Set it.";
 
 const NO_CONNECTION = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|bad port)$/;
 const NO_TLS = /CERT|SSL|TLS|SIGNATURE|^(EPROTO|ENOENT|EACCES|EISDIR)$/;
@@ -52,6 +55,9 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
 export const lacksField = (error: unknown, name: string): boolean =>
   error instanceof TidemarkError && error.status === 400 && error.message.includes(`unknown field "${name}"`);
 
+export const isOutage = (error: unknown): boolean =>
+  error instanceof TidemarkError && (error.isTemporary || error.status === 500);
+
 export const isDenied = (error: unknown): error is TidemarkError =>
   error instanceof TidemarkError && error.status === 403;
 
@@ -62,6 +68,7 @@ export class Http {
   readonly #timeoutMs: number;
   #cluster: string;
   #hasAnswered = false;
+  #answeredAt = Infinity;
 
   constructor(url: string, login: Login, exchange: Exchange, timeoutMs: number) {
     this.#root = url.replace(/\/v3\/clusters\/[^/]+$/, "");
@@ -71,8 +78,9 @@ export class Http {
     this.#timeoutMs = timeoutMs;
   }
 
-  deadline(): number {
-    return performance.now() + this.#timeoutMs;
+  /** The time for which a request asks the server to wait comes on top. */
+  deadline(waitMs = 0): number {
+    return performance.now() + this.#timeoutMs + waitMs;
   }
 
   async json<T>(method: string, path: string, body?: unknown, options: CallSettings = {}): Promise<T> {
@@ -131,9 +139,9 @@ export class Http {
       signal?.throwIfAborted();
       // This is a new error, because the caller's own request was not sent.
       const isClear = problem instanceof TidemarkError && problem.status !== 404;
-      const { message, status } = isClear ? problem : this.strangeAnswer();
+      const { message, status, isTemporary } = isClear ? problem : this.strangeAnswer();
       const advice = " If you may not list clusters, end the URL with /v3/clusters/CLUSTER_ID.";
-      throw new TidemarkError(message + (status === 403 ? advice : ""), status);
+      throw Object.assign(new TidemarkError(message + (status === 403 ? advice : ""), status), { isTemporary });
     }
   }
 
@@ -144,11 +152,19 @@ export class Http {
     body: string | undefined,
     { headers, deadline, signal }: CallSettings & { deadline: number },
   ): Promise<string | [TidemarkError, number]> {
+    if (Date.now() - this.#answeredAt > 1000) {
+      // Node.js closes an idle connection after a few seconds, with a timer. If Lambda has frozen the process, that timer
+      // must run first: the connection may have died without a sign.
+      await sleep(1);
+    }
     let login: Record<string, string>;
     try {
       login = await this.#login.headers(method, this.#root + path, body);
     } catch (problem) {
-      return [new TidemarkError(`The credentials are not usable: ${messageOf(problem)}`), 0];
+      const unusable = new TidemarkError(`The credentials are not usable: ${messageOf(problem)}`);
+      // A function that fetches them can fail once.
+      unusable.isTemporary = !(problem instanceof TidemarkError);
+      return [unusable, 0];
     }
     const [late, over] = [new AbortController(), new AbortController()];
     void sleep(Math.min(ATTEMPT_MS, deadline - performance.now()), over.signal).then(
@@ -160,6 +176,7 @@ export class Http {
       const all = { "content-type": "application/json", ...headers, ...login };
       const answer = await this.#exchange(this.#root + path, { method, headers: all, body, signal: late.signal });
       this.#hasAnswered = true;
+      this.#answeredAt = Date.now();
       return answer.status >= 200 && answer.status < 300
         ? answer.text
         : [this.#refusal(`${method} ${path}`, answer, login), Number(answer.retryAfter) * 1000 || 0];
@@ -207,7 +224,8 @@ export class Http {
     }
     const reason = message.replace(/\.?(\n.*)?$/s, "") || "no reason given";
     if (status === 401 || (status === 403 && !isOwn)) {
-      message = `${this.#root} has refused ${call} with status ${status} (${reason}). ${this.#login.advice}`;
+      const advice = /^Signature (expired|not yet current)/.test(reason) ? CLOCK_ADVICE : this.#login.advice;
+      message = `${this.#root} has refused ${call} with status ${status} (${reason}). ${advice}`;
     } else if (status < 400) {
       message = `${this.#root} redirects, and the client follows no redirect. Give the final URL.`;
     } else if (!isOwn && (status === 404 || status === 405)) {
@@ -217,7 +235,8 @@ export class Http {
     }
     const error = new TidemarkError(message, status, fields.kafka_error);
     error.isTemporary = [429, 502, 503, 504].includes(status) || (status === 500 && !isOwn);
-    error.mayHaveApplied = status >= 500 && status !== 503;
+    // A gateway also answers 503 when it stops waiting for a function that goes on.
+    error.mayHaveApplied = status >= 500 && !(status === 503 && isOwn);
     return error;
   }
 }

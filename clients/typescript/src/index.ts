@@ -2,12 +2,14 @@
 
 export { Tidemark, Topic } from "./client.js";
 export type { CreateOptions, FollowOptions, ReadOptions, TopicOptions, WriteOptions } from "./client.js";
-export { RecordsLost, Reject, TidemarkError, WriteError } from "./errors.js";
+export { RecordsLost, Reject, TidemarkError } from "./errors.js";
 export { onRecords } from "./events.js";
 export type { ConnectOptions } from "./login.js";
+export { Producer } from "./producer.js";
 export { Queue } from "./queue.js";
-export type { WorkOptions } from "./queue.js";
+export type { Follower } from "./read.js";
 export { TopicRecord } from "./records.js";
 export type { Form, NewRecord, Position } from "./records.js";
 export type { Time } from "./times.js";
-export { Producer } from "./write.js";
+export type { WorkOptions } from "./worker.js";
+export { WriteError } from "./write.js";

@@ -1,41 +1,14 @@
-/** Works on a queue: receives what free handlers can begin, renews the locks, and acknowledges. */
+/** The queue of a group: its creation, and the start and stop of its worker. */
 
-import { messageOf, Reject, TidemarkError, warn } from "./errors.js";
-import { type Http, isDenied, lacksField, segment, sleep } from "./http.js";
-import { type Fields, type Form, FORMATS, TopicRecord } from "./records.js";
-
-/** The limits of one request. */
-const MAX_RECORDS = 500;
-const MAX_LOCKS = 20;
-const MAX_REASON = 1000;
+import { TidemarkError, warn } from "./errors.js";
+import { checkHandler, type Handler } from "./handlers.js";
+import { type Http, isDenied, lacksField, segment } from "./http.js";
+import { checkedOptions } from "./options.js";
+import type { Form } from "./records.js";
+import { stoppingOnSignals } from "./signals.js";
+import { Worker, type WorkOptions } from "./worker.js";
 
 const BACKOFF_MS = 10_000;
-const OUTAGE_PAUSE_MS = 2000;
-const SHORTEST_TIMEOUT_MS = 2000;
-const FAILURES_BEFORE_PAUSE = 3;
-const FIRST_PAUSE_MS = 250;
-const LONGEST_PAUSE_MS = 10_000;
-const STOP_SIGNALS = ["SIGINT", "SIGTERM"] as const;
-
-export type Handler<V> = (record: TopicRecord<V>) => unknown;
-
-export interface WorkOptions {
-  /** The most handlers that run at the same time; 1 by default. */
-  concurrency?: number;
-  /** How long the records of a crashed worker stay locked; 30,000 by default. Locks are renewed while handlers run. */
-  lockMs?: number;
-  /** Lets an idle worker wait in its request. That is free on a server, but not on Lambda. */
-  maxWaitMs?: number;
-}
-
-interface Acknowledgement {
-  lock: string;
-  type: "ACCEPT" | "RELEASE" | "REJECT" | "RENEW";
-  offsets?: number[];
-  reason?: string | undefined;
-}
-
-type Delivery = Fields & { lock: string };
 
 interface Address {
   http: Http;
@@ -62,22 +35,23 @@ export class Queue<V = unknown> {
    * A handler that returns accepts its record. An exception releases it for another try, and `Reject` gives it up.
    */
   async work(handler: Handler<V>, options: WorkOptions = {}): Promise<void> {
-    const { concurrency = 1, lockMs = 30_000, maxWaitMs = 0 } = options;
+    checkHandler(handler);
+    const given = checkedOptions("work", options, ["concurrency", "lockMs", "maxWaitMs"]);
+    const { concurrency = 1, lockMs = 30_000, maxWaitMs = 0 } = given;
     if (!Number.isInteger(concurrency) || concurrency < 1) {
       throw new RangeError("concurrency must be a whole number of at least 1.");
     }
     if (this.#worker) {
       throw new TidemarkError("This queue object is at work already. Raise concurrency, or get another one.");
     }
-    this.#worker = new Worker(this.#address, handler, { concurrency, lockMs, maxWaitMs });
-    // A second signal has its usual effect.
-    const stop = (): void => this.stop();
-    const signals = typeof process === "undefined" ? [] : STOP_SIGNALS;
-    signals.forEach((signal) => process.once(signal, stop));
+    const source = { ...this.#address, path: pathOf(this.#address), create: () => createQueue(this.#address) };
+    const worker = (this.#worker = new Worker(source, handler, { concurrency, lockMs, maxWaitMs }));
     try {
-      await this.#worker.run();
+      await stoppingOnSignals(
+        () => worker.stop(),
+        () => worker.run(),
+      );
     } finally {
-      signals.forEach((signal) => process.off(signal, stop));
       this.#worker = undefined;
     }
   }
@@ -124,160 +98,5 @@ async function createQueue(address: Address): Promise<void> {
       throw error;
     }
     await http.json("PUT", pathOf(address), { start: "earliest" });
-  }
-}
-
-/** Makes one request at a time. Handlers leave their outcomes for the next one. */
-class Worker<V> {
-  readonly #address: Address;
-  readonly #handler: Handler<V>;
-  readonly #options: Required<WorkOptions>;
-  /** The locks with running handlers. */
-  readonly #locks = new Map<string, { running: number; renewAt: number }>();
-  #running = 0;
-  #unsent: Acknowledgement[] = [];
-  #receiveAt = 0;
-  #slowUntil = 0;
-  #outageUntil = 0;
-  #failures = 0;
-  #mayCreate = true;
-  #sendsReasons = true;
-  #isEnding = false;
-  #fatal: TidemarkError | undefined;
-  #wakeUp = new AbortController();
-
-  constructor(address: Address, handler: Handler<V>, options: Required<WorkOptions>) {
-    this.#address = address;
-    this.#handler = handler;
-    this.#options = options;
-  }
-
-  async run(): Promise<void> {
-    while (!this.#isEnding || this.#running || this.#unsent.length) {
-      const waitMs = Math.max(this.#outageUntil, this.#nextRequestAt()) - performance.now();
-      if (waitMs > 0) {
-        this.#wakeUp = new AbortController();
-        await sleep(Math.min(waitMs, LONGEST_PAUSE_MS), this.#wakeUp.signal);
-      } else {
-        (await this.#request()).forEach((delivery) => void this.#handle(delivery));
-        // Quick handlers end meanwhile, and so share the next request.
-        await sleep(0);
-      }
-    }
-    if (this.#fatal) {
-      throw this.#fatal;
-    }
-  }
-
-  stop(): void {
-    this.#isEnding = true;
-    this.#wakeUp.abort();
-  }
-
-  #free(): number {
-    const free = this.#isEnding ? 0 : Math.min(MAX_RECORDS, this.#options.concurrency - this.#running);
-    return this.#slowUntil ? Math.min(free, 1) : free;
-  }
-
-  #nextRequestAt(): number {
-    const receiveAt = this.#free() ? Math.max(this.#receiveAt, this.#slowUntil) : Infinity;
-    return this.#unsent.length ? 0 : Math.min(receiveAt, ...Array.from(this.#locks.values(), (lock) => lock.renewAt));
-  }
-
-  /** Sends what is due, and returns the records that it has received. */
-  async #request(): Promise<Delivery[]> {
-    const { lockMs, maxWaitMs } = this.#options;
-    const began = performance.now();
-    const due = [...this.#locks].filter(([, held]) => held.renewAt <= began + lockMs / 6).map(([lock]) => lock);
-    const locks = [...new Set([...due, ...this.#unsent.map((outcome) => outcome.lock)])].slice(0, MAX_LOCKS);
-    const renewed = due.filter((lock) => locks.includes(lock));
-    const sent = this.#unsent.filter((outcome) => locks.includes(outcome.lock)).slice(0, MAX_RECORDS - MAX_LOCKS);
-    const acknowledgements = [
-      ...renewed.map((lock) => ({ lock, type: "RENEW" })),
-      ...sent.map((outcome) => (this.#sendsReasons ? outcome : { ...outcome, reason: undefined })),
-    ];
-    const receives = this.#free() > 0 && began >= this.#slowUntil && (sent.length > 0 || began >= this.#receiveAt);
-    const isIdle = !this.#running && sent.length === this.#unsent.length;
-    const wanted = receives ? { limit: this.#free(), max_wait_ms: isIdle ? maxWaitMs : 0, ...FORMATS } : {};
-    // While handlers run, a request that hangs must leave time to renew their locks.
-    const isBusy = this.#running > 0;
-    const deadline = isBusy ? began + Math.max(SHORTEST_TIMEOUT_MS, lockMs / 3) : undefined;
-    let answer: { results: string[]; data?: Delivery[]; retry_after_ms?: number };
-    try {
-      const path = `${pathOf(this.#address)}/deliveries:${receives ? "receive" : "acknowledge"}`;
-      const body = { acknowledgements, lock_ms: lockMs, ...wanted };
-      answer = await this.#address.http.json("POST", path, body, { deadline });
-    } catch (error) {
-      await this.#recover(error as TidemarkError, renewed, isBusy);
-      return [];
-    }
-    this.#mayCreate = false;
-    this.#unsent = this.#unsent.filter((outcome) => !sent.includes(outcome));
-    if (answer.results.slice(0, renewed.length).includes("LOCK_LOST")) {
-      warn("A lock has ended while its handler ran, so another worker may handle the same record.");
-    }
-    const records = answer.data ?? [];
-    for (const { lock } of records) {
-      this.#running++;
-      this.#locks.set(lock, { running: (this.#locks.get(lock)?.running ?? 0) + 1, renewAt: began + lockMs / 3 });
-    }
-    this.#renewAt(renewed, began + lockMs / 3);
-    if (receives) {
-      this.#receiveAt = performance.now() + (answer.retry_after_ms ?? 0);
-    }
-    return records;
-  }
-
-  #renewAt(locks: string[], time: number): void {
-    locks.flatMap((lock) => this.#locks.get(lock) ?? []).forEach((held) => (held.renewAt = time));
-  }
-
-  async #recover(error: TidemarkError, renewed: string[], wasBusy: boolean): Promise<void> {
-    const mayGoOn = wasBusy || !(this.#mayCreate || this.#isEnding);
-    if (this.#sendsReasons && lacksField(error, "reason")) {
-      this.#sendsReasons = false;
-    } else if (this.#mayCreate && error.kafkaError === "RESOURCE_NOT_FOUND") {
-      this.#mayCreate = false;
-      await createQueue(this.#address);
-    } else if ((error.isTemporary || error.status === 500) && mayGoOn) {
-      warn(`The worker goes on after this error: ${error.message}`);
-      this.#outageUntil = performance.now() + (wasBusy ? FIRST_PAUSE_MS : OUTAGE_PAUSE_MS);
-    } else {
-      // The records that cannot be acknowledged come again when their locks end.
-      this.#fatal ??= error;
-      this.#isEnding = true;
-      this.#unsent = [];
-      this.#renewAt(renewed, Infinity);
-    }
-  }
-
-  async #handle(delivery: Delivery): Promise<void> {
-    const record = new TopicRecord<V>(this.#address.topic, delivery, this.#address.form);
-    const outcome: Acknowledgement = { lock: delivery.lock, offsets: [delivery.offset], type: "ACCEPT" };
-    try {
-      if (delivery.too_large) {
-        throw new Reject("The record is too large for HTTP.");
-      }
-      await this.#handler(record);
-    } catch (failure) {
-      outcome.type = failure instanceof Reject ? "REJECT" : "RELEASE";
-      outcome.reason = messageOf(failure).slice(0, MAX_REASON).toWellFormed();
-      warn(`The handler has failed for ${record.place}.`, failure);
-    }
-    this.#note(outcome);
-  }
-
-  #note(outcome: Acknowledgement): void {
-    this.#unsent.push(outcome);
-    this.#running--;
-    const held = this.#locks.get(outcome.lock);
-    if (held && !--held.running) {
-      this.#locks.delete(outcome.lock);
-    }
-    // While everything fails, the fault is probably not in the records. Each further try would use up a delivery.
-    this.#failures = outcome.type === "RELEASE" ? this.#failures + 1 : 0;
-    const excess = this.#failures - Math.max(FAILURES_BEFORE_PAUSE, this.#options.concurrency);
-    this.#slowUntil = excess < 0 ? 0 : performance.now() + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** excess);
-    this.#wakeUp.abort();
   }
 }

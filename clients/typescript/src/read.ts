@@ -1,8 +1,8 @@
 /** Reads time ranges page by page, and follows a topic. */
 
 import { fromBase64, fromJson, textOrBytes, toBase64, toJson } from "./encoding.js";
-import { RecordsLost, TidemarkError } from "./errors.js";
-import { type Http, lacksField, sleep } from "./http.js";
+import { messageOf, RecordsLost, TidemarkError, warn } from "./errors.js";
+import { type Http, isOutage, lacksField, OUTAGE_PAUSE_MS, sleep } from "./http.js";
 import { type Fields, type Form, FORMATS, TopicRecord } from "./records.js";
 
 const PAUSE_MS = 1000;
@@ -33,19 +33,29 @@ export interface ReaderOptions {
   signal?: AbortSignal;
 }
 
+/** The records of `follow`. */
+export interface Follower<V = unknown> extends AsyncGenerator<TopicRecord<V>, void> {
+  /** Resolves when the start "latest" is fixed. Each record that is written after that comes. */
+  readonly ready: Promise<void>;
+}
+
+type Settings = ReaderOptions & { maxWaitMs?: number; keepTrying?: boolean };
+
 export class Reader<V> {
   readonly #http: Http;
   readonly #path: string;
   readonly #topic: string;
   readonly #form: Form;
-  readonly #options: ReaderOptions;
+  readonly #options: Settings;
+  #maxWaitMs: number | undefined;
 
-  constructor(http: Http, path: string, topic: string, form: Form, options: ReaderOptions) {
+  constructor(http: Http, path: string, topic: string, form: Form, options: Settings) {
     this.#http = http;
     this.#path = `${path}/records:read`;
     this.#topic = topic;
     this.#form = form;
     this.#options = options;
+    this.#maxWaitMs = options.maxWaitMs || undefined;
   }
 
   async *read(query: Query, limit: number | undefined): AsyncGenerator<TopicRecord<V>, void> {
@@ -63,20 +73,23 @@ export class Reader<V> {
     }
   }
 
-  async *follow({ query, token, seen }: Start, maxWaitMs: number | undefined): AsyncGenerator<TopicRecord<V>, void> {
+  follow(start: Start): Follower<V> {
+    // The end must be the one at the call, and a generator begins later. The page at the end is always empty.
+    const fixed =
+      start.token === "latest"
+        ? this.#nextPage(start.query, start.token).then((page) => ({ ...start, token: page.next_page_token }))
+        : Promise.resolve(start);
+    const ready = fixed.then(() => undefined);
+    // A program that does not await it gets the error from the loop.
+    ready.catch(() => undefined);
+    return Object.assign(this.#follow(fixed), { ready });
+  }
+
+  async *#follow(start: Promise<Start>): AsyncGenerator<TopicRecord<V>, void> {
+    const { query } = await start;
+    let { token, seen } = await start;
     for (;;) {
-      // Only a token names a page for good. The first page has none, so it gets no more than its last record.
-      const size = !token || token === "latest" ? { limit: 1 } : { max_wait_ms: maxWaitMs };
-      let page: Page;
-      try {
-        page = await this.#page({ ...query, follow: true, page_token: token, ...size });
-      } catch (error) {
-        if (maxWaitMs === undefined || !lacksField(error, "max_wait_ms")) {
-          throw error;
-        }
-        maxWaitMs = undefined;
-        continue;
-      }
+      const page = await this.#nextPage(query, token);
       const cursors = new Cursors(this.#topic, { query, token, seen }, page);
       for (const record of this.#records(page, seen, cursors)) {
         yield record;
@@ -89,9 +102,28 @@ export class Reader<V> {
     }
   }
 
+  async #nextPage(query: Query, token: string | undefined): Promise<Page> {
+    for (;;) {
+      // Only a token names a page for good. The first page has none, so it gets no more than its last record.
+      const size = !token || token === "latest" ? { limit: 1 } : { max_wait_ms: this.#maxWaitMs };
+      try {
+        return await this.#page({ ...query, follow: true, page_token: token, ...size });
+      } catch (error) {
+        if (this.#maxWaitMs && lacksField(error, "max_wait_ms")) {
+          this.#maxWaitMs = undefined;
+        } else if (this.#options.keepTrying && isOutage(error)) {
+          warn(`The follower goes on after this error: ${messageOf(error)}`);
+          await sleep(OUTAGE_PAUSE_MS, this.#options.signal);
+        } else {
+          throw error;
+        }
+      }
+    }
+  }
+
   async #page(query: Query): Promise<Page> {
-    const { signal } = this.#options;
-    const page = await this.#http.json<Page | undefined>("POST", this.#path, { ...FORMATS, ...query }, { signal });
+    const settings = { signal: this.#options.signal, deadline: this.#http.deadline(Number(query.max_wait_ms ?? 0)) };
+    const page = await this.#http.json<Page | undefined>("POST", this.#path, { ...FORMATS, ...query }, settings);
     if (page?.kind !== "KafkaRecordPage") {
       throw this.#http.strangeAnswer();
     }

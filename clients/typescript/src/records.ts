@@ -1,6 +1,6 @@
 /** Records, and how their keys and values become bytes and come back. */
 
-import { fromBase64, fromJson, textOrBytes, toJson, utf8 } from "./encoding.js";
+import { fromBase64, fromJson, textOrBytes, toBase64, toJson, utf8 } from "./encoding.js";
 import { TidemarkError } from "./errors.js";
 import type { Time } from "./times.js";
 
@@ -78,6 +78,14 @@ const storedOf = ({ type, data }: Payload): string | Uint8Array | null =>
 const bytesOf = (stored: string | Uint8Array | null): Uint8Array | null =>
   typeof stored === "string" ? utf8(stored) : stored;
 
+function fingerprint(value: unknown): string {
+  try {
+    return value instanceof Uint8Array ? toBase64(value) : JSON.stringify(value);
+  } catch {
+    return toJson(value); // it has a bigint
+  }
+}
+
 /** A failed JSON.parse is slow, and most texts show at once that they are no JSON. */
 const MAY_BE_JSON = /^\s*(?:[{["]|(?:-?\d[\d.eE+-]*|true|false|null)\s*$)/;
 
@@ -96,7 +104,11 @@ export class TopicRecord<V = unknown> {
   /** How often a queue has delivered the record, this time included. Undefined outside of queues. */
   readonly deliveryCount: number | undefined;
   readonly #fields: Fields;
+  readonly #form: Form;
   readonly #cursor: (() => string) | undefined;
+  /** The decoded value before the program could change it. Other values can be parsed again. */
+  readonly #original: string | undefined;
+  #headers: [string, Uint8Array | null][] | undefined;
 
   /** @internal */
   constructor(topic: string, fields: Fields, form: Form, cursor?: () => string) {
@@ -105,7 +117,9 @@ export class TopicRecord<V = unknown> {
     this.offset = fields.offset;
     this.deliveryCount = fields.delivery_count;
     this.#fields = fields;
+    this.#form = form;
     this.#cursor = cursor;
+    this.#original = fields.decoded_value?.data === undefined ? undefined : fingerprint(fields.decoded_value.data);
     const key = storedOf(fields.key);
     this.key = fields.decoded_key?.data !== undefined ? fields.decoded_key.data : key && textOrBytes(key);
     try {
@@ -147,7 +161,10 @@ export class TopicRecord<V = unknown> {
 
   /** The headers in their order. A name can repeat. */
   get headers(): [string, Uint8Array | null][] {
-    return this.#fields.headers.map(({ name, value }) => [name, value === null ? null : fromBase64(value)]);
+    return (this.#headers ??= this.#fields.headers.map(({ name, value }) => [
+      name,
+      value === null ? null : fromBase64(value),
+    ]));
   }
 
   /** A text with which `follow` goes on after this record. */
@@ -161,6 +178,17 @@ export class TopicRecord<V = unknown> {
   /** @internal */
   get place(): string {
     return `${this.topic}-${this.partition} at offset ${this.offset}`;
+  }
+
+  /** @internal */
+  get isChanged(): boolean {
+    // A value that lacks the topic's form is a getter, which throws.
+    const { value } = Object.getOwnPropertyDescriptor(this, "value") as { value?: unknown };
+    const isDecoded = this.#original !== undefined && this.#form !== "bytes" && this.#form !== "text";
+    return (
+      value !== undefined &&
+      fingerprint(value) !== (isDecoded ? this.#original : fingerprint(this.#valueIn(this.#form)))
+    );
   }
 
   #valueIn(form: Form): unknown {

@@ -1,5 +1,7 @@
 /** Times and durations as people write them. Inside the client, both are milliseconds. */
 
+import { kindOf } from "./encoding.js";
+
 /** A date, milliseconds since 1970, or a text such as "-1h", "now", "2026-05-20" (in UTC) or "2026-05-20 16:00+02:00". */
 export type Time = Date | number | string;
 
@@ -27,10 +29,12 @@ export function durationMs(text: string): number {
 
 /** Returns the milliseconds since 1970, and refuses what could mean several times. */
 export function timeMs(time: Time): number {
-  const ms = typeof time === "string" ? fromText(time.trim().toLowerCase()) : Number(time);
-  if (!Number.isSafeInteger(ms) || ms < (typeof time === "number" ? FIRST_CLEAR_MS : 0)) {
+  const isText = typeof time === "string";
+  const ms = isText ? fromText(time.trim().toLowerCase()) : Number(time);
+  // Number also makes small numbers of null, true and [].
+  if (!Number.isSafeInteger(ms) || ms < (isText || kindOf(time) === "Date" ? 0 : FIRST_CLEAR_MS)) {
     throw new RangeError(
-      `${JSON.stringify(time)} is not a clear time since 1970. Give a Date, milliseconds, or a text such as` +
+      `${isText ? JSON.stringify(time) : String(time)} is not a clear time since 1970. Give a Date, milliseconds, or a text such as` +
         ' "-1h", "now", "2026-05-20" (in UTC) or "2026-05-20 16:00+02:00".',
     );
   }
@@ -51,7 +55,7 @@ function fromText(text: string): number {
   return Math.max(0, Date.now() - durationMs(after ?? before ?? ""));
 }
 
-export function forApi(time: Time | undefined): number | string | undefined {
-  const ms = time === undefined ? undefined : timeMs(time);
+export function forApi(time: Time | null | undefined): number | string | undefined {
+  const ms = time === undefined || time === null ? undefined : timeMs(time);
   return ms === undefined || ms >= FIRST_CLEAR_MS ? ms : new Date(ms).toISOString();
 }

@@ -1,33 +1,23 @@
 /** Writes records: in requests that each have an idempotency key, and one request at a time, so that keys keep order. */
 
-import { toBase64, toJson, utf8 } from "./encoding.js";
-import { messageOf, TidemarkError, warn, WriteError } from "./errors.js";
+import { copyOf, type Encoding, type Entry, entryOf, givenBack, sizeOf } from "./encoder.js";
+import { messageOf, TidemarkError, warn } from "./errors.js";
 import { type Http, pauseMs, sleep } from "./http.js";
-import { type Form, type NewRecord, type Position, toStored } from "./records.js";
-import { forApi } from "./times.js";
+import { type NewRecord, type Position, TopicRecord } from "./records.js";
 
-const MAX_RECORDS = 5000;
+export const MAX_RECORDS = 5000;
 /** Kafka's default for a batch. A topic that allows less makes the requests smaller. */
-const BATCH_BYTES = 1 << 20;
-/** At most what a record needs in a batch beside its content. */
-const RECORD_FRAME_BYTES = 24;
-const BUFFER_BYTES = 8 << 20;
-/** What a record needs in the buffer beside its content. */
-const OBJECT_BYTES = 200;
-const FIELDS = new Set(["value", "key", "headers", "time", "partition"]);
+export const BATCH_BYTES = 1 << 20;
+/** At most what a batch needs beside its records. */
+const BATCH_FRAME_BYTES = 64;
 
-export interface Encoding {
-  form: Form;
-  subject: string | undefined;
-  keySubject: string | undefined;
-}
+const USED_KEY = "An earlier request with this Idempotency-Key";
+const OTHER_VERSION =
+  "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of" +
+  " its schema.";
+const TOO_MANY = /^Only the first .* max\.message\.bytes is (\d+)\.( Each fits alone)?/;
 
-interface Entry {
-  number: number;
-  record: NewRecord;
-  line: string;
-  size: number;
-}
+type Failure = [Entry, TidemarkError];
 
 interface Report {
   error_code: number;
@@ -37,86 +27,114 @@ interface Report {
   kafka_error?: string;
   warning?: string;
   content_differs?: boolean;
+  key?: { schema_id?: number };
+  value?: { schema_id?: number };
 }
 
-/** Throws if the record cannot be written. */
-function entryOf(number: number, record: NewRecord, { form, subject, keySubject }: Encoding): Entry {
-  if (
-    typeof record !== "object" ||
-    record?.value === undefined ||
-    !Object.keys(record).every((name) => FIELDS.has(name))
+/** A write has stopped. Records are numbered from 0, in the order in which the call or the producer took them. */
+export class WriteError extends TidemarkError {
+  override name = "WriteError";
+  /** The records that are certainly not stored, each with the reason. */
+  readonly refused: ReadonlyMap<number, string>;
+  /** The records that may or may not be stored. */
+  readonly unknown: readonly number[];
+  readonly #records: ReadonlyMap<number, NewRecord>;
+  readonly #taken: number;
+
+  /** @internal */
+  constructor(
+    cause: TidemarkError,
+    taken: number,
+    refused: Map<number, string>,
+    unknown: number[],
+    records: Map<number, NewRecord>,
+    advice: string,
   ) {
-    throw new TypeError(
-      `A record has a value, which is null for a tombstone, and no fields but ${[...FIELDS].join(", ")}.`,
-    );
+    const counts = `${taken - records.size} stored, ${refused.size} refused, ${unknown.length} unknown`;
+    super(`${cause.message} (Records: ${counts}.)${advice}`, cause.status, cause.kafkaError);
+    this.refused = refused;
+    this.unknown = unknown;
+    this.#records = records;
+    this.#taken = taken;
   }
-  const { value, key, headers, time, partition } = record;
-  const [valueJson, valueSize] = payload(value, form, subject);
-  const [keyJson, keySize] = payload(key ?? null, "auto", keySubject);
-  let others = "";
-  if (headers !== undefined || time !== undefined || partition !== undefined) {
-    const pairs = headers && Symbol.iterator in headers ? [...headers] : Object.entries(headers ?? {});
-    const encoded = pairs.map(([name, data]) => ({ name, value: data === null ? null : toBase64(toStored(data)) }));
-    others = `,${toJson({ headers: encoded, timestamp: forApi(time), partition_id: partition }).slice(1, -1)}`;
-  }
-  const size = RECORD_FRAME_BYTES + valueSize + keySize + (headers ? others.length : 0);
-  return {
-    number,
-    record,
-    line: `{"value":${valueJson}${keyJson === "null" ? "" : `,"key":${keyJson}`}${others}}`,
-    size,
-  };
-}
 
-function payload(data: unknown, form: Form, subject: string | undefined): [string, number] {
-  if (data === null) {
-    return ["null", 0];
+  /** The records that are stored. */
+  get stored(): number[] {
+    return Array.from({ length: this.#taken }, (_, number) => number).filter((number) => !this.#records.has(number));
   }
-  if (subject !== undefined) {
-    const json = toJson({ subject, data });
-    return [json, utf8(json).length];
-  }
-  const base64 = toBase64(toStored(data, form));
-  return [`{"type":"BINARY","data":"${base64}"}`, (base64.length / 4) * 3];
-}
 
-const sizeOf = (entries: Entry[]): number => entries.reduce((sum, entry) => sum + entry.size, 0);
+  /** The refused and the unknown records themselves. */
+  get records(): ReadonlyMap<number, NewRecord> {
+    return this.#records;
+  }
+}
 
 /** A 400 with Kafka's error is about the request, such as a key that was used for other records. */
 const blamesARecord = ({ status, kafkaError }: TidemarkError): boolean =>
   status === 413 || status === 422 || (status === 400 && !kafkaError);
 
-/** Sends the requests of one call or producer. Stops for good at the first record that is not stored. */
+/** Returns whether the record has failed only because the request is too large. */
+function isOnlyTooMany([entry, { status, kafkaError, message }]: Failure): boolean {
+  if (!kafkaError) {
+    return status === 413 || message.endsWith("send the rest in another request.");
+  }
+  const found = TOO_MANY.exec(message);
+  // Releases before 0.7.0 do not say whether each record fits.
+  return found !== null && (found[2] !== undefined || entry.size <= Number(found[1]));
+}
+
+/** `randomUUID` takes its bytes from a cache, which the copies of a process that resume from a snapshot would share. */
+const newKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join("-");
+
+/**
+ * Sends the requests of one call or producer. Stops for good at the first record that is not stored.
+ *
+ * With the caller's key, the key of a request has its number. So a repeated call must send the same requests.
+ */
 export class Writer {
   cause: TidemarkError | undefined;
   readonly #http: Http;
   readonly #path: string;
-  readonly #key: string | false;
+  readonly #sendsKeys: boolean;
+  readonly #ownKey: string | undefined;
+  readonly #hasFixedSize: boolean;
   readonly #refused = new Map<number, string>();
   readonly #unknown: number[] = [];
   readonly #failed = new Map<number, NewRecord>();
   #requests = 0;
-  #batchBytes = BATCH_BYTES;
+  #batchBytes: number;
   #hasWarned = false;
+  #hasMetEarlierCall = false;
+  #isOtherRecord = false;
   #firstReport = "";
 
-  constructor(http: Http, path: string, idempotencyKey: string | boolean = true) {
+  constructor(http: Http, path: string, idempotencyKey: string | boolean = true, batchBytes?: number) {
     this.#http = http;
     this.#path = `${path}/records`;
-    this.#key = idempotencyKey === true ? crypto.randomUUID() : idempotencyKey;
-    if (this.#key !== false && !/^[!-~]{1,200}$/.test(this.#key)) {
+    this.#sendsKeys = idempotencyKey !== false;
+    this.#ownKey = typeof idempotencyKey === "boolean" ? undefined : String(idempotencyKey);
+    if (this.#ownKey !== undefined && !/^[!-~]{1,200}$/.test(this.#ownKey)) {
       throw new RangeError("An idempotency key has 1 to 200 characters of ASCII, without spaces.");
     }
+    if (batchBytes !== undefined && !(batchBytes > 0 && batchBytes <= BATCH_BYTES)) {
+      throw new RangeError(`batchBytes must be 1 to ${BATCH_BYTES}.`);
+    }
+    this.#hasFixedSize = batchBytes !== undefined;
+    this.#batchBytes = batchBytes === undefined ? BATCH_BYTES : batchBytes - BATCH_FRAME_BYTES;
   }
 
   /** Returns the number of records. */
-  async writeAll(records: Iterable<NewRecord> | AsyncIterable<NewRecord>, encoding: Encoding): Promise<number> {
+  async writeAll(
+    records: Iterable<NewRecord | TopicRecord> | AsyncIterable<NewRecord | TopicRecord>,
+    encoding: Encoding,
+  ): Promise<number> {
     const waiting: Entry[] = [];
     let taken = 0;
     let size = 0;
     let unwritable: [NewRecord, TidemarkError] | undefined;
     // Returns true, or else a promise of whether to go on. An await for each record would halve the rate.
-    const add = (record: NewRecord): true | Promise<boolean> => {
+    const add = (given: NewRecord | TopicRecord): true | Promise<boolean> => {
+      const record = given instanceof TopicRecord ? copyOf(given, encoding) : given;
       try {
         const entry = entryOf(taken++, record, encoding);
         size += entry.size;
@@ -144,12 +162,14 @@ export class Writer {
       }
     } finally {
       // If the iterator has failed, the caller can rely on what it has yielded, unless this throws a WriteError.
-      while (waiting.length) {
+      // But a request that ends before a bad record would use up the caller's key.
+      while (waiting.length && !(unwritable && this.#ownKey)) {
         await storeBatch();
       }
       if (unwritable) {
         this.#fail(taken - 1, ...unwritable);
       }
+      this.#giveUp(waiting, "a record of its request");
       this.throwFailure(taken);
     }
     return taken;
@@ -176,7 +196,7 @@ export class Writer {
       const errors = failures.map(([, error]) => error);
       const isKnown = !errors.some((error) => error.mayHaveApplied);
       const pause = pauseMs(attempt);
-      if (isKnown && batch.length > 1 && errors.some(blamesARecord)) {
+      if (isKnown && batch.length > 1 && this.#mayHalve(failures)) {
         return this.#halve(batch, errors);
       }
       if (
@@ -189,14 +209,27 @@ export class Writer {
       }
       await sleep(pause);
     }
-    const unsent = new TidemarkError("It was not sent, because an earlier record has failed.");
-    batch.forEach((entry) => this.#fail(entry.number, entry.record, unsent));
+    this.#giveUp(batch, "an earlier record");
   }
 
   throwFailure(taken: number): void {
-    if (this.cause) {
-      throw new WriteError(this.cause, taken, this.#refused, this.#unknown, this.#failed);
+    if (!this.cause) {
+      return;
     }
+    if (this.#hasMetEarlierCall && !(taken === 1 && this.#isOtherRecord)) {
+      const all = [...this.#failed.keys()].sort((a, b) => a - b);
+      const advice = " An earlier call with this key has stored records, so send none of these under another key.";
+      throw new WriteError(this.cause, taken, new Map(), all, this.#failed, advice);
+    }
+    const advice = this.#ownKey && taken > 1 ? " Remove the cause, and repeat the whole call." : "";
+    throw new WriteError(this.cause, taken, this.#refused, this.#unknown, this.#failed, advice);
+  }
+
+  #mayHalve(failures: Failure[]): boolean {
+    // When a bad record is mended, a repeated call needs no halves. It would store their records again.
+    return this.#ownKey
+      ? !this.#hasFixedSize && failures.every(isOnlyTooMany)
+      : failures.some(([, error]) => blamesARecord(error));
   }
 
   /** One bad record fails its whole batch. Halving finds it, and also finds the size that the topic allows. */
@@ -212,21 +245,23 @@ export class Writer {
   }
 
   /** Returns the records that are not known to be stored. */
-  async #send(batch: Entry[], deadline: number): Promise<[Entry, TidemarkError][]> {
-    const headers: Record<string, string> = this.#key ? { "idempotency-key": `${this.#key}-${++this.#requests}` } : {};
+  async #send(batch: Entry[], deadline: number): Promise<Failure[]> {
+    const key = this.#ownKey ? `${this.#ownKey}-${++this.#requests}` : newKey();
+    const headers: Record<string, string> = this.#sendsKeys ? { "idempotency-key": key } : {};
     try {
       const body = batch.map((entry) => entry.line).join("");
       const answer = await this.#http.send("POST", this.#path, body, {
         headers,
-        repeatable: Boolean(this.#key),
+        repeatable: this.#sendsKeys,
         deadline,
       });
+      this.#hasMetEarlierCall ||= this.#ownKey !== undefined && answer.includes('"repeated":true');
       const lines = answer.trimEnd().split("\n");
       this.#firstReport = lines[0] ?? "";
       if (lines.length !== batch.length) {
         throw this.#http.strangeAnswer();
       }
-      return batch.flatMap((entry, i): [Entry, TidemarkError][] => {
+      return batch.flatMap((entry, i): Failure[] => {
         const problem = this.#problem(lines[i] ?? "");
         return problem ? [[entry, problem]] : [];
       });
@@ -246,7 +281,8 @@ export class Writer {
       throw this.#http.strangeAnswer();
     }
     if (report.content_differs) {
-      return new TidemarkError(report.warning ?? "", 409);
+      this.#isOtherRecord = (report.key?.schema_id ?? report.value?.schema_id) === undefined;
+      return new TidemarkError(this.#isOtherRecord ? (report.warning ?? "") : OTHER_VERSION, 409);
     }
     if (report.warning && !this.#hasWarned) {
       this.#hasWarned = true;
@@ -256,104 +292,28 @@ export class Writer {
       return undefined;
     }
     const error = new TidemarkError(report.message ?? "", Math.floor(report.error_code / 100), report.kafka_error);
+    this.#hasMetEarlierCall ||= error.message.startsWith(USED_KEY);
     error.mayHaveApplied = error.kafkaError === "REQUEST_TIMED_OUT" || error.status === 500;
     error.isTemporary = error.status === 503 || error.kafkaError === "OPERATION_NOT_ATTEMPTED";
     return error;
   }
 
+  #giveUp(entries: Entry[], culprit: string): void {
+    for (const { number, record } of entries) {
+      this.#fail(number, record, new TidemarkError(`It was not sent, because ${culprit} has failed.`));
+    }
+  }
+
   #fail(number: number, record: NewRecord, error: TidemarkError): void {
     this.cause ??= error;
     this.#failed.set(number, record);
+    if (record?.value !== undefined) {
+      givenBack.add(record);
+    }
     if (error.mayHaveApplied) {
       this.#unknown.push(number);
     } else {
       this.#refused.set(number, error.message);
     }
-  }
-}
-
-/**
- * Writes records in the background, many in each request.
- *
- * It stops at the first record that is not stored. Each later call then throws a `WriteError`.
- */
-export class Producer<V = unknown> {
-  readonly #writer: Writer;
-  readonly #encoding: Encoding;
-  readonly #lingerMs: number;
-  readonly #waiting: Entry[] = [];
-  #bufferedBytes = 0;
-  #taken = 0;
-  #finished = 0;
-  #flushUpTo = 0;
-  #isClosed = false;
-  /** Resolves when the running request has ended; undefined while the buffer is empty. */
-  #round: Promise<void> | undefined;
-  #lingering: AbortController | undefined;
-
-  /** @internal */
-  constructor(writer: Writer, encoding: Encoding, lingerMs: number) {
-    this.#writer = writer;
-    this.#encoding = encoding;
-    this.#lingerMs = lingerMs;
-  }
-
-  /** Adds a record to the buffer. Await it: it waits while the buffer is full. The record is stored after `flush`. */
-  async send(value: V | null, options: Omit<NewRecord, "value"> = {}): Promise<void> {
-    if (this.#writer.cause) {
-      await this.flush();
-    }
-    if (this.#isClosed) {
-      throw new TidemarkError("The producer is closed.");
-    }
-    // The record joins the buffer before any wait, so that the calls keep their order.
-    const entry = entryOf(this.#taken, { ...options, value }, this.#encoding);
-    this.#waiting.push(entry);
-    this.#taken++;
-    this.#bufferedBytes += entry.size + OBJECT_BYTES;
-    this.#round ??= this.#sendBatch();
-    this.#wakeIfDue();
-    while (this.#bufferedBytes >= BUFFER_BYTES) {
-      await this.#round;
-    }
-  }
-
-  /** Resolves when each record that was sent before is stored. */
-  async flush(): Promise<void> {
-    const end = (this.#flushUpTo = this.#taken);
-    this.#wakeIfDue();
-    while (this.#finished < (this.#writer.cause ? this.#taken : end)) {
-      await this.#round;
-    }
-    this.#writer.throwFailure(this.#taken);
-  }
-
-  /** Flushes, and refuses further records. */
-  close(): Promise<void> {
-    this.#isClosed = true;
-    return this.flush();
-  }
-
-  #wakeIfDue(): void {
-    if (this.#flushUpTo > this.#finished || this.#bufferedBytes >= BATCH_BYTES + MAX_RECORDS * OBJECT_BYTES) {
-      this.#lingering?.abort();
-      this.#lingering = undefined;
-    }
-  }
-
-  async #sendBatch(): Promise<void> {
-    this.#lingering = new AbortController();
-    const lingered = sleep(this.#lingerMs, this.#lingering.signal);
-    this.#wakeIfDue();
-    await lingered;
-    const batch = this.#writer.take(this.#waiting);
-    const wasSound = !this.#writer.cause;
-    await this.#writer.store(batch);
-    if (wasSound && this.#writer.cause) {
-      warn(`The producer has stopped: ${messageOf(this.#writer.cause)}`);
-    }
-    this.#finished += batch.length;
-    this.#bufferedBytes -= sizeOf(batch) + batch.length * OBJECT_BYTES;
-    this.#round = this.#waiting.length ? this.#sendBatch() : undefined;
   }
 }

@@ -1,11 +1,12 @@
 """A client for Tidemark, the log and queue that needs no servers. Begin with `Tidemark`."""
 
 from ._client import Tidemark, Topic
-from ._errors import RecordsLost, Reject, TidemarkError, WriteError
+from ._errors import RecordsLost, Reject, TidemarkError
 from ._events import on_records
+from ._producer import Producer
 from ._queue import Queue
 from ._records import NewRecord, Position, TopicRecord
-from ._write import Producer
+from ._write import WriteError
 
 __all__ = [
     "NewRecord",

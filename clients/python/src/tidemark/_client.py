@@ -5,16 +5,19 @@ from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import timedelta
 from typing import Any
+from urllib.parse import quote
 
 from . import _login, _write
+from ._encoder import Encoder, require_many
 from ._errors import TidemarkError
 from ._http import Http, segment
 from ._login import Secret
+from ._producer import Producer
 from ._queue import Queue
 from ._read import OnLost, Reader, parse_cursor
-from ._records import Form, Headers, NewRecord, Position, TopicRecord, checked_form
+from ._records import Form, Headers, NewRecord, Position, TopicRecord, checked_form, to_bytes
 from ._times import Time, duration_ms, for_api, time_ms
-from ._write import Encoder, Producer, Writer
+from ._write import Writer
 
 Filters = Sequence[Mapping[str, Any]]
 
@@ -60,6 +63,8 @@ class Tidemark:
         """Calls any route, and returns its JSON. The path is below the cluster; with `root`, as for schemas, it is not."""
         if not path.startswith("/"):
             raise ValueError("The path must begin with a slash, such as /topics.")
+        # The signature must cover the path as it is sent.
+        path = quote(path, safe="%/?&=:,;+@!$'()*")
         return self._http.json(method.upper(), path, body, repeatable=method.upper() in ("GET", "PUT"), root=root)
 
 
@@ -100,7 +105,7 @@ class Topic:
         idempotency_key: str | bool = True,
     ) -> Position:
         """Stores one record, or raises a `WriteError`. Bytes and text stay as they are, None is a tombstone, and all
-        else becomes JSON.
+        else becomes JSON. A `NewRecord` is that record, and a record that was read is copied.
 
         With your own `idempotency_key`, the same call stores nothing for 24 hours, also in another process.
         False sends no key, which is cheaper, but leaves the outcome unknown if a reply is lost.
@@ -109,11 +114,15 @@ class Topic:
         _write.write_all(writer, self._encoder, [NewRecord(value, key, headers, time, partition)])
         return _write.position(self._http, writer)
 
-    def write_all(self, records: Iterable[Any], *, idempotency_key: str | bool = True) -> int:
-        """Stores any number of values or `NewRecord`s, and returns how many. Stops at the first that fails."""
-        if isinstance(records, (str, bytes, Mapping, NewRecord)):
-            raise TypeError("write_all takes many records, such as a list. For one, call write.")
-        return _write.write_all(Writer(self._http, self._path, idempotency_key), self._encoder, records)
+    def write_all(
+        self, records: Iterable[Any], *, idempotency_key: str | bool = True, batch_bytes: int | None = None
+    ) -> int:
+        """Stores any number of values or records, and returns how many. Stops at the first that fails.
+
+        `batch_bytes` fixes the size of the requests. Give it with your own key if the topic takes less than 1 MiB.
+        """
+        require_many(records)
+        return _write.write_all(Writer(self._http, self._path, idempotency_key, batch_bytes), self._encoder, records)
 
     def producer(self, *, linger_ms: int = 20, idempotency_key: bool = True) -> Producer:
         """Returns a producer, whose records wait up to `linger_ms` for others. Close it, or use it in `with`."""
@@ -127,7 +136,7 @@ class Topic:
         end: Time | None = None,
         *,
         search: str | None = None,
-        key: str | bytes | None = None,
+        key: Any = None,
         filters: Filters | None = None,
         partition: int | None = None,
         newest_first: bool = False,
@@ -139,6 +148,8 @@ class Topic:
 
         Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
         """
+        if limit is not None and limit < 0:
+            raise ValueError("limit must be 0 or more. For all records, leave it out.")
         query = _query(start, search, key, filters, partition, read_committed)
         query |= {"to": None if end is None else for_api(end), "order": "newest" if newest_first else None}
         return self._reader(on_lost).read(query, limit)
@@ -149,23 +160,27 @@ class Topic:
         *,
         cursor: str | None = None,
         search: str | None = None,
-        key: str | bytes | None = None,
+        key: Any = None,
         filters: Filters | None = None,
         partition: int | None = None,
         read_committed: bool = True,
         on_lost: OnLost | None = None,
         max_wait_ms: int = 0,
+        keep_trying: bool = False,
     ) -> Iterator[TopicRecord]:
-        """Works like `read`, and goes on with new records. With `start="latest"`, it yields only those.
+        """Works like `read`, and goes on with new records. With `start="latest"`, it yields only those that
+        are appended after this call.
 
         A record's `cursor` goes on after that record, with the start and the search of the first call.
         With `max_wait_ms`, each request waits for records: that is free on a server, but not on Lambda.
+        With `keep_trying`, an outage of any length only gives warnings.
         """
+        reader = self._reader(on_lost, max_wait_ms, keep_trying)
         if cursor:
-            return self._reader(on_lost).follow(*parse_cursor(self.name, cursor), max_wait_ms)
+            return reader.follow(*parse_cursor(self.name, cursor))
         is_latest = start == "latest"
         query = _query(None if is_latest else start, search, key, filters, partition, read_committed)
-        return self._reader(on_lost).follow(query, "latest" if is_latest else None, {}, max_wait_ms)
+        return reader.follow(query, "latest" if is_latest else None, {})
 
     def offsets_at(self, time: Time) -> dict[int, int | None]:
         """Returns for each partition the first offset at or after the time, or None if it has none."""
@@ -190,8 +205,8 @@ class Topic:
         """Returns the queue of a group on this topic, without a request."""
         return Queue(self._http, self.name, group, self._encoder.form)
 
-    def _reader(self, on_lost: OnLost | None) -> Reader:
-        return Reader(self._http, self._path, self.name, self._encoder.form, on_lost)
+    def _reader(self, on_lost: OnLost | None, max_wait_ms: int = 0, keep_trying: bool = False) -> Reader:
+        return Reader(self._http, self._path, self.name, self._encoder.form, on_lost, max_wait_ms, keep_trying)
 
     def _is_visible(self) -> bool:
         try:
@@ -209,10 +224,17 @@ def _retention_ms(retention: str | timedelta) -> int:
     return ms
 
 
+def _key_text(key: Any) -> str:
+    """Returns the text with which a read finds what `write` has stored for this key."""
+    if isinstance(key, (bytes, bytearray, memoryview)):
+        return f"base64:{b64encode(key).decode()}"
+    return to_bytes(key).decode()
+
+
 def _query(
     start: Time | None,
     search: str | None,
-    key: str | bytes | None,
+    key: Any,
     filters: Filters | None,
     partition: int | None,
     read_committed: bool,
@@ -220,7 +242,7 @@ def _query(
     query = {
         "from": None if start is None else for_api(start),
         "search": search,
-        "key": f"base64:{b64encode(key).decode()}" if isinstance(key, bytes) else key,
+        "key": None if key is None else _key_text(key),
         "filters": filters,
         "partition": partition,
         "isolation_level": "read_committed" if read_committed else "read_uncommitted",

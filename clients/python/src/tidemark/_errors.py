@@ -1,9 +1,6 @@
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from ._records import NewRecord
+from typing import Any
 
 
 class TidemarkError(Exception):
@@ -27,33 +24,6 @@ def _without_fields(kind: type[TidemarkError], arguments: tuple[Any, ...]) -> Ti
     return kind.__new__(kind, *arguments)
 
 
-class WriteError(TidemarkError):
-    """A write has stopped. Records are numbered from 0, in the order in which the call or the producer took them."""
-
-    def __init__(
-        self,
-        cause: TidemarkError,
-        taken: int,
-        refused: dict[int, str],
-        unknown: list[int],
-        records: dict[int, NewRecord],
-    ) -> None:
-        counts = f"{taken - len(records)} stored, {len(refused)} refused, {len(unknown)} unknown"
-        super().__init__(f"{cause} (Records: {counts}.)", cause.status, cause.kafka_error)
-        self._taken = taken
-        self.refused = refused
-        """The records that are certainly not stored, each with the reason."""
-        self.unknown = unknown
-        """The records that may or may not be stored."""
-        self.records = records
-        """The refused and the unknown records themselves."""
-
-    @property
-    def stored(self) -> list[int]:
-        """The records that are stored."""
-        return [number for number in range(self._taken) if number not in self.records]
-
-
 class RecordsLost(TidemarkError):
     """A read cannot return the offsets of one partition from `from_offset` up to but not including `to_offset`."""
 
@@ -68,4 +38,4 @@ class RecordsLost(TidemarkError):
 
 
 class Reject(Exception):
-    """Raise it in the handler of a worker to make the record a dead letter at once."""
+    """Raise it in a handler to make the record a dead letter at once."""

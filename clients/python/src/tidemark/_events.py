@@ -7,17 +7,18 @@ from base64 import b64decode, b64encode
 from collections.abc import Callable
 from typing import Any
 
-from ._errors import TidemarkError
-from ._log import warn
-from ._queue import Handler, call
+from ._errors import Reject, TidemarkError
+from ._handlers import Handler, call, checked, report
 from ._records import Form, TopicRecord, checked_form
 
 
-def on_records(handler: Handler, *, form: Form = "auto") -> Callable[..., dict[str, Any]]:
+def on_records(handler: Handler, *, form: Form = "auto", dead_letters: bool = False) -> Callable[..., dict[str, Any]]:
     """Returns a Lambda handler that calls `handler` for each record of an event, and reports the records that fail.
 
     For a subscription it stops at the first failure, so that the order holds. For a queue it goes on.
+    With `dead_letters`, `Reject` makes the record a dead letter of its queue at once.
     """
+    checked(handler)
     checked_form(form)
 
     def lambda_handler(event: dict[str, Any], _context: object = None) -> dict[str, Any]:
@@ -30,8 +31,9 @@ def on_records(handler: Handler, *, form: Form = "auto") -> Callable[..., dict[s
                 try:
                     call(handler, record)
                 except Exception as failure:  # noqa: BLE001
-                    warn(f"The handler has failed for {record._place()}.", failure)
-                    failures.append({"itemIdentifier": {"partition": source, "offset": record.offset}})
+                    place = {"partition": source, "offset": record.offset}
+                    rejection = {"reject": True} if dead_letters and isinstance(failure, Reject) else {}
+                    failures.append({"itemIdentifier": place, "reason": report(record, failure), **rejection})
                     if record.delivery_count is None:
                         return {"batchItemFailures": failures}
         return {"batchItemFailures": failures, "othersHandled": True} if failures else {"batchItemFailures": []}

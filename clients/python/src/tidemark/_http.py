@@ -3,18 +3,17 @@
 from __future__ import annotations
 
 import json
-import os
 import random
 import re
 import time
-from typing import TYPE_CHECKING, Any
-from urllib.parse import quote
+from typing import Any
+from urllib.parse import quote, urlsplit
 
+from ._connections import Cancellation, Connections
 from ._errors import TidemarkError
 from ._login import Login
 
-if TYPE_CHECKING:
-    from urllib3 import PoolManager
+OUTAGE_PAUSE_S = 2.0
 
 # API Gateway ends a request after 30 seconds.
 _ATTEMPT_S = 35.0
@@ -25,7 +24,7 @@ _LONGEST_PAUSE_S = 5.0
 _ATTEMPTS_BEFORE_CONTACT = 5
 # An answer of Tidemark has at most 6 MB.
 _MAX_ANSWER_BYTES = 64 << 20
-_KEPT_CONNECTIONS = 32
+_CLOCK_ADVICE = "The clock of this machine differs from that of AWS by more than five minutes. Set it."
 
 
 def segment(name: str) -> str:
@@ -36,6 +35,10 @@ def segment(name: str) -> str:
 
 def pause_s(attempt: int) -> float:
     return min(_LONGEST_PAUSE_S, _FIRST_PAUSE_S * 2.0 ** min(attempt - 1, 10)) * random.uniform(0.5, 1)
+
+
+def is_outage(error: TidemarkError) -> bool:
+    return error._is_temporary or error.status == 500
 
 
 def lacks_field(error: TidemarkError, name: str) -> bool:
@@ -51,22 +54,12 @@ class Http:
         self._root = re.sub(r"/v3/clusters/[^/]+$", "", url)
         self._cluster = url.removeprefix(self._root)
         self._login = login
-        self._ca = ca
-        self._pools: dict[int, PoolManager] = {}
+        self._connections = Connections(self._root, ca)
         self._has_answered = False
-        self._pool()
 
-    def _pool(self) -> PoolManager:
-        """Each process has its own. After a fork, two that shared a connection would get each other's answers."""
-        if os.getpid() not in self._pools:
-            # A function that only handles events never pays for this import.
-            from urllib3 import PoolManager
-
-            self._pools = {os.getpid(): PoolManager(maxsize=_KEPT_CONNECTIONS, ca_certs=self._ca, retries=False)}
-        return self._pools[os.getpid()]
-
-    def deadline(self) -> float:
-        return time.monotonic() + self.timeout_s
+    def deadline(self, wait_ms: int = 0) -> float:
+        """The time for which a request asks the server to wait comes on top."""
+        return time.monotonic() + self.timeout_s + wait_ms / 1000
 
     def json(
         self,
@@ -77,9 +70,10 @@ class Http:
         repeatable: bool = True,
         root: bool = False,
         deadline: float | None = None,
+        cancellation: Cancellation | None = None,
     ) -> Any:
         sent = b"" if body is None else json.dumps(body, separators=(",", ":"), allow_nan=False).encode()
-        answer = self.send(method, path, sent, {}, repeatable, deadline or self.deadline(), root)
+        answer = self.send(method, path, sent, {}, repeatable, deadline or self.deadline(), root, cancellation)
         return self.parse(answer) if answer else None
 
     def parse(self, answer: bytes) -> Any:
@@ -102,6 +96,7 @@ class Http:
         repeatable: bool,
         deadline: float,
         root: bool = False,
+        cancellation: Cancellation | None = None,
     ) -> bytes:
         """Returns the body of a successful answer. A request that had no effect is always sent again."""
         path = path if root else self._find_cluster(deadline) + path
@@ -109,7 +104,7 @@ class Http:
         attempt = 0
         while True:
             attempt += 1
-            answer = self._attempt(method, path, body, headers, deadline)
+            answer = self._attempt(method, path, body, headers, deadline, cancellation)
             if isinstance(answer, bytes):
                 return answer
             error, asked_pause_s = answer
@@ -121,7 +116,9 @@ class Http:
             is_unheard_of = not self._has_answered and attempt >= _ATTEMPTS_BEFORE_CONTACT
             if not is_safe or is_unheard_of or time.monotonic() + pause >= deadline:
                 raise error
-            time.sleep(pause)
+            (cancellation or time).sleep(pause)
+            if cancellation and cancellation.is_cancelled:
+                raise error
 
     def _find_cluster(self, deadline: float) -> str:
         if not self._cluster:
@@ -132,13 +129,21 @@ class Http:
                 # This is a new error, because the caller's own request was not sent.
                 advice = " If you may not list clusters, end the URL with /v3/clusters/CLUSTER_ID."
                 cause = self.strange_answer() if error.status == 404 else error
-                raise TidemarkError(f"{cause}{advice if error.status == 403 else ''}", error.status) from None
+                unsent = TidemarkError(f"{cause}{advice if error.status == 403 else ''}", error.status)
+                unsent._is_temporary = error._is_temporary
+                raise unsent from None
             except (LookupError, TypeError):
                 raise TidemarkError(str(self.strange_answer())) from None
         return self._cluster
 
     def _attempt(
-        self, method: str, path: str, body: bytes, headers: dict[str, str], deadline: float
+        self,
+        method: str,
+        path: str,
+        body: bytes,
+        headers: dict[str, str],
+        deadline: float,
+        cancellation: Cancellation | None,
     ) -> bytes | tuple[TidemarkError, float]:
         """Returns the body, or the error and the seconds that the server asks to wait."""
         from urllib3 import Timeout, exceptions
@@ -146,25 +151,29 @@ class Http:
         try:
             login = self._login.headers(method, self._root + path, body)
         except Exception as problem:  # noqa: BLE001
-            return TidemarkError(f"The credentials are not usable: {problem}"), 0
+            unusable = TidemarkError(f"The credentials are not usable: {problem}")
+            # A function that fetches them can fail once.
+            unusable._is_temporary = not isinstance(problem, TidemarkError)
+            return unusable, 0
         left_s = max(0.01, min(_ATTEMPT_S, deadline - time.monotonic()))
         try:
-            response = self._pool().request(
-                method,
-                self._root + path,
-                body=body or None,
-                headers={"Content-Type": "application/json", "User-Agent": "tidemark-python", **headers, **login},
-                timeout=Timeout(total=left_s, connect=_CONNECT_S),
-                redirect=False,
-                preload_content=False,
-                enforce_content_length=True,
-            )
-            answer = bytearray()
-            for chunk in response.stream(1 << 20):
-                answer += chunk
-                if len(answer) > _MAX_ANSWER_BYTES:
-                    response.close()
-                    return self.strange_answer(), 0
+            with self._connections.borrow(cancellation) as connection:
+                response = connection.urlopen(
+                    method,
+                    urlsplit(self._root).path + path,
+                    body=body or None,
+                    headers={"Content-Type": "application/json", "User-Agent": "tidemark-python", **headers, **login},
+                    timeout=Timeout(total=left_s, connect=_CONNECT_S),
+                    redirect=False,
+                    preload_content=False,
+                    enforce_content_length=True,
+                )
+                answer = bytearray()
+                for chunk in response.stream(1 << 20):
+                    answer += chunk
+                    if len(answer) > _MAX_ANSWER_BYTES:
+                        response.close()
+                        return self.strange_answer(), 0
         except exceptions.HTTPError as problem:
             return self._unreachable(problem), 0
         self._has_answered = True
@@ -207,7 +216,8 @@ class Http:
                 message = message.replace(login[name].rpartition(" ")[2], "…")
         reason = message.partition("\n")[0].rstrip(".") or "no reason given"
         if status == 401 or (status == 403 and not is_own):
-            message = f"{self._root} has refused {call} with status {status} ({reason}). {self._login.advice}"
+            advice = _CLOCK_ADVICE if re.match("Signature (expired|not yet current)", reason) else self._login.advice
+            message = f"{self._root} has refused {call} with status {status} ({reason}). {advice}"
         elif status // 100 == 3:
             message = f"{self._root} redirects, and the client follows no redirect. Give the final URL."
         elif not is_own and status in (404, 405):
@@ -216,5 +226,6 @@ class Http:
             message = f"{self._root} has answered {call} with status {status} ({reason})."
         error = TidemarkError(message, status, fields.get("kafka_error"))
         error._is_temporary = status in (429, 502, 503, 504) or (status == 500 and not is_own)
-        error._may_have_applied = status >= 500 and status != 503
+        # A gateway also answers 503 when it stops waiting for a function that goes on.
+        error._may_have_applied = status >= 500 and not (status == 503 and is_own)
         return error

@@ -7,7 +7,7 @@ import re
 from base64 import b64encode
 from collections.abc import Callable
 from typing import Any, NamedTuple
-from urllib.parse import urlsplit
+from urllib.parse import parse_qsl, urlsplit
 
 from ._errors import TidemarkError
 
@@ -32,7 +32,8 @@ def checked_url(given: str | None, expects_tls: bool) -> str:
     text = given or variable("TIDEMARK_URL") or ("https://localhost:8080" if expects_tls else "http://127.0.0.1:8080")
     url = (text if "://" in text else f"{'https' if expects_tls else 'http'}://{text}").rstrip("/")
     # The message leaves out the URL, which may have a password.
-    if not re.fullmatch(r"https?://([\w.-]+|\[[\da-fA-F:.]+\])(:\d{1,5})?(/[^\s?#]*)?", url):
+    parts = re.fullmatch(r"https?://(?:[\w.-]+|\[[\da-fA-F:.]+\])(?::(\d{1,5}))?(/[^\s?#]*)?", url)
+    if not parts or int(parts[1] or 0) > 65535:
         raise TidemarkError("The URL must look like http://127.0.0.1:8080, without a user or a query.")
     return url
 
@@ -105,7 +106,9 @@ def _signature(region: str | None, credentials: Any) -> Login:
 
     def headers(method: str, url: str, body: bytes) -> dict[str, str]:
         current = source() if callable(source) else source
-        request = AWSRequest(method, url, data=body)
+        # botocore signs a query in the URL as it stands, but AWS first encodes each name and value.
+        address, _, query = url.partition("?")
+        request = AWSRequest(method, address, data=body, params=parse_qsl(query, keep_blank_values=True))
         SigV4Auth(current.get_frozen_credentials(), "execute-api", region).add_auth(request)
         return dict(request.headers)
 

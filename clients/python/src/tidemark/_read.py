@@ -9,7 +9,8 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from ._errors import RecordsLost, TidemarkError
-from ._http import Http, lacks_field
+from ._http import OUTAGE_PAUSE_S, Http, is_outage, lacks_field
+from ._log import warn
 from ._records import Form, TopicRecord
 
 OnLost = Callable[[RecordsLost], object]
@@ -21,12 +22,23 @@ _PAUSE_MS = 1000
 
 
 class Reader:
-    def __init__(self, http: Http, path: str, topic: str, form: Form, on_lost: OnLost | None) -> None:
+    def __init__(
+        self,
+        http: Http,
+        path: str,
+        topic: str,
+        form: Form,
+        on_lost: OnLost | None,
+        max_wait_ms: int,
+        keeps_trying: bool,
+    ) -> None:
         self._http = http
         self._path = path + "/records:read"
         self._topic = topic
         self._form = form
         self._on_lost = on_lost
+        self._max_wait_ms = max_wait_ms
+        self._keeps_trying = keeps_trying
 
     def read(self, query: dict[str, Any], limit: int | None) -> Iterator[TopicRecord]:
         token = None
@@ -39,21 +51,16 @@ class Reader:
             if token is None:
                 return
 
-    def follow(
-        self, query: dict[str, Any], token: str | None, seen: dict[int, int], max_wait_ms: int
-    ) -> Iterator[TopicRecord]:
+    def follow(self, query: dict[str, Any], token: str | None, seen: dict[int, int]) -> Iterator[TopicRecord]:
         """`seen` has the last offset that was returned from each partition. A page that is fetched again has them."""
-        wait = {"max_wait_ms": max_wait_ms} if max_wait_ms else {}
+        if token == "latest":
+            # The end must be the one at the call, and a generator begins later. This page is always empty.
+            token = self._next_page(query, token)["next_page_token"]
+        return self._follow(query, token, seen)
+
+    def _follow(self, query: dict[str, Any], token: str | None, seen: dict[int, int]) -> Iterator[TopicRecord]:
         while True:
-            # Only a token names a page for good. The first page has none, so it gets no more than its last record.
-            size = {"limit": 1} if token in (None, "latest") else wait
-            try:
-                page = self._page({**query, "follow": True, "page_token": token, **size})
-            except TidemarkError as error:
-                if not (wait and lacks_field(error, "max_wait_ms")):
-                    raise
-                wait = {}
-                continue
+            page = self._next_page(query, token)
             cursors = _Cursors(self._topic, query, token, page, seen)
             for index, record in self._records(page, seen):
                 record._cursor = (cursors.after, index)
@@ -63,8 +70,24 @@ class Reader:
             if page.get("caught_up"):
                 time.sleep(page.get("retry_after_ms", _PAUSE_MS) / 1000)
 
+    def _next_page(self, query: dict[str, Any], token: str | None) -> dict[str, Any]:
+        while True:
+            # Only a token names a page for good. The first page has none, so it gets no more than its last record.
+            size = {"limit": 1} if token in (None, "latest") else {"max_wait_ms": self._max_wait_ms or None}
+            try:
+                return self._page({**query, "follow": True, "page_token": token, **size})
+            except TidemarkError as error:
+                if self._max_wait_ms and lacks_field(error, "max_wait_ms"):
+                    self._max_wait_ms = 0
+                elif self._keeps_trying and is_outage(error):
+                    warn(f"The follower goes on after this error: {error}")
+                    time.sleep(OUTAGE_PAUSE_S)
+                else:
+                    raise
+
     def _page(self, query: dict[str, Any]) -> dict[str, Any]:
-        page = self._http.json("POST", self._path, {**FORMATS, **{k: v for k, v in query.items() if v is not None}})
+        body = {**FORMATS, **{name: value for name, value in query.items() if value is not None}}
+        page = self._http.json("POST", self._path, body, deadline=self._http.deadline(body.get("max_wait_ms", 0)))
         if not isinstance(page, dict) or page.get("kind") != "KafkaRecordPage":
             raise self._http.strange_answer()
         return page

@@ -71,7 +71,7 @@ def _text_or_bytes(stored: str | bytes) -> str | bytes:
 class TopicRecord:
     """A stored record."""
 
-    __slots__ = ("_cursor", "_fields", "_form", "offset", "partition", "topic")
+    __slots__ = ("_cursor", "_fields", "_form", "_headers", "_original", "_value", "offset", "partition", "topic")
 
     def __init__(self, topic: str, fields: dict[str, Any], form: Form) -> None:
         self.topic = topic
@@ -79,11 +79,25 @@ class TopicRecord:
         self.offset: int = fields["offset"]
         self._fields = fields
         self._form = form
+        self._value: Any = None
+        self._original: str | None = None
+        self._headers: list[tuple[str, _Bytes | None]] | None = None
         self._cursor: tuple[Callable[[int], str], int] | None = None
 
     @property
     def value(self) -> Any:
         """None for a tombstone. Else the decoded form if it has a schema, or its JSON, or its text, or its bytes."""
+        if self._value is None:
+            self._value = self._parsed()
+            if "decoded_value" in self._fields:
+                self._original = repr(self._value)
+        return self._value
+
+    def _is_changed(self) -> bool:
+        """Returns whether the program has changed the dictionary or the list that `value` has given to it."""
+        return isinstance(self._value, (dict, list)) and repr(self._value) != (self._original or repr(self._parsed()))
+
+    def _parsed(self) -> Any:
         stored = self._stored("value")
         if stored is None or self._form == "bytes":
             return self.bytes
@@ -135,10 +149,12 @@ class TopicRecord:
     @property
     def headers(self) -> list[tuple[str, _Bytes | None]]:
         """The headers in their order. A name can repeat."""
-        return [
-            (header["name"], None if header["value"] is None else a2b_base64(header["value"]))
-            for header in self._fields["headers"]
-        ]
+        if self._headers is None:
+            self._headers = [
+                (header["name"], None if header["value"] is None else a2b_base64(header["value"]))
+                for header in self._fields["headers"]
+            ]
+        return self._headers
 
     @property
     def delivery_count(self) -> int | None:

@@ -3,88 +3,79 @@
 from __future__ import annotations
 
 import os
-import threading
+import re
 import time
-from binascii import b2a_base64
 from collections import deque
-from collections.abc import Iterable, Mapping
-from typing import Any, NamedTuple
+from collections.abc import Iterable
+from typing import Any
 
-from ._errors import TidemarkError, WriteError
+from ._encoder import Encoder, Entry
+from ._errors import TidemarkError
 from ._http import Http, pause_s
 from ._log import warn
-from ._records import Form, Headers, NewRecord, Position, to_bytes, to_json
-from ._times import Time, for_api
+from ._records import NewRecord, Position
 
-_MAX_RECORDS = 5000
+MAX_RECORDS = 5000
 # Kafka's default for a batch. A topic that allows less makes the requests smaller.
-_BATCH_BYTES = 1 << 20
-# At most what a record needs in a batch beside its content.
-_RECORD_FRAME_BYTES = 24
-_BUFFER_BYTES = 8 << 20
-# What a record needs in the buffer beside its content.
-_OBJECT_BYTES = 200
+BATCH_BYTES = 1 << 20
+# At most what a batch needs beside its records.
+_BATCH_FRAME_BYTES = 64
+
+_USED_KEY = "An earlier request with this Idempotency-Key"
+_OTHER_VERSION = (
+    "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of"
+    " its schema."
+)
+_TOO_MANY = r"Only the first .* max\.message\.bytes is (\d+)\.( Each fits alone)?"
 
 
-class Entry(NamedTuple):
-    number: int
-    record: NewRecord
-    line: bytes
-    size: int
+class WriteError(TidemarkError):
+    """A write has stopped. Records are numbered from 0, in the order in which the call or the producer took them."""
 
+    def __init__(
+        self,
+        cause: TidemarkError,
+        taken: int,
+        refused: dict[int, str],
+        unknown: list[int],
+        records: dict[int, NewRecord],
+        advice: str = "",
+    ) -> None:
+        counts = f"{taken - len(records)} stored, {len(refused)} refused, {len(unknown)} unknown"
+        super().__init__(f"{cause} (Records: {counts}.){advice}", cause.status, cause.kafka_error)
+        self._taken = taken
+        self.refused = refused
+        """The records that are certainly not stored, each with the reason."""
+        self.unknown = unknown
+        """The records that may or may not be stored."""
+        self.records = records
+        """The refused and the unknown records themselves."""
 
-class Encoder(NamedTuple):
-    form: Form
-    subject: str | None
-    key_subject: str | None
-
-    def entry(self, number: int, record: NewRecord) -> Entry:
-        """Raises TypeError or ValueError if the record cannot be written."""
-        value, key, headers, timestamp, partition = record
-        line, size = _payload(b'{"value":', value, self.form, self.subject)
-        if key is not None:
-            part, key_size = _payload(b',"key":', key, "auto", self.key_subject)
-            line += part
-            size += key_size
-        if headers or timestamp is not None or partition is not None:
-            pairs = headers.items() if isinstance(headers, Mapping) else headers or ()
-            others = {
-                "headers": [{"name": name, "value": _base64(data)} for name, data in pairs],
-                "timestamp": None if timestamp is None else for_api(timestamp),
-                "partition_id": partition,
-            }
-            part = to_json(others).encode()
-            line += b"," + part[1:-1]
-            size += len(part) if headers else 0
-        return Entry(number, record, line + b"}", size + _RECORD_FRAME_BYTES)
-
-
-def _base64(data: object) -> str | None:
-    return None if data is None else b2a_base64(to_bytes(data), newline=False).decode()
-
-
-def _payload(name: bytes, data: object, form: Form, subject: str | None) -> tuple[bytes, int]:
-    if data is None:
-        return name + b"null", 0
-    if subject is not None:
-        encoded = to_json({"subject": subject, "data": data}).encode()
-        return name + encoded, len(encoded)
-    stored = to_bytes(data, form)
-    return b'%b{"type":"BINARY","data":"%b"}' % (name, b2a_base64(stored, newline=False)), len(stored)
+    @property
+    def stored(self) -> list[int]:
+        """The records that are stored."""
+        return [number for number in range(self._taken) if number not in self.records]
 
 
 class Writer:
-    """Sends the requests of one call or producer. Stops for good at the first record that is not stored."""
+    """Sends the requests of one call or producer. Stops for good at the first record that is not stored.
 
-    def __init__(self, http: Http, path: str, idempotency_key: str | bool) -> None:
+    With the caller's key, the key of a request has its number. So a repeated call must send the same requests.
+    """
+
+    def __init__(self, http: Http, path: str, idempotency_key: str | bool, batch_bytes: int | None = None) -> None:
         self._http = http
         self._path = path + "/records"
-        self._key = os.urandom(16).hex() if idempotency_key is True else idempotency_key
-        if self._key is not False and not (0 < len(self._key) <= 200 and all("!" <= c <= "~" for c in self._key)):
-            raise ValueError("An idempotency key has 1 to 200 characters of ASCII, without spaces.")
+        self._sends_keys = idempotency_key is not False
+        self._own_key = None if isinstance(idempotency_key, bool) else _checked_key(idempotency_key)
+        if batch_bytes is not None and not 0 < batch_bytes <= BATCH_BYTES:
+            raise ValueError(f"batch_bytes must be 1 to {BATCH_BYTES}.")
+        self._has_fixed_size = batch_bytes is not None
+        self._batch_bytes = BATCH_BYTES if batch_bytes is None else batch_bytes - _BATCH_FRAME_BYTES
         self._requests = 0
-        self._batch_bytes = _BATCH_BYTES
         self._has_warned = False
+        self._has_met_earlier_call = False
+        self._is_other_record = False
         self.first_report = b""
         self.cause: TidemarkError | None = None
         self._refused: dict[int, str] = {}
@@ -92,13 +83,13 @@ class Writer:
         self._failed: dict[int, NewRecord] = {}
 
     def is_full(self, count: int, size: int) -> bool:
-        return count >= _MAX_RECORDS or size >= self._batch_bytes
+        return count >= MAX_RECORDS or size >= self._batch_bytes
 
     def take(self, waiting: deque[Entry]) -> list[Entry]:
         """Takes the records of one request."""
         batch = [waiting.popleft()]
         size = batch[0].size
-        while waiting and len(batch) < _MAX_RECORDS and size + waiting[0].size <= self._batch_bytes:
+        while waiting and len(batch) < MAX_RECORDS and size + waiting[0].size <= self._batch_bytes:
             size += waiting[0].size
             batch.append(waiting.popleft())
         return batch
@@ -114,7 +105,7 @@ class Writer:
             attempt += 1
             if any(error._may_have_applied for error in errors):
                 self._fail(failures)
-            elif len(batch) > 1 and any(map(_blames_a_record, errors)):
+            elif len(batch) > 1 and self._may_halve(failures):
                 self._halve(batch, errors)
                 return
             elif all(error._is_temporary for error in errors) and time.monotonic() + pause_s(attempt) < deadline:
@@ -124,6 +115,12 @@ class Writer:
                 self._fail(failures)
             return
         self.give_up(batch)
+
+    def _may_halve(self, failures: list[tuple[Entry, TidemarkError]]) -> bool:
+        if self._own_key is None:
+            return any(_blames_a_record(error) for _, error in failures)
+        # When a bad record is mended, a repeated call needs no halves. It would store their records again.
+        return not self._has_fixed_size and all(_is_only_too_many(*failure) for failure in failures)
 
     def _halve(self, batch: list[Entry], errors: list[TidemarkError]) -> None:
         """One bad record fails its whole batch. Halving finds it, and also finds the size that the topic allows."""
@@ -137,11 +134,14 @@ class Writer:
     def _send(self, batch: list[Entry], deadline: float) -> list[tuple[Entry, TidemarkError]]:
         """Returns the records that are not known to be stored."""
         self._requests += 1
-        headers = {"Idempotency-Key": f"{self._key}-{self._requests}"} if self._key else {}
+        # Copies of a process that resume from one snapshot share all that was chosen before.
+        key = f"{self._own_key}-{self._requests}" if self._own_key else os.urandom(16).hex()
+        headers = {"Idempotency-Key": key} if self._sends_keys else {}
         try:
             body = b"".join([entry.line for entry in batch])
-            answer = self._http.send("POST", self._path, body, headers, bool(self._key), deadline)
+            answer = self._http.send("POST", self._path, body, headers, self._sends_keys, deadline)
             self.first_report = answer[: answer.find(b"\n")]
+            self._has_met_earlier_call |= self._own_key is not None and b'"repeated":true' in answer
             if answer.count(b'{"error_code":200,') == len(batch) and b'"warning":' not in answer:
                 return []
             reports = [self._http.parse(line) for line in answer.splitlines()]
@@ -156,6 +156,9 @@ class Writer:
 
     def _problem(self, report: dict[str, Any]) -> TidemarkError | None:
         if report.get("content_differs"):
+            if any("schema_id" in report.get(part, ()) for part in ("key", "value")):
+                return TidemarkError(_OTHER_VERSION, 409)
+            self._is_other_record = True
             return TidemarkError(report["warning"], 409)
         if "warning" in report and not self._has_warned:
             self._has_warned = True
@@ -163,6 +166,7 @@ class Writer:
         if report["error_code"] == 200:
             return None
         error = TidemarkError(report.get("message", ""), report["error_code"] // 100, report.get("kafka_error"))
+        self._has_met_earlier_call |= str(error).startswith(_USED_KEY)
         error._may_have_applied = error.kafka_error == "REQUEST_TIMED_OUT" or error.status == 500
         error._is_temporary = error.status == 503 or error.kafka_error == "OPERATION_NOT_ATTEMPTED"
         return error
@@ -179,15 +183,41 @@ class Writer:
         else:
             self._refused[number] = str(error)
 
-    def give_up(self, entries: Iterable[Entry]) -> None:
+    def give_up(self, entries: Iterable[Entry], culprit: str = "an earlier record") -> None:
         for entry in entries:
-            self.fail(
-                entry.number, entry.record, TidemarkError("It was not sent, because an earlier record has failed.")
-            )
+            self.fail(entry.number, entry.record, TidemarkError(f"It was not sent, because {culprit} has failed."))
 
     def raise_failure(self, taken: int) -> None:
-        if self.cause:
-            raise WriteError(self.cause, taken, self._refused, self._unknown, self._failed)
+        if self.cause is None:
+            return
+        if self._has_met_earlier_call and not (taken == 1 and self._is_other_record):
+            advice = " An earlier call with this key has stored records, so send none of these under another key."
+            raise WriteError(self.cause, taken, {}, sorted(self._failed), self._failed, advice)
+        advice = " Remove the cause, and repeat the whole call." if self._own_key and taken > 1 else ""
+        raise WriteError(self.cause, taken, self._refused, self._unknown, self._failed, advice)
+
+    def finish(self, waiting: deque[Entry], unwritable: tuple[int, NewRecord, TidemarkError] | None) -> None:
+        # A request that ends before the bad record would use up its key.
+        while waiting and not (unwritable and self._own_key):
+            self.store(self.take(waiting))
+        if unwritable:
+            self.fail(*unwritable)
+        self.give_up(waiting, "a record of its request")
+
+
+def _checked_key(key: str) -> str:
+    if not (isinstance(key, str) and re.fullmatch("[!-~]{1,200}", key)):
+        raise ValueError("An idempotency key has 1 to 200 characters of ASCII, without spaces.")
+    return key
+
+
+def _is_only_too_many(entry: Entry, error: TidemarkError) -> bool:
+    """Returns whether the record has failed only because the request is too large."""
+    if error.kafka_error is None:
+        return error.status == 413 or str(error).endswith("send the rest in another request.")
+    found = re.match(_TOO_MANY, str(error))
+    # Releases before 0.7.0 do not say whether each record fits.
+    return found is not None and (found[2] is not None or entry.size <= int(found[1]))
 
 
 def _blames_a_record(error: TidemarkError) -> bool:
@@ -201,7 +231,7 @@ def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
     unwritable = None
     try:
         for item in records:
-            record = item if isinstance(item, NewRecord) else NewRecord(item)
+            record = encoder.record(item)
             taken += 1
             try:
                 waiting.append(encoder.entry(taken - 1, record))
@@ -216,116 +246,14 @@ def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
                     break
     except Exception:
         # The iterator has failed. The caller can rely on what it has yielded, unless this raises a WriteError.
-        _finish(writer, waiting, taken, None)
+        writer.finish(waiting, None)
+        writer.raise_failure(taken)
         raise
-    _finish(writer, waiting, taken, unwritable)
-    return taken
-
-
-def _finish(
-    writer: Writer, waiting: deque[Entry], taken: int, unwritable: tuple[int, NewRecord, TidemarkError] | None
-) -> None:
-    while waiting:
-        writer.store(writer.take(waiting))
-    if unwritable:
-        writer.fail(*unwritable)
+    writer.finish(waiting, unwritable)
     writer.raise_failure(taken)
+    return taken
 
 
 def position(http: Http, writer: Writer) -> Position:
     report = http.parse(writer.first_report)
     return Position(report["partition_id"], report["offset"])
-
-
-class Producer:
-    """Writes records in the background, many in each request. Thread-safe.
-
-    It stops at the first record that is not stored. Each later call then raises a `WriteError`.
-    """
-
-    def __init__(self, writer: Writer, encoder: Encoder, linger_ms: int) -> None:
-        self._writer = writer
-        self._encoder = encoder
-        self._linger_s = linger_ms / 1000
-        self._changed = threading.Condition()
-        self._waiting: deque[Entry] = deque()
-        self._buffered_bytes = 0
-        self._taken = 0
-        self._finished = 0
-        self._flush_up_to = 0
-        self._is_sending = False
-        self._is_closed = False
-        self._process = os.getpid()
-
-    def send(
-        self,
-        value: Any,
-        key: Any = None,
-        *,
-        headers: Headers | None = None,
-        time: Time | None = None,
-        partition: int | None = None,
-    ) -> None:
-        """Adds a record to the buffer, and blocks while that is full. It is stored when `flush` or `close` returns."""
-        if os.getpid() != self._process:
-            raise TidemarkError("A producer cannot be used after a fork. Make one in each process.")
-        _, record, line, size = self._encoder.entry(0, NewRecord(value, key, headers, time, partition))
-        with self._changed:
-            while self._buffered_bytes >= _BUFFER_BYTES:
-                self._changed.wait()
-            if self._writer.cause:
-                self.flush()
-            if self._is_closed:
-                raise TidemarkError("The producer is closed.")
-            self._waiting.append(Entry(self._taken, record, line, size))
-            self._taken += 1
-            was_full = self._has_full_batch()
-            self._buffered_bytes += size + _OBJECT_BYTES
-            if not self._is_sending:
-                # The thread ends when the buffer is empty. It is no daemon, so an exit does not drop records.
-                threading.Thread(target=self._send_all, name="tidemark-producer", daemon=False).start()
-                self._is_sending = True
-            elif not was_full and self._has_full_batch():
-                self._changed.notify_all()
-
-    def flush(self) -> None:
-        """Returns when each record that was sent before is stored."""
-        with self._changed:
-            self._flush_up_to = end = self._taken
-            self._changed.notify_all()
-            self._changed.wait_for(lambda: self._finished >= (self._taken if self._writer.cause else end))
-            self._writer.raise_failure(self._taken)
-
-    def close(self) -> None:
-        """Flushes, and refuses further records."""
-        with self._changed:
-            self._is_closed = True
-            self.flush()
-
-    def __enter__(self) -> Producer:  # noqa: PYI034 Python 3.10 lacks Self
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.close()
-
-    def _has_full_batch(self) -> bool:
-        return self._buffered_bytes >= _BATCH_BYTES + _MAX_RECORDS * _OBJECT_BYTES
-
-    def _send_all(self) -> None:
-        while True:
-            with self._changed:
-                if not self._waiting:
-                    self._is_sending = False
-                    return
-                self._changed.wait_for(
-                    lambda: self._flush_up_to > self._finished or self._has_full_batch(), self._linger_s
-                )
-                batch = self._writer.take(self._waiting)
-            was_sound = self._writer.cause is None
-            self._writer.store(batch)
-            if was_sound and self._writer.cause:
-                warn(f"The producer has stopped: {self._writer.cause}")
-            with self._changed:
-                self._finished += len(batch)
-                self._buffered_bytes -= sum(entry.size + _OBJECT_BYTES for entry in batch)
-                self._changed.notify_all()

@@ -15,13 +15,20 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the routes of one cluster, and explains the answers that are errors. Thread-safe. */
 final class Api {
     static final System.Logger LOG = System.getLogger("tidemark");
+    static final Duration OUTAGE_PAUSE = Duration.ofSeconds(2);
+
+    private static final Map<String, String> JSON_BODY = Map.of("Content-Type", "application/json");
+    private static final String CLOCK_ADVICE =
+            "The clock of this machine differs from that of AWS by more than five minutes. Set it.";
 
     private final Retrier retrier;
     private final String root;
@@ -71,6 +78,14 @@ final class Api {
         return parse(send(method, pathFromRoot, Map.of(), sent, isRepeatable, time));
     }
 
+    /** Sends a request below the cluster that asks the server to wait. That wait comes on top of the timeout. */
+    JsonNode poll(String path, JsonNode body, long waitMs, BooleanSupplier isAbandoned) {
+        URI uri = URI.create(root + cluster() + path);
+        byte[] sent = Json.text(body).getBytes(StandardCharsets.UTF_8);
+        return parse(send(
+                new Request("POST", uri, JSON_BODY, sent, true, Optional.of(isAbandoned)), timeout.plusMillis(waitMs)));
+    }
+
     JsonNode parse(byte[] json) {
         try {
             return Json.MAPPER.readTree(json);
@@ -102,7 +117,7 @@ final class Api {
                         (e.status() == 404 ? strangeAnswer() : e).reason() + (e.status() == 403 ? advice : ""),
                         e.status(),
                         "",
-                        false,
+                        e.isTemporary(),
                         false);
             }
         }
@@ -118,9 +133,12 @@ final class Api {
             boolean isRepeatable,
             Duration time) {
         Map<String, String> all = new HashMap<>(headers);
-        all.put("Content-Type", "application/json");
-        Outcome outcome =
-                retrier.send(new Request(method, URI.create(root + pathFromRoot), all, body, isRepeatable), time);
+        all.putAll(JSON_BODY);
+        return send(new Request(method, URI.create(root + pathFromRoot), all, body, isRepeatable), time);
+    }
+
+    private byte[] send(Request request, Duration time) {
+        Outcome outcome = retrier.send(request, time);
         Answer answer = outcome.answer()
                 .orElseThrow(() -> failure(explain(outcome.problem().orElseThrow()), 0, "", outcome));
         if (answer.isSuccess()) {
@@ -132,7 +150,8 @@ final class Api {
         } catch (IOException e) {
             error = MissingNode.getInstance();
         }
-        String message = explain(method + " " + pathFromRoot, answer.status(), error);
+        String message = explain(
+                request.method() + " " + request.uri().toString().substring(root.length()), answer.status(), error);
         throw failure(message, answer.status(), error.path("kafka_error").asText(), outcome);
     }
 
@@ -161,7 +180,8 @@ final class Api {
         String message = error.path("message").asText(error.path("Message").asText());
         String reason = message.isEmpty() ? "no reason given" : message.replaceFirst("(?s)\\.?(\n.*)?$", "");
         if (status == 401 || (status == 403 && !isOwn)) {
-            return root + " has refused " + call + " with status " + status + " (" + reason + "). " + loginAdvice;
+            String advice = reason.matches("Signature (expired|not yet current).*") ? CLOCK_ADVICE : loginAdvice;
+            return root + " has refused " + call + " with status " + status + " (" + reason + "). " + advice;
         }
         if (status / 100 == 3) {
             return root + " redirects, and the client follows no redirect. Give the final URL.";

@@ -5,16 +5,17 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** Turns a handler of single records into the function of a subscription or a queue. */
-record EventFunction(RecordHandler handler, Form form) implements Function<Map<String, Object>, Map<String, Object>> {
+record EventFunction(RecordHandler handler, Form form, boolean rejects)
+        implements Function<Map<String, Object>, Map<String, Object>> {
     private static final String FAILURES = "batchItemFailures";
 
     @Override
@@ -32,10 +33,7 @@ record EventFunction(RecordHandler handler, Form form) implements Function<Map<S
                 try {
                     handler.handle(record);
                 } catch (Exception failure) {
-                    Api.LOG.log(Level.WARNING, "The handler has failed for " + record.place() + ".", failure);
-                    failures.add(Map.of(
-                            "itemIdentifier",
-                            Map.<String, Object>of("partition", source.getKey(), "offset", record.offset())));
+                    failures.add(entryFor(source.getKey(), record, failure));
                     if (record.deliveryCount().isEmpty()) {
                         return Map.of(FAILURES, failures);
                     }
@@ -43,6 +41,16 @@ record EventFunction(RecordHandler handler, Form form) implements Function<Map<S
             }
         }
         return failures.isEmpty() ? Map.of(FAILURES, failures) : Map.of(FAILURES, failures, "othersHandled", true);
+    }
+
+    private Map<String, Object> entryFor(String source, TopicRecord record, Exception failure) {
+        Map<String, Object> entry = new LinkedHashMap<>();
+        entry.put("itemIdentifier", Map.<String, Object>of("partition", source, "offset", record.offset()));
+        entry.put("reason", Handlers.report(record, failure));
+        if (rejects && failure instanceof RejectException) {
+            entry.put("reject", true);
+        }
+        return entry;
     }
 
     private static JsonNode asInTheApi(JsonNode fields) {

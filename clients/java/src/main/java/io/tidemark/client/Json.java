@@ -4,9 +4,13 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -18,7 +22,9 @@ final class Json {
             .findAndRegisterModules()
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .disable(
+                    DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                    DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
     private Json() {}
@@ -51,6 +57,30 @@ final class Json {
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e.getOriginalMessage(), e);
         }
+    }
+
+    /** Converts with Jackson, but refuses a fraction for a whole number. Jackson either cuts 19.99, or refuses 20.0 too. */
+    static <T> T convert(JsonNode node, Class<T> type) throws JsonProcessingException {
+        ObjectReader strict = MAPPER.reader().without(DeserializationFeature.ACCEPT_FLOAT_AS_INT);
+        try {
+            return strict.treeToValue(node, type);
+        } catch (MismatchedInputException e) {
+            T unused = strict.treeToValue(withWholeNumbers(node), type);
+            return MAPPER.treeToValue(node, type);
+        }
+    }
+
+    private static JsonNode withWholeNumbers(JsonNode node) {
+        if (node.isObject()) {
+            ObjectNode copy = object();
+            node.forEachEntry((name, field) -> copy.set(name, withWholeNumbers(field)));
+            return copy;
+        }
+        if (node.isArray()) {
+            return MAPPER.createArrayNode()
+                    .addAll(node.valueStream().map(Json::withWholeNumbers).toList());
+        }
+        return node.canConvertToLong() && node.canConvertToExactIntegral() ? LongNode.valueOf(node.longValue()) : node;
     }
 
     /** Jackson would write NaN as a string. */

@@ -1,18 +1,18 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A record to write. Immutable. Without a partition, its key chooses one, as with Kafka's Java client. */
 public final class NewRecord {
-    /** At most what a record needs in a batch beside its content. */
+    /** At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change. */
     private static final int FRAME_BYTES = 24;
 
     private static final ObjectNode NO_OTHERS = Json.object();
@@ -28,15 +28,38 @@ public final class NewRecord {
     /** @param size about what the record needs in a batch */
     record Encoded(String line, int size) {}
 
+    /** A key or value that was read. A copy has its bytes, unless the program has changed it or a schema encodes it. */
+    private record Read(Optional<byte[]> stored, Supplier<JsonNode> shown, BooleanSupplier isChanged) {}
+
     private NewRecord(@Nullable Object value, @Nullable Object key, ObjectNode others) {
         this.value = value;
         this.key = key;
         this.others = others;
     }
 
-    /** Bytes and text stay as they are, null is a tombstone, and Jackson writes all else as JSON. A UUID becomes its text. */
+    /**
+     * Bytes and text stay as they are, null is a tombstone, and Jackson writes all else as JSON. A UUID becomes its text,
+     * and an {@link Optional} what it holds. A {@link TopicRecord} gives a copy with its key, headers and time.
+     */
     public static NewRecord of(@Nullable Object value) {
+        if (value instanceof TopicRecord read) {
+            return copyOf(read);
+        }
+        if (value instanceof Optional<?> optional) {
+            return of(optional.orElse(null));
+        }
         return value instanceof NewRecord record ? record : new NewRecord(value, null, NO_OTHERS);
+    }
+
+    private static NewRecord copyOf(TopicRecord read) {
+        NewRecord copy = new NewRecord(
+                new Read(read.bytes(), read::value, read::isChanged),
+                new Read(read.keyBytes(), read::key, () -> false),
+                NO_OTHERS);
+        for (Map.Entry<String, Optional<byte[]>> header : read.headers()) {
+            copy = copy.header(header.getKey(), header.getValue());
+        }
+        return read.time().isBefore(Instant.EPOCH) ? copy : copy.time(read.time());
     }
 
     public NewRecord key(@Nullable Object newKey) {
@@ -49,7 +72,7 @@ public final class NewRecord {
         changed.withArrayProperty("headers")
                 .addObject()
                 .put("name", name)
-                .put("value", stored(data, Form.AUTO).orElse(null));
+                .put("value", Values.stored(data, Form.AUTO).orElse(null));
         return new NewRecord(value, key, changed);
     }
 
@@ -72,62 +95,29 @@ public final class NewRecord {
             return new Encoded(line.append('}').toString(), size);
         }
         String json = others.toString();
-        size += others.has("headers") ? utf8(json).length : 0;
+        size += others.has("headers") ? Values.utf8(json).length : 0;
         return new Encoded(line.append(',').append(json, 1, json.length()).toString(), size);
     }
 
     /** Returns the size of the data. */
-    private static int append(StringBuilder line, @Nullable Object data, Form form, Optional<String> subject) {
+    private static int append(StringBuilder line, @Nullable Object given, Form form, Optional<String> subject) {
+        if (given instanceof Read read) {
+            return subject.isPresent() || read.isChanged().getAsBoolean()
+                    ? append(line, read.shown().get(), form, subject)
+                    : append(line, read.stored(), Form.BYTES, subject);
+        }
+        Object data = Values.unwrapped(given);
         if (data != null && subject.isPresent()) {
             String json = Json.text(Json.object().put("subject", subject.get()).putPOJO("data", data));
             line.append(json);
-            return utf8(json).length;
+            return Values.utf8(json).length;
         }
-        Optional<byte[]> stored = stored(data, form);
+        Optional<byte[]> stored = Values.stored(data, form);
         stored.ifPresentOrElse(
                 bytes -> line.append("{\"type\":\"BINARY\",\"data\":\"")
                         .append(Base64.getEncoder().encodeToString(bytes))
                         .append("\"}"),
                 () -> line.append("null"));
         return stored.map(bytes -> bytes.length).orElse(0);
-    }
-
-    private static Optional<byte[]> stored(@Nullable Object given, Form form) {
-        Object data = given instanceof JsonNode node ? unwrapped(node) : given;
-        if (data == null) {
-            return Optional.empty();
-        }
-        if (data instanceof ByteBuffer buffer) {
-            byte[] bytes = new byte[buffer.remaining()];
-            buffer.duplicate().get(bytes);
-            return stored(bytes, form);
-        }
-        if (data instanceof CharSequence text && (form == Form.AUTO || form == Form.TEXT)) {
-            return Optional.of(utf8(text.toString()));
-        }
-        if (data instanceof byte[] bytes && (form == Form.AUTO || form == Form.BYTES)) {
-            return Optional.of(bytes);
-        }
-        if (!(data instanceof byte[]) && (form == Form.AUTO || form == Form.JSON)) {
-            return Optional.of(utf8(form == Form.AUTO ? Json.bareText(data) : Json.text(data)));
-        }
-        throw new IllegalArgumentException(
-                "A topic with the form " + form + " takes no " + data.getClass().getSimpleName() + ".");
-    }
-
-    /** Lets the value of a record that was read be written again. */
-    private static @Nullable Object unwrapped(JsonNode node) {
-        if (node instanceof BinaryNode binary) {
-            return binary.binaryValue();
-        }
-        return node.isTextual() || node.isNull() ? node.textValue() : node;
-    }
-
-    private static byte[] utf8(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {
-            throw new IllegalArgumentException("The text has half of a surrogate pair, which UTF-8 cannot store.");
-        }
-        return bytes;
     }
 }

@@ -2,8 +2,10 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ public final class Query {
     private boolean startsAtLatest;
     private long limit = Long.MAX_VALUE;
     private Duration maxWait = Duration.ZERO;
+    private boolean keepsTrying;
     private Consumer<RecordsLostException> onLost = lost -> {
         throw lost;
     };
@@ -35,7 +38,7 @@ public final class Query {
 
     /**
      * @param time such as "-1h", "now", "2026-05-20" (in UTC) or "2026-05-20 16:00+02:00". With "latest", {@code follow}
-     *     returns only the records that are appended from now on.
+     *     returns only the records that are appended after its call.
      */
     public Query start(String time) {
         return time.equals("latest") ? with(copy -> copy.startsAtLatest = true) : start(Times.parse(time));
@@ -59,6 +62,16 @@ public final class Query {
         return with(copy -> copy.selection.put("key", key));
     }
 
+    /** Selects the records that were written with this key, such as bytes, a number or {@link TopicRecord#key()}. */
+    public Query key(Object key) {
+        byte[] stored = Values.stored(key, Form.AUTO)
+                .orElseThrow(() -> new IllegalArgumentException("A read cannot select the records without a key."));
+        return key(
+                Values.unwrapped(key) instanceof byte[]
+                        ? "base64:" + Base64.getEncoder().encodeToString(stored)
+                        : new String(stored, StandardCharsets.UTF_8));
+    }
+
     /** @param json patterns as for a subscription, such as <code>[{"value":{"city":["Oslo"]}}]</code> */
     public Query filters(String json) {
         return with(copy -> {
@@ -80,6 +93,9 @@ public final class Query {
     }
 
     public Query limit(long records) {
+        if (records < 0) {
+            throw new IllegalArgumentException("The limit must be 0 or more. For all records, leave it out.");
+        }
         return with(copy -> copy.limit = records);
     }
 
@@ -102,6 +118,15 @@ public final class Query {
     /** Lets each request of {@code follow} wait for records. That is free on a server, but not on Lambda. */
     public Query maxWait(Duration time) {
         return with(copy -> copy.maxWait = time);
+    }
+
+    /** Lets {@code follow} only log warnings in an outage of any length. */
+    public Query keepTrying() {
+        return with(copy -> copy.keepsTrying = true);
+    }
+
+    boolean keepsTrying() {
+        return keepsTrying;
     }
 
     void requireRead() {
@@ -135,6 +160,7 @@ public final class Query {
         copy.startsAtLatest = startsAtLatest;
         copy.limit = limit;
         copy.maxWait = maxWait;
+        copy.keepsTrying = keepsTrying;
         copy.onLost = onLost;
         change.accept(copy);
         return copy;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,20 +64,13 @@ public final class Queue {
      * gives it up.
      */
     public void work(RecordHandler handler) {
-        Worker own = new Worker(this, handler, concurrency, lockTime, maxWait);
+        Worker own = new Worker(this, Handlers.checked(handler), concurrency, lockTime, maxWait);
         if (worker.getAndUpdate(other -> other.or(() -> Optional.of(own))).isPresent()) {
             throw new TidemarkException(
                     "This queue object is at work already. Raise its concurrency, or get another one.");
         }
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        // The limit ends the wait for a handler that has itself called System.exit.
-        Thread onExit = new Thread(
-                () -> {
-                    stop();
-                    ended.completeOnTimeout(false, lockTime.toMillis(), TimeUnit.MILLISECONDS)
-                            .join();
-                },
-                "tidemark-stop");
+        Thread onExit = new Thread(() -> stopAndAwait(ended), "tidemark-stop");
         Runtime.getRuntime().addShutdownHook(onExit);
         try {
             own.run();
@@ -86,6 +80,24 @@ public final class Queue {
             worker.set(Optional.empty());
             removeHook(onExit);
         }
+    }
+
+    /** After a signal, waits without a limit. A handler that waits in {@code System.exit} would never end. */
+    private void stopAndAwait(CompletableFuture<Boolean> ended) {
+        stop();
+        boolean hasEnded;
+        do {
+            hasEnded = ended.copy()
+                    .completeOnTimeout(false, lockTime.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } while (!hasEnded && !isExitCalled());
+    }
+
+    private static boolean isExitCalled() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
+                        && frame.getMethodName().equals("exit"));
     }
 
     private static void removeHook(Thread hook) {
@@ -117,6 +129,12 @@ public final class Queue {
 
     JsonNode post(String route, ObjectNode request, Optional<Duration> time) {
         return api.json("POST", api.cluster() + path + route, request, true, time.orElse(api.timeout()));
+    }
+
+    /** Waits for records, until a stop or an interrupt. */
+    JsonNode poll(ObjectNode request, long waitMs) {
+        Thread caller = Thread.currentThread();
+        return api.poll(path + "/deliveries:receive", request, waitMs, () -> isStopped || caller.isInterrupted());
     }
 
     TopicRecord record(JsonNode delivery) {

@@ -2,6 +2,7 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -22,14 +23,22 @@ final class Reader implements Iterator<TopicRecord> {
     private int index;
     private Optional<TopicRecord> next = Optional.empty();
 
-    Reader(Api api, String topic, Form form, Query query, boolean follows) {
+    Reader(Api api, Cursor start, Form form, Query query, boolean follows) {
         this.api = api;
         this.form = form;
         this.query = query;
         this.follows = follows;
-        this.cursor = query.firstCursor(topic);
+        this.cursor = start;
         this.left = query.maxRecords();
         this.maxWaitMs = query.maxWaitMs();
+    }
+
+    /** Returns the start, with "latest" replaced by the present end. The page at the end is always empty. */
+    Cursor fixedStart() {
+        boolean isLatest = cursor.token().isPresent() && !cursor.isLasting();
+        return isLatest
+                ? fetchUnlessInterrupted().map(end -> cursor.at(tokenIn(end))).orElse(cursor)
+                : cursor;
     }
 
     @Override
@@ -67,18 +76,43 @@ final class Reader implements Iterator<TopicRecord> {
                 Api.sleep(Duration.ofMillis(last.path("retry_after_ms").asLong(PAUSE_MS)));
             }
         }
-        if (follows && Thread.currentThread().isInterrupted()) {
+        Optional<JsonNode> fetched = fetchUnlessInterrupted();
+        if (fetched.isEmpty()) {
             return false;
         }
-        JsonNode fetched = fetch();
-        for (JsonNode lost : fetched.path("lost")) {
+        for (JsonNode lost : fetched.get().path("lost")) {
             int partition = lost.path("partition_id").asInt();
             long from = Math.max(lost.path("from_offset").asLong(), cursor.lastSeen(partition) + 1);
             lose(partition, from, lost.path("to_offset").asLong(), "were deleted before the read reached them");
         }
-        page = Optional.of(fetched);
+        page = fetched;
         index = 0;
         return true;
+    }
+
+    private Optional<JsonNode> fetchUnlessInterrupted() {
+        while (!isInterrupted()) {
+            try {
+                return Optional.of(fetch());
+            } catch (TidemarkException e) {
+                if (maxWaitMs > 0 && e.lacksField("max_wait_ms")) {
+                    maxWaitMs = 0;
+                } else if (e.isOutage() && isInterrupted()) {
+                    break;
+                } else if (e.isOutage() && follows && query.keepsTrying()) {
+                    Api.LOG.log(Level.WARNING, "The follower goes on after this error: " + e.reason());
+                    Api.sleep(Api.OUTAGE_PAUSE);
+                } else {
+                    throw e;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A read that ended at an interrupt would look complete. */
+    private boolean isInterrupted() {
+        return follows && Thread.currentThread().isInterrupted();
     }
 
     private JsonNode fetch() {
@@ -89,22 +123,15 @@ final class Reader implements Iterator<TopicRecord> {
         if (isFirst || left <= Integer.MAX_VALUE) {
             request.put("limit", isFirst ? 1 : left);
         }
-        if (follows && !isFirst && maxWaitMs > 0) {
-            request.put("max_wait_ms", maxWaitMs);
+        String path = "/topics/" + Api.segment(cursor.topic()) + "/records:read";
+        JsonNode fetched = follows && !isFirst && maxWaitMs > 0
+                ? api.poll(
+                        path, request.put("max_wait_ms", maxWaitMs), maxWaitMs, Thread.currentThread()::isInterrupted)
+                : api.json("POST", path, request);
+        if (!fetched.path("kind").asText().equals("KafkaRecordPage")) {
+            throw api.strangeAnswer();
         }
-        try {
-            JsonNode fetched = api.json("POST", "/topics/" + Api.segment(cursor.topic()) + "/records:read", request);
-            if (!fetched.path("kind").asText().equals("KafkaRecordPage")) {
-                throw api.strangeAnswer();
-            }
-            return fetched;
-        } catch (TidemarkException e) {
-            if (maxWaitMs == 0 || !e.lacksField("max_wait_ms")) {
-                throw e;
-            }
-            maxWaitMs = 0;
-            return fetch();
-        }
+        return fetched;
     }
 
     private Optional<TopicRecord> take(JsonNode current) {

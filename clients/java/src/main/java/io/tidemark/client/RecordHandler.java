@@ -1,7 +1,13 @@
 package io.tidemark.client;
 
-/** Handles one record of a queue or a subscription. An exception means that it has failed. */
+import java.io.Serializable;
+
+/**
+ * Handles one record of a queue or a subscription, and returns when that is done. An exception means that it has failed.
+ *
+ * <p>Nothing is serialized. {@link Serializable} only lets the client see, and refuse, a lambda that returns a future.
+ */
 @FunctionalInterface
-public interface RecordHandler {
+public interface RecordHandler extends Serializable {
     void handle(TopicRecord record) throws Exception;
 }

@@ -1,6 +1,6 @@
 package io.tidemark.client;
 
-/** Throw it in the handler of a worker to make the record a dead letter at once. */
+/** Throw it in a handler to make the record a dead letter at once. */
 public final class RejectException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

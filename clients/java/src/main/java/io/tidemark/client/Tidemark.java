@@ -64,7 +64,13 @@ public final class Tidemark implements AutoCloseable {
     }
 
     public static Function<Map<String, Object>, Map<String, Object>> onRecords(RecordHandler handler, Form form) {
-        return new EventFunction(handler, form);
+        return new EventFunction(Handlers.checked(handler), form, false);
+    }
+
+    /** Works like {@link #onRecords}, but a {@link RejectException} makes the record a dead letter of its queue at once. */
+    public static Function<Map<String, Object>, Map<String, Object>> onRecordsWithDeadLetters(
+            RecordHandler handler, Form form) {
+        return new EventFunction(Handlers.checked(handler), form, true);
     }
 
     /** Returns a topic, without a request. */

@@ -41,6 +41,10 @@ public class TidemarkException extends RuntimeException {
         return isTemporary;
     }
 
+    boolean isOutage() {
+        return isTemporary || status == 500;
+    }
+
     boolean mayHaveApplied() {
         return mayHaveApplied;
     }

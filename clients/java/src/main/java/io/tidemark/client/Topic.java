@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.NewRecord.Encoding;
+import io.tidemark.client.Writer.Requests;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -11,9 +13,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,20 +25,22 @@ public final class Topic {
     private final String name;
     private final String path;
     private final Encoding encoding;
-    private final boolean sendsKeys;
-    private final Optional<String> ownKey;
+    private final Requests requests;
 
     Topic(Api api, String name) {
-        this(api, name, new Encoding(Form.AUTO, Optional.empty(), Optional.empty()), true, Optional.empty());
+        this(
+                api,
+                name,
+                new Encoding(Form.AUTO, Optional.empty(), Optional.empty()),
+                new Requests(true, Optional.empty(), OptionalInt.empty()));
     }
 
-    private Topic(Api api, String name, Encoding encoding, boolean sendsKeys, Optional<String> ownKey) {
+    private Topic(Api api, String name, Encoding encoding, Requests requests) {
         this.api = api;
         this.name = name;
         this.path = "/topics/" + Api.segment(name);
         this.encoding = encoding;
-        this.sendsKeys = sendsKeys;
-        this.ownKey = ownKey;
+        this.requests = requests;
     }
 
     public String name() {
@@ -58,7 +62,7 @@ public final class Topic {
     }
 
     private Topic with(Encoding changed) {
-        return new Topic(api, name, changed, sendsKeys, ownKey);
+        return new Topic(api, name, changed, requests);
     }
 
     /** Returns a topic for one write. With the same key, that write stores nothing for 24 hours, also in another process. */
@@ -66,12 +70,21 @@ public final class Topic {
         if (!key.matches("[!-~]{1,200}")) {
             throw new IllegalArgumentException("An idempotency key has 1 to 200 characters of ASCII, without spaces.");
         }
-        return new Topic(api, name, encoding, true, Optional.of(key));
+        return new Topic(api, name, encoding, new Requests(true, Optional.of(key), requests.batchBytes()));
     }
 
     /** Sends no key. That is cheaper, but leaves the outcome unknown if a reply is lost. */
     public Topic withoutIdempotencyKey() {
-        return new Topic(api, name, encoding, false, Optional.empty());
+        return new Topic(api, name, encoding, new Requests(false, Optional.empty(), requests.batchBytes()));
+    }
+
+    /** Fixes the size of the requests. Give it with your own key if the topic takes less than 1 MiB. */
+    public Topic withBatchBytes(int bytes) {
+        if (bytes < 1 || bytes > Writer.BATCH_BYTES) {
+            throw new IllegalArgumentException("The bytes of a batch must be 1 to " + Writer.BATCH_BYTES + ".");
+        }
+        return new Topic(
+                api, name, encoding, new Requests(requests.sendsKeys(), requests.ownKey(), OptionalInt.of(bytes)));
     }
 
     /** Creates the topic with a retention of 7 days, unless it exists. */
@@ -111,7 +124,7 @@ public final class Topic {
         }
     }
 
-    /** Stores a value or a {@link NewRecord}, or throws a {@link WriteException}. */
+    /** Stores a value, a {@link NewRecord} or a copy of a {@link TopicRecord}, or throws a {@link WriteException}. */
     public Position write(@Nullable Object value) {
         Writer writer = newWriter();
         writer.writeAll(List.of(NewRecord.of(value)).iterator(), encoding);
@@ -124,6 +137,11 @@ public final class Topic {
 
     /** Stores any number of values or {@link NewRecord}s, and returns how many. Stops at the first that fails. */
     public long writeAll(Iterable<?> records) {
+        // Java can iterate these, but they would not give their records.
+        if (records instanceof Path || (records instanceof JsonNode node && !node.isArray())) {
+            throw new IllegalArgumentException(
+                    "writeAll takes many records, such as a list, a JSON array or Files.lines(path). For one, call write.");
+        }
         return writeAll(records.iterator());
     }
 
@@ -141,7 +159,7 @@ public final class Topic {
     }
 
     public Producer producer(Duration linger) {
-        if (ownKey.isPresent()) {
+        if (requests.ownKey().isPresent()) {
             throw new IllegalStateException(
                     "A producer takes no key of yours, because its requests differ from run to run.");
         }
@@ -149,21 +167,19 @@ public final class Topic {
     }
 
     private Writer newWriter() {
-        return new Writer(
-                api,
-                path,
-                sendsKeys ? ownKey.or(() -> Optional.of(UUID.randomUUID().toString())) : Optional.empty());
+        return new Writer(api, path, requests);
     }
 
     /** Returns each record of the query once. Fetches pages as they are needed. */
     public Records read(Query query) {
         query.requireRead();
-        return new Records(() -> new Reader(api, name, encoding.form(), query, false));
+        return new Records(() -> new Reader(api, query.firstCursor(name), encoding.form(), query, false));
     }
 
     /** Works like {@link #read}, and goes on with new records until the thread is interrupted. */
     public Records follow(Query query) {
-        return new Records(() -> new Reader(api, name, encoding.form(), query, true));
+        Cursor start = new Reader(api, query.firstCursor(name), encoding.form(), query, true).fixedStart();
+        return new Records(() -> new Reader(api, start, encoding.form(), query, true));
     }
 
     /** Returns for each partition the first offset at or after the time, or empty if it has none. */

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A stored record. */
 public final class TopicRecord {
@@ -22,6 +23,8 @@ public final class TopicRecord {
     private final JsonNode fields;
     private final Form form;
     private final Optional<Supplier<String>> cursor;
+    /** The program may change this node, and must get it again. */
+    private volatile @Nullable JsonNode value;
 
     TopicRecord(String topic, JsonNode fields, Form form, Optional<Supplier<String>> cursor) {
         this.topic = topic;
@@ -48,6 +51,20 @@ public final class TopicRecord {
 
     /** Returns a null node for a tombstone. Else the decoded form if it has a schema, or its JSON, or its text, or its bytes. */
     public JsonNode value() {
+        JsonNode known = value;
+        if (known == null) {
+            known = parsed();
+            value = known;
+        }
+        return known;
+    }
+
+    boolean isChanged() {
+        JsonNode known = value;
+        return known != null && known.isContainerNode() && !known.equals(parsed());
+    }
+
+    private JsonNode parsed() {
         if (form == Form.BYTES) {
             return bytes().<JsonNode>map(BinaryNode::valueOf).orElse(NullNode.instance);
         }
@@ -55,7 +72,7 @@ public final class TopicRecord {
             return text().<JsonNode>map(TextNode::valueOf).orElse(NullNode.instance);
         }
         if (fields.path("decoded_value").has("data")) {
-            return fields.path("decoded_value").path("data");
+            return fields.path("decoded_value").path("data").deepCopy();
         }
         JsonNode plain = textOrBytes("value");
         Optional<JsonNode> json = Optional.ofNullable(plain.textValue()).flatMap(TopicRecord::parse);
@@ -67,8 +84,15 @@ public final class TopicRecord {
 
     /** Converts the value with Jackson, and ignores fields that the type lacks. A tombstone gives null. */
     public <T> T value(Class<T> type) {
+        // Jackson would take text for base64, and give base64 as the text of bytes.
+        if (type == byte[].class && value().equals(textOrBytes("value")) && !value().isNull()) {
+            return type.cast(bytes().orElseThrow());
+        }
+        if (type == String.class && value().isBinary()) {
+            return type.cast(text().orElseThrow());
+        }
         try {
-            return Json.MAPPER.treeToValue(value(), type);
+            return Json.convert(value(), type);
         } catch (JsonProcessingException e) {
             throw isNot("a " + type.getSimpleName() + " (" + e.getOriginalMessage() + ")");
         }

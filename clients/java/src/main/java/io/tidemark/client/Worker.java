@@ -4,13 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -27,9 +25,7 @@ final class Worker {
     // The limits of one request.
     private static final int MAX_RECORDS = 500;
     private static final int MAX_LOCKS = 20;
-    private static final int MAX_REASON = 1000;
 
-    private static final long OUTAGE_PAUSE_MS = 2000;
     private static final long SHORTEST_TIMEOUT_MS = 2000;
     private static final int FAILURES_BEFORE_PAUSE = 3;
     private static final long FIRST_PAUSE_MS = 250;
@@ -157,9 +153,9 @@ final class Worker {
         ObjectNode request = acknowledgements(renewed, sent);
         int limit = free();
         boolean receives = limit > 0 && beganMs >= slowUntilMs && (!sent.isEmpty() || beganMs >= receiveAtMs);
+        long waitMs = receives && running.isEmpty() && sent.size() == unsent.size() ? maxWaitMs : 0;
         if (receives) {
-            boolean isIdle = running.isEmpty() && sent.size() == unsent.size();
-            Json.withFormats(request).put("limit", limit).put("max_wait_ms", isIdle ? maxWaitMs : 0);
+            Json.withFormats(request).put("limit", limit).put("max_wait_ms", waitMs);
         }
         // While handlers run, a request that hangs must leave time to renew their locks.
         Optional<Duration> time = running.isEmpty()
@@ -167,9 +163,14 @@ final class Worker {
                 : Optional.of(Duration.ofMillis(Math.max(SHORTEST_TIMEOUT_MS, lockMs / 3)));
         JsonNode answer;
         try {
-            answer = queue.post(receives ? "/deliveries:receive" : "/deliveries:acknowledge", request, time);
+            answer = waitMs > 0
+                    ? queue.poll(request, waitMs)
+                    : queue.post(receives ? "/deliveries:receive" : "/deliveries:acknowledge", request, time);
         } catch (TidemarkException e) {
-            recover(e, renewed);
+            wasInterrupted |= Thread.interrupted();
+            if (!(waitMs > 0 && e.isOutage() && isEnding())) {
+                recover(e, renewed);
+            }
             return List.of();
         }
         mayCreate = false;
@@ -213,9 +214,9 @@ final class Worker {
         } else if (mayCreate && error.is("RESOURCE_NOT_FOUND")) {
             mayCreate = false;
             queue.create();
-        } else if ((error.isTemporary() || error.status() == 500) && mayGoOn) {
+        } else if (error.isOutage() && mayGoOn) {
             Api.LOG.log(Level.WARNING, "The worker goes on after this error: " + error.reason());
-            outageUntilMs = nowMs() + (running.isEmpty() ? OUTAGE_PAUSE_MS : FIRST_PAUSE_MS);
+            outageUntilMs = nowMs() + (running.isEmpty() ? Api.OUTAGE_PAUSE.toMillis() : FIRST_PAUSE_MS);
         } else {
             // The records that cannot be acknowledged come again when their locks end.
             fatal = fatal.or(() -> Optional.of(error));
@@ -235,17 +236,8 @@ final class Worker {
             return new Outcome(lock, record.offset(), "ACCEPT", Optional.empty());
         } catch (Throwable failure) {
             // Also after an Error: without an outcome, the lock would be renewed for ever.
-            Api.LOG.log(Level.WARNING, "The handler has failed for " + record.place() + ".", failure);
-            String text = Objects.requireNonNullElse(
-                    failure.getMessage(), failure.getClass().getName());
-            // The way through bytes replaces half of a surrogate pair, which the API would refuse.
-            byte[] reason =
-                    text.substring(0, Math.min(text.length(), MAX_REASON)).getBytes(StandardCharsets.UTF_8);
-            return new Outcome(
-                    lock,
-                    record.offset(),
-                    failure instanceof RejectException ? "REJECT" : "RELEASE",
-                    Optional.of(new String(reason, StandardCharsets.UTF_8)));
+            String type = failure instanceof RejectException ? "REJECT" : "RELEASE";
+            return new Outcome(lock, record.offset(), type, Optional.of(Handlers.report(record, failure)));
         }
     }
 }

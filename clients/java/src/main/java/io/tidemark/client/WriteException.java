@@ -15,10 +15,15 @@ public final class WriteException extends TidemarkException {
     private final transient SortedMap<Long, String> refused;
     private final transient SortedMap<Long, NewRecord> records;
 
-    WriteException(TidemarkException cause, long taken, Map<Long, String> refused, Map<Long, NewRecord> records) {
+    WriteException(
+            TidemarkException cause,
+            long taken,
+            Map<Long, String> refused,
+            Map<Long, NewRecord> records,
+            String advice) {
         super(
                 cause.reason() + " (Records: " + (taken - records.size()) + " stored, " + refused.size() + " refused, "
-                        + (records.size() - refused.size()) + " unknown.)",
+                        + (records.size() - refused.size()) + " unknown.)" + advice,
                 cause.status(),
                 cause.kafkaError().orElse(""),
                 false,

@@ -15,11 +15,17 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Sends the requests of one call or producer: one at a time, so that keys keep their order, and each with its own
  * idempotency key. Stops for good at the first record that is not stored. One thread stores at a time.
+ *
+ * <p>With the caller's key, the key of a request has its number. So a repeated call must send the same requests.
  */
 final class Writer {
     static final int MAX_RECORDS = 5000;
@@ -27,25 +33,40 @@ final class Writer {
     /** Kafka's default for a batch. A topic that allows less makes the requests smaller. */
     static final int BATCH_BYTES = 1 << 20;
 
+    /** At most what a batch needs beside its records. */
+    private static final int BATCH_FRAME_BYTES = 64;
+
+    private static final String USED_KEY = "An earlier request with this Idempotency-Key";
+    private static final String OTHER_VERSION = "An earlier call with this idempotency key has stored other bytes. They"
+            + " may be this record, in an earlier version of its schema.";
+    private static final Pattern TOO_MANY =
+            Pattern.compile("Only the first .* max\\.message\\.bytes is (\\d+)\\.( Each fits alone)?");
+
     private final Api api;
     private final String path;
-    private final Optional<String> key;
+    private final Requests settings;
     private final Map<Long, String> refused = new HashMap<>();
     private final Map<Long, NewRecord> failed = new HashMap<>();
     private volatile Optional<TidemarkException> cause = Optional.empty();
-    private long batchBytes = BATCH_BYTES;
+    private int batchBytes;
     private long requests;
     private boolean hasWarned;
+    private boolean hasMetEarlierCall;
+    private boolean isOtherRecord;
     private String firstReport = "";
+
+    /** @param batchBytes fixes the size of the requests */
+    record Requests(boolean sendsKeys, Optional<String> ownKey, OptionalInt batchBytes) {}
 
     record Entry(long number, NewRecord record, Encoded encoded) {}
 
     private record Failure(Entry entry, TidemarkException error, boolean isWorthAnotherRequest) {}
 
-    Writer(Api api, String topicPath, Optional<String> key) {
+    Writer(Api api, String topicPath, Requests settings) {
         this.api = api;
         this.path = topicPath + "/records";
-        this.key = key;
+        this.settings = settings;
+        this.batchBytes = settings.batchBytes().orElse(BATCH_BYTES + BATCH_FRAME_BYTES) - BATCH_FRAME_BYTES;
     }
 
     static long sizeOf(Collection<Entry> entries) {
@@ -68,8 +89,13 @@ final class Writer {
                     waiting.add(new Entry(taken, record, record.encode(encoding)));
                     size += waiting.getLast().encoded().size();
                 } catch (IllegalArgumentException e) {
-                    storeAll(waiting);
+                    // A request that ends before the bad record would use up the caller's key.
+                    if (settings.ownKey().isEmpty()) {
+                        storeAll(waiting);
+                    }
                     fail(taken, record, new TidemarkException("The record cannot be written: " + e.getMessage()));
+                    giveUp(waiting, "a record of its request");
+                    waiting.clear();
                 }
                 taken++;
                 if (!waiting.isEmpty() && (waiting.size() >= MAX_RECORDS || size >= batchBytes)) {
@@ -119,7 +145,7 @@ final class Writer {
             batch = failures.stream().map(Failure::entry).toList();
             boolean isKnown =
                     failures.stream().noneMatch(failure -> failure.error().mayHaveApplied());
-            if (isKnown && batch.size() > 1 && failures.stream().anyMatch(Writer::blamesARecord)) {
+            if (isKnown && batch.size() > 1 && mayHalve(failures)) {
                 halve(batch, failures);
                 return;
             }
@@ -135,14 +161,44 @@ final class Writer {
             }
             Api.sleep(pause);
         }
-        TidemarkException unsent = new TidemarkException("It was not sent, because an earlier record has failed.");
-        batch.forEach(entry -> fail(entry.number(), entry.record(), unsent));
+        giveUp(batch, "an earlier record");
+    }
+
+    private void giveUp(Collection<Entry> entries, String culprit) {
+        TidemarkException unsent = new TidemarkException("It was not sent, because " + culprit + " has failed.");
+        entries.forEach(entry -> fail(entry.number(), entry.record(), unsent));
     }
 
     void throwFailure(long taken) {
         cause.ifPresent(first -> {
-            throw new WriteException(first, taken, refused, failed);
+            if (hasMetEarlierCall && !(taken == 1 && isOtherRecord)) {
+                String advice =
+                        " An earlier call with this key has stored records, so send none of these under another key.";
+                throw new WriteException(first, taken, Map.of(), failed, advice);
+            }
+            boolean mayRepeat = settings.ownKey().isPresent() && taken > 1;
+            throw new WriteException(
+                    first, taken, refused, failed, mayRepeat ? " Remove the cause, and repeat the whole call." : "");
         });
+    }
+
+    private boolean mayHalve(List<Failure> failures) {
+        // When a bad record is mended, a repeated call needs no halves. It would store their records again.
+        return settings.ownKey().isPresent()
+                ? settings.batchBytes().isEmpty() && failures.stream().allMatch(Writer::isOnlyTooMany)
+                : failures.stream().anyMatch(Writer::blamesARecord);
+    }
+
+    /** Returns whether the record has failed only because the request is too large. */
+    private static boolean isOnlyTooMany(Failure failure) {
+        TidemarkException error = failure.error();
+        if (error.kafkaError().isEmpty()) {
+            return error.status() == 413 || error.reason().endsWith("send the rest in another request.");
+        }
+        Matcher found = TOO_MANY.matcher(error.reason());
+        // Releases before 0.7.0 do not say whether each record fits.
+        return found.lookingAt()
+                && (found.group(2) != null || failure.entry().encoded().size() <= Long.parseLong(found.group(1)));
     }
 
     /** A 400 with Kafka's error is about the request, such as a key that was used for other records. */
@@ -156,7 +212,7 @@ final class Writer {
     /** One bad record fails its whole batch. Halving finds it, and also finds the size that the topic allows. */
     private void halve(List<Entry> batch, List<Failure> failures) {
         if (failures.stream().anyMatch(failure -> failure.error().status() == 413)) {
-            batchBytes = Math.min(batchBytes, sizeOf(batch) / 2);
+            batchBytes = (int) Math.min(batchBytes, sizeOf(batch) / 2);
         }
         storeAll(new ArrayDeque<>(batch.subList(0, batch.size() / 2)));
         storeAll(new ArrayDeque<>(batch.subList(batch.size() / 2, batch.size())));
@@ -164,14 +220,20 @@ final class Writer {
 
     /** Returns the records that are not known to be stored. */
     private List<Failure> send(List<Entry> batch, Duration time) {
-        Map<String, String> headers = key.map(own -> Map.of("Idempotency-Key", own + "-" + ++requests))
-                .orElse(Map.of());
+        // Copies of a process that resume from one snapshot share all that was chosen before.
+        Map<String, String> headers = settings.sendsKeys()
+                ? Map.of(
+                        "Idempotency-Key",
+                        settings.ownKey()
+                                .map(own -> own + "-" + ++requests)
+                                .orElseGet(() -> UUID.randomUUID().toString()))
+                : Map.of();
         byte[] body = batch.stream()
                 .map(entry -> entry.encoded().line())
                 .collect(Collectors.joining())
                 .getBytes(StandardCharsets.UTF_8);
         try {
-            byte[] answer = api.send("POST", api.cluster() + path, headers, body, key.isPresent(), time);
+            byte[] answer = api.send("POST", api.cluster() + path, headers, body, settings.sendsKeys(), time);
             List<String> reports =
                     new String(answer, StandardCharsets.UTF_8).lines().toList();
             if (reports.size() != batch.size()) {
@@ -191,6 +253,7 @@ final class Writer {
     }
 
     private Optional<TidemarkException> problemIn(String line) {
+        hasMetEarlierCall |= settings.ownKey().isPresent() && line.contains("\"repeated\":true");
         if (line.startsWith("{\"error_code\":200,") && !line.contains("\"warning\":")) {
             return Optional.empty();
         }
@@ -200,12 +263,15 @@ final class Writer {
             throw api.strangeAnswer();
         }
         if (report.path("content_differs").asBoolean()) {
-            return Optional.of(new TidemarkException(report.path("warning").asText(), 409, "", false, false));
+            isOtherRecord = report.findValue("schema_id") == null;
+            String message = isOtherRecord ? report.path("warning").asText() : OTHER_VERSION;
+            return Optional.of(new TidemarkException(message, 409, "", false, false));
         }
         if (report.has("warning") && !hasWarned) {
             hasWarned = true;
             Api.LOG.log(Level.WARNING, report.path("warning").asText());
         }
+        hasMetEarlierCall |= report.path("message").asText().startsWith(USED_KEY);
         String kafkaError = report.path("kafka_error").asText();
         return code == 200
                 ? Optional.empty()

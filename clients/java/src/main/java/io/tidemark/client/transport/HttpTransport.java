@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
@@ -27,6 +28,7 @@ import org.apache.hc.core5.http.HttpResponse;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.ssl.SSLContexts;
+import org.apache.hc.core5.util.TimeValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class HttpTransport implements AutoCloseable {
     /** A proxy may have closed an idle connection. The check takes a millisecond, so a busy one goes without it. */
     static final long CHECK_AFTER_IDLE_MS = 100;
+
+    /** A connection can die without a sign while Lambda freezes the process. A request on it would wait until it times out. */
+    private static final int MAX_IDLE_SECONDS = 10;
 
     private static final int CONNECT_SECONDS = 10;
     private static final int ANSWER_SECONDS = 60;
@@ -70,6 +75,7 @@ public final class HttpTransport implements AutoCloseable {
                                 .setValidateAfterInactivity(CHECK_AFTER_IDLE_MS, TimeUnit.MILLISECONDS)
                                 .build())
                         .build())
+                .setKeepAliveStrategy((response, context) -> TimeValue.ofSeconds(MAX_IDLE_SECONDS))
                 .setRoutePlanner(new SystemDefaultRoutePlanner(null))
                 .setDefaultRequestConfig(RequestConfig.custom()
                         .setAuthenticationEnabled(false)
@@ -92,7 +98,14 @@ public final class HttpTransport implements AutoCloseable {
     }
 
     /** @throws ConnectException for each reason that there is no connection, unless TLS is the reason */
-    Answer send(String method, URI uri, Map<String, String> headers, byte[] body, Duration time) throws IOException {
+    Answer send(
+            String method,
+            URI uri,
+            Map<String, String> headers,
+            byte[] body,
+            Duration time,
+            Optional<BooleanSupplier> isAbandoned)
+            throws IOException {
         HttpUriRequestBase request = new HttpUriRequestBase(method, uri);
         headers.forEach(request::setHeader);
         if (body.length > 0) {
@@ -101,6 +114,7 @@ public final class HttpTransport implements AutoCloseable {
         // The timeout of a socket does not end a write to a server that has stopped reading.
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         var unused = answered.orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> request.cancel());
+        isAbandoned.ifPresent(check -> cancelIf(check, request, answered));
         HttpClientContext context = HttpClientContext.create();
         try {
             return client.execute(request, context, response -> {
@@ -127,6 +141,20 @@ public final class HttpTransport implements AutoCloseable {
         } finally {
             answered.complete(true);
         }
+    }
+
+    /** An interrupt does not end a read from a socket. An answer that is on its way gets at least a second. */
+    private static void cancelIf(BooleanSupplier check, HttpUriRequestBase request, CompletableFuture<?> answered) {
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run).execute(() -> {
+            if (answered.isDone()) {
+                return;
+            }
+            if (check.getAsBoolean()) {
+                request.cancel();
+            } else {
+                cancelIf(check, request, answered);
+            }
+        });
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 
@@ -27,7 +28,7 @@ public final class Retrier {
 
     /**
      * @param attemptsBeforeContact the limit while the URL has never answered, and so is probably wrong
-     * @param repeatsCrashes whether status 500 of a gateway counts as temporary
+     * @param repeatsCrashes whether status 500 of a gateway, and an exception of the credentials, count as temporary
      */
     public record Patience(
             int attempts,
@@ -36,8 +37,23 @@ public final class Retrier {
             Duration firstPause,
             boolean repeatsCrashes) {}
 
+    /** @param isAbandoned for a long poll; another thread asks it each second, and true ends the request */
     @SuppressWarnings("ArrayRecordComponent") // a batch of records is too large to copy
-    public record Request(String method, URI uri, Map<String, String> headers, byte[] body, boolean isRepeatable) {}
+    public record Request(
+            String method,
+            URI uri,
+            Map<String, String> headers,
+            byte[] body,
+            boolean isRepeatable,
+            Optional<BooleanSupplier> isAbandoned) {
+        public Request(String method, URI uri, Map<String, String> headers, byte[] body, boolean isRepeatable) {
+            this(method, uri, headers, body, isRepeatable, Optional.empty());
+        }
+
+        private boolean isWanted() {
+            return isAbandoned.filter(BooleanSupplier::getAsBoolean).isEmpty();
+        }
+    }
 
     /**
      * How the last attempt has ended: with an answer of any status, or else with a problem.
@@ -75,6 +91,7 @@ public final class Retrier {
                     .plus(last.answer().map(Answer::retryAfter).orElse(Duration.ZERO))
                     .toNanos();
             if (last.isTemporary()
+                    && request.isWanted()
                     && last.answer().filter(isLast).isEmpty()
                     && (request.isRepeatable() || !mayHaveApplied)
                     && attempt < (hasAnswered ? patience.attempts() : patience.attemptsBeforeContact())
@@ -99,13 +116,14 @@ public final class Retrier {
         try {
             login = credentials.headersFor(request.method(), request.uri(), request.body());
         } catch (RuntimeException e) {
-            return new Outcome(Optional.empty(), Optional.of(e), false, false);
+            return new Outcome(Optional.empty(), Optional.of(e), patience.repeatsCrashes(), false);
         }
         Map<String, String> headers = new HashMap<>(request.headers());
         headers.putAll(login);
         try {
             Duration limit = time.compareTo(patience.attemptTime()) < 0 ? time : patience.attemptTime();
-            Answer answer = http.send(request.method(), request.uri(), headers, request.body(), limit);
+            Answer answer =
+                    http.send(request.method(), request.uri(), headers, request.body(), limit, request.isAbandoned());
             hasAnswered = true;
             return answer.isSuccess()
                     ? new Outcome(Optional.of(answer), Optional.empty(), false, false)
@@ -125,13 +143,15 @@ public final class Retrier {
             text = secret == null ? text : text.replace(secret.substring(secret.lastIndexOf(' ') + 1), "…");
         }
         int status = answer.status();
-        boolean isCrash = status == 500 && !text.contains("\"error_code\"");
-        // With an idempotency key, some partitions may be written before a 503.
+        boolean isOwn = text.contains("\"error_code\"");
+        // With an idempotency key, some partitions may be written before a 503. A gateway also answers 503 when it
+        // stops
+        // waiting for a function that goes on.
         return new Outcome(
                 Optional.of(
                         new Answer(status, text.getBytes(StandardCharsets.UTF_8), answer.user(), answer.retryAfter())),
                 Optional.empty(),
-                TEMPORARY.contains(status) || (isCrash && patience.repeatsCrashes()),
-                status >= 500 && (status != 503 || request.isRepeatable()));
+                TEMPORARY.contains(status) || (status == 500 && !isOwn && patience.repeatsCrashes()),
+                status >= 500 && (status != 503 || !isOwn || request.isRepeatable()));
     }
 }

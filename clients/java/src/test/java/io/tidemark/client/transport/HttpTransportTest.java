@@ -23,7 +23,8 @@ final class HttpTransportTest {
             URI uri = URI.create("http://127.0.0.1:" + silent.getLocalPort());
             for (int i = 0; i < 300; i++) {
                 assertThatIOException()
-                        .isThrownBy(() -> transport.send("POST", uri, Map.of(), new byte[1], Duration.ZERO));
+                        .isThrownBy(() ->
+                                transport.send("POST", uri, Map.of(), new byte[1], Duration.ZERO, Optional.empty()));
             }
         }
     }
@@ -41,7 +42,7 @@ final class HttpTransportTest {
                 Thread.sleep(2 * HttpTransport.CHECK_AFTER_IDLE_MS);
                 URI uri = URI.create("http://127.0.0.1:" + port);
                 assertThat(transport
-                                .send("DELETE", uri, Map.of(), new byte[0], Duration.ofMinutes(1))
+                                .send("DELETE", uri, Map.of(), new byte[0], Duration.ofMinutes(1), Optional.empty())
                                 .status())
                         .isEqualTo(204);
             } finally {

@@ -1,0 +1,93 @@
+package io.tidemark.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class RetriesTest {
+    private static final String TOO_LARGE = "{'error_code':41300,'kafka_error':'MESSAGE_TOO_LARGE','message':'";
+    private static final String TOO_MANY = TOO_LARGE + "Only the first 1 fit; max.message.bytes is 100.";
+
+    @AutoClose
+    private final ScriptedApi api = new ScriptedApi();
+
+    private final Topic job = api.topic.withIdempotencyKey("job");
+
+    @Test
+    void onlyTidemarksOwn503IsRepeatedWithoutAKey() {
+        api.answer(503, "{'error_code':50300}");
+        api.answer(503, "{'message':'Service Unavailable'}");
+
+        WriteException error = catchThrowableOfType(
+                WriteException.class, () -> api.topic.withoutIdempotencyKey().write("a"));
+
+        assertThat(error.unknown()).containsExactly(0L);
+        assertThat(api.requests).hasSize(2);
+    }
+
+    @Test
+    void keysOfAProducerShareNoPart() {
+        try (Producer producer = api.topic.producer()) {
+            producer.send("a");
+            producer.flush();
+            producer.send("b");
+        }
+
+        assertThat(api.keys()).hasSize(2).map(key -> key.substring(0, 13)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void ownKeyHalvesRecordsThatFitAlone() {
+        api.answer(200, (TOO_MANY + " Each fits alone.'}\n").repeat(2));
+
+        assertThat(job.writeAll(List.of("a", "x".repeat(200)))).isEqualTo(2);
+        assertThat(api.keys()).containsExactly("job-1", "job-2", "job-3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TOO_LARGE + "Record 2 is too large'}", TOO_MANY + " Send fewer.'}", "{'error_code':42200}"})
+    void ownKeyDoesNotHalveAroundABadRecord(String report) {
+        api.answer(200, (report + "\n").repeat(2));
+
+        assertThatThrownBy(() -> job.writeAll(List.of("a", "x".repeat(200))))
+                .hasMessageContaining("repeat the whole call");
+        assertThat(api.keys()).containsExactly("job-1");
+    }
+
+    @Test
+    void failureAfterARepeatedRequestIsUnknown() {
+        api.answer(200, "{'error_code':200,'repeated':true}");
+        api.answer(403, "{'error_code':40301}");
+
+        WriteException error = catchThrowableOfType(
+                WriteException.class, () -> job.withBatchBytes(100).writeAll(Collections.nCopies(3, "a")));
+
+        assertThat(error.unknown()).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void tokenFunctionMayFailOnce() {
+        AtomicInteger calls = new AtomicInteger();
+        Supplier<String> token = () -> "t" + 1 / calls.getAndIncrement();
+
+        try (Tidemark client = Tidemark.builder().url(api.url()).token(token).connect()) {
+            assertThat(client.topic("t").write("a")).isEqualTo(new Position(0, 0));
+        }
+    }
+
+    @Test
+    void expiredSignatureNamesTheClock() {
+        api.answer(403, "{'message':'Signature expired: 20260520T160000Z is now earlier than 20260520T161000Z'}");
+
+        assertThatThrownBy(() -> api.client.request("GET", "/topics", null)).hasMessageContaining("clock");
+    }
+}

@@ -1,0 +1,239 @@
+"""Works on a queue: receives what free handlers can begin, renews the locks, and acknowledges."""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections import deque
+from collections.abc import Callable
+from contextlib import suppress
+from queue import SimpleQueue
+from typing import Any, NamedTuple
+
+from ._connections import Cancellation
+from ._errors import Reject, TidemarkError
+from ._handlers import Handler, call, report
+from ._http import OUTAGE_PAUSE_S, Http, is_outage, lacks_field
+from ._log import warn
+from ._read import FORMATS
+from ._records import Form, TopicRecord
+
+# The limits of one request.
+_MAX_RECORDS = 500
+_MAX_LOCKS = 20
+
+_SHORTEST_TIMEOUT_S = 2.0
+_FAILURES_BEFORE_PAUSE = 3
+_FIRST_PAUSE_S = 0.25
+_LONGEST_PAUSE_S = 10.0
+# After a stop, an answer that is on its way gets this time. Its records would stay locked otherwise.
+_LAST_ANSWER_S = 1.0
+
+
+class Source(NamedTuple):
+    http: Http
+    path: str
+    topic: str
+    form: Form
+    create: Callable[[], None]
+
+
+class Bell:
+    """Wakes the worker. An Event can deadlock in a signal handler, and a SimpleQueue can miss its timeout."""
+
+    def __init__(self) -> None:
+        self.is_stopped = False
+        self._lock = threading.Lock()
+
+    def ring(self) -> None:
+        with suppress(RuntimeError):  # it has rung already
+            self._lock.release()
+
+    def wait(self, seconds: float) -> None:
+        self._lock.acquire(timeout=min(_LONGEST_PAUSE_S, max(0.0, seconds)))
+
+
+class Worker:
+    """One thread makes all requests, and owns all fields. Handlers report to it through `_outcomes`."""
+
+    def __init__(
+        self, source: Source, bell: Bell, handler: Handler, concurrency: int, lock_ms: int, max_wait_ms: int
+    ) -> None:
+        self._source = source
+        self._bell = bell
+        self._handler = handler
+        self._concurrency = concurrency
+        self._lock_ms = lock_ms
+        self._max_wait_ms = max_wait_ms
+        self._threads: list[threading.Thread] = []
+        self._jobs: SimpleQueue[dict[str, Any] | None] = SimpleQueue()
+        self._outcomes: deque[dict[str, Any]] = deque()
+        self._running: dict[str, int] = {}  # the number of running handlers for each lock
+        self._renew_at: dict[str, float] = {}
+        self._unsent: list[dict[str, Any]] = []
+        self._receive_at = 0.0
+        self._slow_until = 0.0
+        self._outage_until = 0.0
+        self._failures = 0
+        self._may_create = True
+        self._sends_reasons = True
+        self._fatal: TidemarkError | None = None
+
+    def run(self) -> None:
+        try:
+            while not self._is_ending() or self._running or self._unsent:
+                self._collect(max(self._outage_until, self._next_request_at()) - time.monotonic())
+                if max(self._outage_until, self._next_request_at()) <= time.monotonic():
+                    for fields in self._request():
+                        self._begin(fields)
+        finally:
+            for _ in self._threads:
+                self._jobs.put(None)
+            for thread in self._threads:
+                thread.join()
+        if self._fatal:
+            raise self._fatal
+
+    def _begin(self, fields: dict[str, Any]) -> None:
+        # A ThreadPoolExecutor takes no work after the main thread has ended.
+        if len(self._threads) < sum(self._running.values()):
+            thread = threading.Thread(target=self._handle_all, name="tidemark-worker")
+            thread.start()
+            self._threads.append(thread)
+        self._jobs.put(fields)
+
+    def _handle_all(self) -> None:
+        for fields in iter(self._jobs.get, None):
+            self._handle(fields)
+
+    def _is_ending(self) -> bool:
+        return self._bell.is_stopped or self._fatal is not None
+
+    def _free(self) -> int:
+        free = 0 if self._is_ending() else min(_MAX_RECORDS, self._concurrency - sum(self._running.values()))
+        return min(free, 1) if self._slow_until else free
+
+    def _next_request_at(self) -> float:
+        if self._unsent:
+            return 0
+        receive_at = [max(self._receive_at, self._slow_until)] if self._free() else []
+        return min([*self._renew_at.values(), *receive_at], default=float("inf"))
+
+    def _collect(self, wait_s: float) -> None:
+        """Takes the outcomes of handlers. Waits for the first one, or for a stop."""
+        self._bell.wait(wait_s)
+        while self._outcomes:
+            self._note(self._outcomes.popleft())
+
+    def _note(self, outcome: dict[str, Any]) -> None:
+        self._unsent.append(outcome)
+        lock = outcome["lock"]
+        self._running[lock] -= 1
+        if not self._running[lock]:
+            del self._running[lock], self._renew_at[lock]
+        # While everything fails, the fault is probably not in the records. Each further try would use up a delivery.
+        self._failures = self._failures + 1 if outcome["type"] == "RELEASE" else 0
+        excess = self._failures - max(_FAILURES_BEFORE_PAUSE, self._concurrency)
+        pause = min(_LONGEST_PAUSE_S, _FIRST_PAUSE_S * 2.0 ** min(excess, 10))
+        self._slow_until = time.monotonic() + pause if excess >= 0 else 0
+
+    def _request(self) -> list[dict[str, Any]]:
+        """Sends what is due, and returns the records that it has received."""
+        began = time.monotonic()
+        due = [lock for lock, at in self._renew_at.items() if at <= began + self._lock_ms / 6000]
+        locks = list(dict.fromkeys(due + [outcome["lock"] for outcome in self._unsent]))[:_MAX_LOCKS]
+        renewed = [lock for lock in due if lock in locks]
+        sent = [outcome for outcome in self._unsent if outcome["lock"] in locks][: _MAX_RECORDS - _MAX_LOCKS]
+        acknowledgements = [{"lock": lock, "type": "RENEW"} for lock in renewed] + [
+            outcome if self._sends_reasons else {**outcome, "reason": None} for outcome in sent
+        ]
+        body: dict[str, Any] = {
+            "acknowledgements": [{k: v for k, v in each.items() if v is not None} for each in acknowledgements],
+            "lock_ms": self._lock_ms,
+        }
+        receives = self._free() > 0 and began >= self._slow_until and bool(sent or began >= self._receive_at)
+        if receives:
+            is_idle = not self._running and len(sent) == len(self._unsent)
+            body |= {"limit": self._free(), "max_wait_ms": self._max_wait_ms if is_idle else 0, **FORMATS}
+        # While handlers run, a request that hangs must leave time to renew their locks.
+        deadline = began + max(_SHORTEST_TIMEOUT_S, self._lock_ms / 3000) if self._running else None
+        try:
+            route = "/deliveries:receive" if receives else "/deliveries:acknowledge"
+            if body.get("max_wait_ms"):
+                answer = self._wait_for_records(self._source.path + route, body)
+            else:
+                answer = self._source.http.json("POST", self._source.path + route, body, deadline=deadline)
+        except TidemarkError as error:
+            self._recover(error, renewed)
+            return []
+        if answer is None:
+            return []
+        self._may_create = False
+        done = set(map(id, sent))
+        self._unsent = [outcome for outcome in self._unsent if id(outcome) not in done]
+        if "LOCK_LOST" in answer["results"][: len(renewed)]:
+            warn("A lock has ended while its handler ran, so another worker may handle the same record.")
+        records: list[dict[str, Any]] = answer.get("data", [])
+        for fields in records:
+            self._running[fields["lock"]] = self._running.get(fields["lock"], 0) + 1
+        for lock in renewed + [fields["lock"] for fields in records]:
+            self._renew_at[lock] = began + self._lock_ms / 3000
+        if receives:
+            self._receive_at = time.monotonic() + answer["retry_after_ms"] / 1000
+        return records
+
+    def _wait_for_records(self, path: str, body: dict[str, Any]) -> Any:
+        """Makes the request in another thread, so that a stop can end it. Then it returns None."""
+        http, cancellation = self._source.http, Cancellation()
+        results: list[Any] = []
+
+        def request() -> None:
+            try:
+                deadline = http.deadline(body["max_wait_ms"])
+                results.append(http.json("POST", path, body, deadline=deadline, cancellation=cancellation))
+            except BaseException as error:  # noqa: BLE001
+                results.append(error)
+            self._bell.ring()
+
+        thread = threading.Thread(target=request, name="tidemark-poll", daemon=True)
+        thread.start()
+        try:
+            while not (results or self._bell.is_stopped):
+                self._bell.wait(_LONGEST_PAUSE_S)
+            thread.join(_LAST_ANSWER_S)
+            result = results[0] if results else None
+        finally:
+            cancellation.cancel()
+        if isinstance(result, BaseException):
+            raise result
+        return result
+
+    def _recover(self, error: TidemarkError, renewed: list[str]) -> None:
+        may_go_on = self._running or not (self._may_create or self._is_ending())
+        if self._sends_reasons and lacks_field(error, "reason"):
+            self._sends_reasons = False
+        elif self._may_create and error.kafka_error == "RESOURCE_NOT_FOUND":
+            self._may_create = False
+            self._source.create()
+        elif is_outage(error) and may_go_on:
+            warn(f"The worker goes on after this error: {error}")
+            self._outage_until = time.monotonic() + (_FIRST_PAUSE_S if self._running else OUTAGE_PAUSE_S)
+        else:
+            # The records that cannot be acknowledged come again when their locks end.
+            self._fatal = self._fatal or error
+            self._unsent = []
+            self._renew_at |= dict.fromkeys(renewed, float("inf"))
+
+    def _handle(self, fields: dict[str, Any]) -> None:
+        record = TopicRecord(self._source.topic, fields, self._source.form)
+        outcome = {"lock": fields["lock"], "offsets": [record.offset], "type": "ACCEPT"}
+        try:
+            if "too_large" in fields:
+                raise Reject("The record is too large for HTTP.")
+            call(self._handler, record)
+        except BaseException as failure:  # noqa: BLE001
+            outcome["type"] = "REJECT" if isinstance(failure, Reject) else "RELEASE"
+            outcome["reason"] = report(record, failure)
+        finally:
+            self._outcomes.append(outcome)
+            self._bell.ring()

@@ -1,0 +1,124 @@
+import os
+import time
+from types import SimpleNamespace
+
+import pytest
+
+from tidemark import Tidemark, TidemarkError, WriteError
+
+
+def too_large(count, message):
+    return [{"error_code": 41300, "kafka_error": "MESSAGE_TOO_LARGE", "message": message}] * count
+
+
+def too_many(count, end):
+    return too_large(
+        count, f"Only the first 1 of the {count} records fit into one batch; max.message.bytes is 100.{end}"
+    )
+
+
+@pytest.mark.parametrize(("error", "requests"), [({"error_code": 50300}, 2), ({"message": "Service Unavailable"}, 1)])
+def test_only_tidemarks_own_503_is_repeated_without_a_key(api, topic, error, requests):
+    api.answers += [(503, error), (400, {"error_code": 40000})]
+
+    with pytest.raises(WriteError) as caught:
+        topic.write("a", idempotency_key=False)
+
+    assert (len(api.requests), caught.value.unknown) == (requests, [0] if requests == 1 else [])
+
+
+def test_copies_of_a_producer_send_different_keys(api, topic, monkeypatch):
+    # A process that resumes from a snapshot keeps its id.
+    monkeypatch.setattr(os, "getpid", lambda: 1)
+    producer = topic.producer()
+    for _ in range(3):
+        if (child := os.fork()) == 0:
+            producer.send("a")
+            producer.close()
+            os._exit(0)
+        os.waitpid(child, 0)
+
+    assert len(set(api.keys())) == 3
+
+
+@pytest.mark.parametrize(("end", "value"), [(" Each fits alone.", "x" * 200), (" Send fewer.", "x")])
+def test_own_key_halves_records_that_fit_alone(api, topic, end, value):
+    api.answers.append(too_many(2, end))
+
+    assert topic.write_all(["a", value], idempotency_key="job") == 2
+    assert api.keys()[:2] == ["job-1", "job-2"]
+
+
+@pytest.mark.parametrize(
+    "answer",
+    [
+        too_large(2, "Record 2 of the 2 for partition 0 is too large"),
+        too_many(2, " Send fewer."),
+        [{"error_code": 42200, "kafka_error": "INVALID_RECORD"}] * 2,
+        (400, {"error_code": 40000, "message": "Record 2: value: data does not fit"}),
+    ],
+)
+def test_own_key_does_not_halve_around_a_bad_record(api, topic, answer):
+    api.answers.append(answer)
+
+    with pytest.raises(WriteError, match="repeat the whole call") as caught:
+        topic.write_all(["a", "x" * 200], idempotency_key="job")
+
+    assert (api.keys(), sorted(caught.value.refused)) == (["job-1"], [0, 1])
+
+
+def test_failure_after_a_repeated_request_is_unknown(api, topic):
+    api.answers += [[{"error_code": 200, "repeated": True}], (403, {"error_code": 40301})]
+
+    with pytest.raises(WriteError) as caught:
+        topic.write_all(["x" * 600_000] * 3, idempotency_key="job")
+
+    assert (caught.value.stored, caught.value.refused, caught.value.unknown) == ([0], {}, [1, 2])
+
+
+def test_token_function_may_fail_once(api):
+    tokens = iter([ConnectionError("away"), "t0ken"])
+
+    def token():
+        if isinstance(result := next(tokens), Exception):
+            raise result
+        return result
+
+    Tidemark(api.url, token=token).topic("t").write("a")
+
+    assert api.requests[0].headers["Authorization"] == "Bearer t0ken"
+
+
+def test_connection_is_reused_unless_it_was_idle_for_long(api, topic, monkeypatch):
+    now = [time.time()]
+    monkeypatch.setattr(time, "time", lambda: now[0])
+    for idle_s in 0, 9, 11:
+        now[0] += idle_s
+        topic.write("a")
+
+    first, second, third = (request.port for request in api.requests)
+    assert first == second != third
+
+
+def signing(api, monkeypatch):
+    monkeypatch.setenv("AWS_REGION", "us-east-1")
+    keys = SimpleNamespace(access_key="AKID", secret_key="secret", token=None)
+    return Tidemark(api.url, credentials=SimpleNamespace(get_frozen_credentials=lambda: keys))
+
+
+def test_expired_signature_names_the_clock(api, monkeypatch):
+    api.answers.append((403, {"message": "Signature expired: 20260520T160000Z is now earlier than 20260520T161000Z"}))
+
+    with pytest.raises(TidemarkError, match="clock") as caught:
+        signing(api, monkeypatch).request("GET", "/topics")
+
+    assert "IAM" not in str(caught.value)
+
+
+def test_query_is_signed_in_the_canonical_form(api, monkeypatch, caplog):
+    api.answers.append({})
+    caplog.set_level("DEBUG", "botocore.auth")
+
+    signing(api, monkeypatch).request("GET", "/topics/t/records?to=16:00,b&from=%2B é&key=")
+
+    assert "\nfrom=%2B%20%C3%A9&key=&to=16%3A00%2Cb\n" in caplog.text

@@ -1,0 +1,116 @@
+import signal
+import threading
+from concurrent.futures import Future
+from functools import partial
+
+import pytest
+from conftest import PATIENCE_S, deliveries, fields
+
+from tidemark import Reject, on_records
+
+
+def event(**others):
+    return {"records": {"t-0": [{"topic": "t", "partition": 0, "offset": 7, "timestamp": 0, "value": "", **others}]}}
+
+
+def yields(_):
+    yield
+
+
+async def awaits(_):
+    pass
+
+
+async def awaits_and_yields(_):
+    yield
+
+
+class Yielder:
+    def __call__(self, _):
+        yield
+
+
+@pytest.mark.parametrize("handler", [yields, awaits, awaits_and_yields, partial(yields), Yielder(), None])
+def test_handler_that_would_not_run_is_refused_before_the_first_record(api, topic, handler):
+    api.answers.append((403, {}))
+    for use in on_records, topic.queue("q").work:
+        with pytest.raises(TypeError, match="The handler must"):
+            use(handler)
+
+    assert api.requests == []
+
+
+def failed_future(_):
+    future = Future()
+    threading.Timer(0.01, future.set_exception, [ValueError("late")]).start()
+    return future
+
+
+@pytest.mark.parametrize(
+    ("handler", "reason"),
+    [(lambda r: yields(r), "yield"), (failed_future, "late"), (lambda r: [failed_future(r)], "late")],
+)
+def test_result_that_is_not_finished_does_not_count_as_handled(handler, reason):
+    (failure,) = on_records(handler)(event())["batchItemFailures"]
+
+    assert reason in failure["reason"]
+
+
+def test_reject_needs_its_option():
+    def reject(_):
+        raise Reject("no such item")
+
+    entry = {"itemIdentifier": {"partition": "t-0", "offset": 7}, "reason": "no such item"}
+    assert on_records(reject)(event(deliveryCount=1))["batchItemFailures"] == [entry]
+    assert on_records(reject, dead_letters=True)(event(deliveryCount=1))["batchItemFailures"] == [
+        entry | {"reject": True}
+    ]
+
+
+def test_worker_in_a_thread_goes_on_after_the_main_thread(api, program):
+    api.answers += [deliveries(fields(0)), deliveries(fields(1)), deliveries(fields(2))]
+
+    process = program("""
+import threading, tidemark
+queue = tidemark.Tidemark().topic("t").queue("q")
+def handle(record):
+    threading.main_thread().join()
+    print(record.offset)
+    if record.offset == 2:
+        queue.stop()
+threading.Thread(target=queue.work, args=[handle]).start()""")
+
+    assert process.communicate(timeout=PATIENCE_S)[0].split() == ["0", "1", "2"]
+
+
+@pytest.mark.parametrize(("server", "status"), [("pass", 0), ("threading.Event().wait()", -signal.SIGTERM)])
+def test_signal_ends_the_process_after_the_worker_and_the_main_thread(api, program, server, status):
+    process = program(f"""
+import threading, tidemark
+def serve():
+    {server}
+threading.Thread(target=serve).start()
+tidemark.Tidemark().topic("t").queue("q").work(print, max_wait_ms=20_000)
+print("cleaned up")""")
+    assert api.hanging.wait(PATIENCE_S)
+
+    process.terminate()
+
+    assert (process.communicate(timeout=PATIENCE_S)[0], process.returncode) == ("cleaned up\n", status)
+
+
+def test_stop_ends_a_long_poll_and_sends_its_acknowledgement_again(api, topic, monkeypatch):
+    monkeypatch.setattr("tidemark._http._ATTEMPT_S", 10 * PATIENCE_S)
+    monkeypatch.setattr(topic._http, "timeout_s", 10 * PATIENCE_S)
+    api.answers.append(deliveries(fields(0)))
+    queue = topic.queue("q")
+    worker = threading.Thread(target=lambda: queue.work(repr, max_wait_ms=20_000), daemon=True)
+    worker.start()
+    assert api.hanging.wait(PATIENCE_S)
+
+    queue.stop()
+
+    worker.join(PATIENCE_S)
+    assert not worker.is_alive()
+    assert api.requests[-1].path.endswith(":acknowledge")
+    assert api.requests[-1].documents[0]["acknowledgements"] == [{"lock": "l", "offsets": [0], "type": "ACCEPT"}]

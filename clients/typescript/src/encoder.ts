@@ -1,0 +1,96 @@
+/** Turns what a program gives into the lines of a request. */
+
+import { kindOf, toBase64, toJson, utf8 } from "./encoding.js";
+import { type Form, type NewRecord, TopicRecord, toStored } from "./records.js";
+import { forApi } from "./times.js";
+
+/** At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change. */
+const RECORD_FRAME_BYTES = 24;
+const FIELDS = new Set(["value", "key", "headers", "time", "partition"]);
+
+export interface Encoding {
+  form: Form;
+  subject: string | undefined;
+  keySubject: string | undefined;
+}
+
+export interface Entry {
+  number: number;
+  record: NewRecord;
+  line: string;
+  size: number;
+}
+
+/** The value of a record that was read. A copy has these bytes, in a topic of any form. */
+class Stored extends Uint8Array {}
+
+/** The records that a `WriteError` has given back. As values, they would look like any other object. */
+export const givenBack = new WeakSet<object>();
+
+/** Returns the record that `write` or `send` means. An option beside a record replaces that part of the record. */
+export function recordOf(value: unknown, options: Omit<NewRecord, "value"> | null, encoding: Encoding): NewRecord {
+  if (options && kindOf(options) !== "Object") {
+    throw new TypeError('The key is an option, as in write(value, { key: "o-17" }).');
+  }
+  if (!(value instanceof TopicRecord || givenBack.has(value as object))) {
+    return { ...options, value };
+  }
+  const given = Object.entries(options ?? {}).filter(([, part]) => part !== undefined);
+  return {
+    ...(value instanceof TopicRecord ? copyOf(value, encoding) : (value as NewRecord)),
+    ...Object.fromEntries(given),
+  };
+}
+
+export function copyOf(read: TopicRecord, { subject, keySubject }: Encoding): NewRecord {
+  const { bytes, time } = read;
+  return {
+    value: bytes && subject === undefined && !read.isChanged ? new Stored(bytes) : read.value,
+    key: keySubject === undefined ? read.keyBytes : read.key,
+    headers: read.headers,
+    time: time.getTime() < 0 ? undefined : time,
+  };
+}
+
+/** Throws if the record cannot be written. */
+export function entryOf(number: number, record: NewRecord, { form, subject, keySubject }: Encoding): Entry {
+  if (
+    typeof record !== "object" ||
+    record?.value === undefined ||
+    !Object.keys(record).every((name) => FIELDS.has(name))
+  ) {
+    throw new TypeError(
+      `A record has a value, which is null for a tombstone, and no fields but ${[...FIELDS].join(", ")}.`,
+    );
+  }
+  const { value, key, headers, time, partition } = record;
+  const [valueJson, valueSize] = payload(value, form, subject);
+  const [keyJson, keySize] = payload(key ?? null, "auto", keySubject);
+  let others = "";
+  if (headers !== undefined || time !== undefined || partition !== undefined) {
+    const pairs = headers && Symbol.iterator in headers ? [...headers] : Object.entries(headers ?? {});
+    const encoded = pairs.map(([name, data]) => ({ name, value: data === null ? null : toBase64(toStored(data)) }));
+    others = `,${toJson({ headers: encoded, timestamp: forApi(time), partition_id: partition }).slice(1, -1)}`;
+  }
+  const size = RECORD_FRAME_BYTES + valueSize + keySize + (headers ? others.length : 0);
+  return {
+    number,
+    record,
+    line: `{"value":${valueJson}${keyJson === "null" ? "" : `,"key":${keyJson}`}${others}}`,
+    size,
+  };
+}
+
+function payload(data: unknown, form: Form, subject: string | undefined): [string, number] {
+  if (data === null) {
+    return ["null", 0];
+  }
+  if (subject !== undefined) {
+    const json = toJson({ subject, data });
+    return [json, utf8(json).length];
+  }
+  const base64 = toBase64(data instanceof Stored ? data : toStored(data, form));
+  return [`{"type":"BINARY","data":"${base64}"}`, (base64.length / 4) * 3];
+}
+
+export const sizeOf = (entries: Entry[]): number => entries.reduce((sum, entry) => sum + entry.size, 0);

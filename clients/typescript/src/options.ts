@@ -1,0 +1,52 @@
+/** Checks the options of a call. In JavaScript, no compiler has done that. */
+
+import { kindOf } from "./encoding.js";
+import { warn } from "./errors.js";
+
+const warned = new Set<string>();
+
+/**
+ * Returns the known options that are not null. Refuses a misspelled name. Another unknown one only gets a warning,
+ * because programs pass on objects with fields of their own.
+ */
+export function checkedOptions<T extends object>(
+  call: string,
+  given: T | null | undefined,
+  names: readonly (keyof T & string)[],
+): Partial<T> {
+  if (given === null || given === undefined) {
+    return {};
+  }
+  if (kindOf(given) !== "Object") {
+    throw new TypeError(`The options of ${call} are an object, with any of ${names.join(", ")}.`);
+  }
+  for (const name of Object.keys(given) as (keyof T & string)[]) {
+    if (names.includes(name) || given[name] === undefined) {
+      continue;
+    }
+    const meant = names.find((known) => isMisspelling(name, known));
+    if (meant) {
+      throw new TypeError(`${call} has no option ${name}. Write ${meant}.`);
+    }
+    if (warned.size < 100 && !warned.has(`${call} ${name}`)) {
+      warned.add(`${call} ${name}`);
+      warn(`${call} ignores ${name}. Its options are ${names.join(", ")}.`);
+    }
+  }
+  return Object.fromEntries(
+    names.flatMap((name) => (given[name] === null || given[name] === undefined ? [] : [[name, given[name]]])),
+  ) as Partial<T>;
+}
+
+/** Case, separators and the unit do not count. Beside them, one letter may be wrong, missing, added or swapped. */
+function isMisspelling(name: string, known: string): boolean {
+  const plain = (text: string): string => text.toLowerCase().replace(/[-_ ]|ms$/g, "");
+  const [a, b] = [plain(name), plain(known)];
+  let same = 0;
+  while (same < a.length && a[same] === b[same]) {
+    same++;
+  }
+  const agreeAfter = (inA: number, inB: number): boolean => a.slice(same + inA) === b.slice(same + inB);
+  const isSwap = a[same] === b[same + 1] && a[same + 1] === b[same] && agreeAfter(2, 2);
+  return a === b || (b.length > 2 && (agreeAfter(1, 1) || agreeAfter(0, 1) || agreeAfter(1, 0) || isSwap));
+}

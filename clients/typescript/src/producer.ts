@@ -1,0 +1,97 @@
+/** Writes records in the background. */
+
+import { type Encoding, type Entry, entryOf, recordOf, sizeOf } from "./encoder.js";
+import { messageOf, TidemarkError, warn } from "./errors.js";
+import { sleep } from "./http.js";
+import type { NewRecord, TopicRecord } from "./records.js";
+import { BATCH_BYTES, MAX_RECORDS, type Writer } from "./write.js";
+
+const BUFFER_BYTES = 8 << 20;
+/** What a record needs in the buffer beside its content. */
+const OBJECT_BYTES = 200;
+
+/**
+ * Writes records in the background, many in each request.
+ *
+ * It stops at the first record that is not stored. Each later call then throws a `WriteError`.
+ */
+export class Producer<V = unknown> {
+  readonly #writer: Writer;
+  readonly #encoding: Encoding;
+  readonly #lingerMs: number;
+  readonly #waiting: Entry[] = [];
+  #bufferedBytes = 0;
+  #taken = 0;
+  #finished = 0;
+  #flushUpTo = 0;
+  #isClosed = false;
+  /** Resolves when the running request has ended; undefined while the buffer is empty. */
+  #round: Promise<void> | undefined;
+  #lingering: AbortController | undefined;
+
+  /** @internal */
+  constructor(writer: Writer, encoding: Encoding, lingerMs: number) {
+    this.#writer = writer;
+    this.#encoding = encoding;
+    this.#lingerMs = lingerMs;
+  }
+
+  /** Adds a record to the buffer. Await it: it waits while the buffer is full. The record is stored after `flush`. */
+  async send(value: V | null | TopicRecord, options: Omit<NewRecord, "value"> = {}): Promise<void> {
+    if (this.#writer.cause) {
+      await this.flush();
+    }
+    if (this.#isClosed) {
+      throw new TidemarkError("The producer is closed.");
+    }
+    // The record joins the buffer before any wait, so that the calls keep their order.
+    const entry = entryOf(this.#taken, recordOf(value, options, this.#encoding), this.#encoding);
+    this.#waiting.push(entry);
+    this.#taken++;
+    this.#bufferedBytes += entry.size + OBJECT_BYTES;
+    this.#round ??= this.#sendBatch();
+    this.#wakeIfDue();
+    while (this.#bufferedBytes >= BUFFER_BYTES) {
+      await this.#round;
+    }
+  }
+
+  /** Resolves when each record that was sent before is stored. */
+  async flush(): Promise<void> {
+    const end = (this.#flushUpTo = this.#taken);
+    this.#wakeIfDue();
+    while (this.#finished < (this.#writer.cause ? this.#taken : end)) {
+      await this.#round;
+    }
+    this.#writer.throwFailure(this.#taken);
+  }
+
+  /** Flushes, and refuses further records. */
+  close(): Promise<void> {
+    this.#isClosed = true;
+    return this.flush();
+  }
+
+  #wakeIfDue(): void {
+    if (this.#flushUpTo > this.#finished || this.#bufferedBytes >= BATCH_BYTES + MAX_RECORDS * OBJECT_BYTES) {
+      this.#lingering?.abort();
+      this.#lingering = undefined;
+    }
+  }
+
+  async #sendBatch(): Promise<void> {
+    this.#lingering = new AbortController();
+    const lingered = sleep(this.#lingerMs, this.#lingering.signal);
+    this.#wakeIfDue();
+    await lingered;
+    const batch = this.#writer.take(this.#waiting);
+    const wasSound = !this.#writer.cause;
+    await this.#writer.store(batch);
+    if (wasSound && this.#writer.cause) {
+      warn(`The producer has stopped: ${messageOf(this.#writer.cause)}`);
+    }
+    this.#finished += batch.length;
+    this.#bufferedBytes -= sizeOf(batch) + batch.length * OBJECT_BYTES;
+    this.#round = this.#waiting.length ? this.#sendBatch() : undefined;
+  }
+}

@@ -1,0 +1,208 @@
+/** Works on a queue: receives what free handlers can begin, renews the locks, and acknowledges. */
+
+import { Reject, type TidemarkError, warn } from "./errors.js";
+import { call, type Handler, report } from "./handlers.js";
+import { type Http, isOutage, lacksField, OUTAGE_PAUSE_MS, sleep } from "./http.js";
+import { type Fields, type Form, FORMATS, TopicRecord } from "./records.js";
+
+/** The limits of one request. */
+const MAX_RECORDS = 500;
+const MAX_LOCKS = 20;
+
+const SHORTEST_TIMEOUT_MS = 2000;
+const FAILURES_BEFORE_PAUSE = 3;
+const FIRST_PAUSE_MS = 250;
+const LONGEST_PAUSE_MS = 10_000;
+/** After a stop, an answer that is on its way gets this time. Its records would stay locked otherwise. */
+const LAST_ANSWER_MS = 1000;
+
+export interface WorkOptions {
+  /** The most handlers that run at the same time; 1 by default. */
+  concurrency?: number;
+  /** How long the records of a crashed worker stay locked; 30,000 by default. Locks are renewed while handlers run. */
+  lockMs?: number;
+  /** Lets an idle worker wait in its request. That is free on a server, but not on Lambda. */
+  maxWaitMs?: number;
+}
+
+interface Acknowledgement {
+  lock: string;
+  type: "ACCEPT" | "RELEASE" | "REJECT" | "RENEW";
+  offsets?: number[];
+  reason?: string | undefined;
+}
+
+type Delivery = Fields & { lock: string };
+
+interface Source {
+  http: Http;
+  path: string;
+  topic: string;
+  form: Form;
+  create: () => Promise<void>;
+}
+
+/** Makes one request at a time. Handlers leave their outcomes for the next one. */
+export class Worker<V> {
+  readonly #source: Source;
+  readonly #handler: Handler<V>;
+  readonly #options: Required<WorkOptions>;
+  /** The locks with running handlers. */
+  readonly #locks = new Map<string, { running: number; renewAt: number }>();
+  #running = 0;
+  #unsent: Acknowledgement[] = [];
+  #receiveAt = 0;
+  #slowUntil = 0;
+  #outageUntil = 0;
+  #failures = 0;
+  #mayCreate = true;
+  #sendsReasons = true;
+  #isEnding = false;
+  #fatal: TidemarkError | undefined;
+  #wakeUp = new AbortController();
+  readonly #endOfPolls = new AbortController();
+  #lastAnswer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(source: Source, handler: Handler<V>, options: Required<WorkOptions>) {
+    this.#source = source;
+    this.#handler = handler;
+    this.#options = options;
+  }
+
+  run(): Promise<void> {
+    return this.#work().finally(() => clearTimeout(this.#lastAnswer));
+  }
+
+  async #work(): Promise<void> {
+    while (!this.#isEnding || this.#running || this.#unsent.length) {
+      const waitMs = Math.max(this.#outageUntil, this.#nextRequestAt()) - performance.now();
+      if (waitMs > 0) {
+        this.#wakeUp = new AbortController();
+        await sleep(Math.min(waitMs, LONGEST_PAUSE_MS), this.#wakeUp.signal);
+      } else {
+        (await this.#request()).forEach((delivery) => void this.#handle(delivery));
+        // Quick handlers end meanwhile, and so share the next request.
+        await sleep(0);
+      }
+    }
+    if (this.#fatal) {
+      throw this.#fatal;
+    }
+  }
+
+  stop(): void {
+    this.#isEnding = true;
+    this.#lastAnswer ??= setTimeout(() => this.#endOfPolls.abort(), LAST_ANSWER_MS);
+    this.#wakeUp.abort();
+  }
+
+  #free(): number {
+    const free = this.#isEnding ? 0 : Math.min(MAX_RECORDS, this.#options.concurrency - this.#running);
+    return this.#slowUntil ? Math.min(free, 1) : free;
+  }
+
+  #nextRequestAt(): number {
+    const receiveAt = this.#free() ? Math.max(this.#receiveAt, this.#slowUntil) : Infinity;
+    return this.#unsent.length ? 0 : Math.min(receiveAt, ...Array.from(this.#locks.values(), (lock) => lock.renewAt));
+  }
+
+  /** Sends what is due, and returns the records that it has received. */
+  async #request(): Promise<Delivery[]> {
+    const { lockMs, maxWaitMs } = this.#options;
+    const began = performance.now();
+    const due = [...this.#locks].filter(([, held]) => held.renewAt <= began + lockMs / 6).map(([lock]) => lock);
+    const locks = [...new Set([...due, ...this.#unsent.map((outcome) => outcome.lock)])].slice(0, MAX_LOCKS);
+    const renewed = due.filter((lock) => locks.includes(lock));
+    const sent = this.#unsent.filter((outcome) => locks.includes(outcome.lock)).slice(0, MAX_RECORDS - MAX_LOCKS);
+    const acknowledgements = [
+      ...renewed.map((lock) => ({ lock, type: "RENEW" })),
+      ...sent.map((outcome) => (this.#sendsReasons ? outcome : { ...outcome, reason: undefined })),
+    ];
+    const receives = this.#free() > 0 && began >= this.#slowUntil && (sent.length > 0 || began >= this.#receiveAt);
+    const isIdle = !this.#running && sent.length === this.#unsent.length;
+    const waitMs = receives && isIdle ? maxWaitMs : 0;
+    const wanted = receives ? { limit: this.#free(), max_wait_ms: waitMs, ...FORMATS } : {};
+    const signal = waitMs ? this.#endOfPolls.signal : undefined;
+    // While handlers run, a request that hangs must leave time to renew their locks.
+    const isBusy = this.#running > 0;
+    const deadline = isBusy ? began + Math.max(SHORTEST_TIMEOUT_MS, lockMs / 3) : this.#source.http.deadline(waitMs);
+    let answer: { results: string[]; data?: Delivery[]; retry_after_ms?: number };
+    try {
+      const path = `${this.#source.path}/deliveries:${receives ? "receive" : "acknowledge"}`;
+      const body = { acknowledgements, lock_ms: lockMs, ...wanted };
+      answer = await this.#source.http.json("POST", path, body, { deadline, signal });
+    } catch (error) {
+      if (!signal?.aborted) {
+        await this.#recover(error as TidemarkError, renewed, isBusy);
+      }
+      return [];
+    }
+    this.#mayCreate = false;
+    this.#unsent = this.#unsent.filter((outcome) => !sent.includes(outcome));
+    if (answer.results.slice(0, renewed.length).includes("LOCK_LOST")) {
+      warn("A lock has ended while its handler ran, so another worker may handle the same record.");
+    }
+    const records = answer.data ?? [];
+    for (const { lock } of records) {
+      this.#running++;
+      this.#locks.set(lock, { running: (this.#locks.get(lock)?.running ?? 0) + 1, renewAt: began + lockMs / 3 });
+    }
+    this.#renewAt(renewed, began + lockMs / 3);
+    if (receives) {
+      this.#receiveAt = performance.now() + (answer.retry_after_ms ?? 0);
+    }
+    return records;
+  }
+
+  #renewAt(locks: string[], time: number): void {
+    locks.flatMap((lock) => this.#locks.get(lock) ?? []).forEach((held) => (held.renewAt = time));
+  }
+
+  async #recover(error: TidemarkError, renewed: string[], wasBusy: boolean): Promise<void> {
+    const mayGoOn = wasBusy || !(this.#mayCreate || this.#isEnding);
+    if (this.#sendsReasons && lacksField(error, "reason")) {
+      this.#sendsReasons = false;
+    } else if (this.#mayCreate && error.kafkaError === "RESOURCE_NOT_FOUND") {
+      this.#mayCreate = false;
+      await this.#source.create();
+    } else if (isOutage(error) && mayGoOn) {
+      warn(`The worker goes on after this error: ${error.message}`);
+      this.#outageUntil = performance.now() + (wasBusy ? FIRST_PAUSE_MS : OUTAGE_PAUSE_MS);
+    } else {
+      // The records that cannot be acknowledged come again when their locks end.
+      this.#fatal ??= error;
+      this.#isEnding = true;
+      this.#unsent = [];
+      this.#renewAt(renewed, Infinity);
+    }
+  }
+
+  async #handle(delivery: Delivery): Promise<void> {
+    const record = new TopicRecord<V>(this.#source.topic, delivery, this.#source.form);
+    const outcome: Acknowledgement = { lock: delivery.lock, offsets: [delivery.offset], type: "ACCEPT" };
+    try {
+      if (delivery.too_large) {
+        throw new Reject("The record is too large for HTTP.");
+      }
+      await call(this.#handler, record);
+    } catch (failure) {
+      outcome.type = failure instanceof Reject ? "REJECT" : "RELEASE";
+      outcome.reason = report(record, failure);
+    }
+    this.#note(outcome);
+  }
+
+  #note(outcome: Acknowledgement): void {
+    this.#unsent.push(outcome);
+    this.#running--;
+    const held = this.#locks.get(outcome.lock);
+    if (held && !--held.running) {
+      this.#locks.delete(outcome.lock);
+    }
+    // While everything fails, the fault is probably not in the records. Each further try would use up a delivery.
+    this.#failures = outcome.type === "RELEASE" ? this.#failures + 1 : 0;
+    const excess = this.#failures - Math.max(FAILURES_BEFORE_PAUSE, this.#options.concurrency);
+    this.#slowUntil = excess < 0 ? 0 : performance.now() + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** excess);
+    this.#wakeUp.abort();
+  }
+}

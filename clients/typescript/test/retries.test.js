@@ -1,0 +1,93 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Tidemark } from "tidemark";
+import { refusal, start } from "./api.js";
+
+const twice = (error_code, kafka_error, message) => Array(2).fill({ error_code, kafka_error, message });
+const tooMany = (end) => twice(41300, "MESSAGE_TOO_LARGE", `Only the first 1 fit; max.message.bytes is 100.${end}`);
+const failureOf = (promise) => promise.then(assert.fail, (error) => error);
+const job = { idempotencyKey: "job" };
+
+test("only Tidemark's own 503 is repeated without a key", async (t) => {
+  const api = await start(t, refusal(503, { error_code: 50300 }), refusal(503, { message: "Service Unavailable" }));
+
+  const error = await failureOf(api.topic.write("a", { idempotencyKey: false }));
+
+  assert.deepEqual([api.requests.length, error.unknown], [2, [0]]);
+});
+
+test("a producer makes each key when it sends the request", async (t) => {
+  const api = await start(t);
+  const producer = api.topic.producer();
+  t.mock.method(crypto, "getRandomValues", (numbers) => numbers.fill(7));
+
+  await producer.send("a");
+  await producer.close();
+
+  assert.deepEqual(api.keys(), ["7-7-7-7"]);
+});
+
+test("the caller's key halves records that fit alone", async (t) => {
+  for (const [end, value] of [
+    [" Each fits alone.", "x".repeat(200)],
+    [" Send fewer.", "x"],
+  ]) {
+    const api = await start(t, tooMany(end));
+
+    assert.equal(await api.topic.writeAll([{ value: "a" }, { value }], job), 2);
+    assert.deepEqual(api.keys(), ["job-1", "job-2", "job-3"]);
+  }
+});
+
+test("the caller's key does not halve around a bad record", async (t) => {
+  for (const answer of [
+    twice(41300, "MESSAGE_TOO_LARGE", "Record 2 of the 2 for partition 0 is too large"),
+    tooMany(" Send fewer."),
+    twice(42200, "INVALID_RECORD"),
+    refusal(400, { error_code: 40000, message: "Record 2: value: data does not fit" }),
+  ]) {
+    const api = await start(t, answer);
+
+    const error = await failureOf(api.topic.writeAll([{ value: "a" }, { value: "x".repeat(200) }], job));
+
+    assert.deepEqual([api.keys(), [...error.refused.keys()]], [["job-1"], [0, 1]]);
+  }
+});
+
+test("a failure after a repeated request is unknown", async (t) => {
+  const api = await start(t, { error_code: 200, repeated: true }, refusal(403, { error_code: 40301 }));
+
+  const error = await failureOf(api.topic.writeAll(Array(3).fill({ value: "x".repeat(600_000) }), job));
+
+  assert.deepEqual([error.stored, error.refused.size, error.unknown], [[0], 0, [1, 2]]);
+});
+
+test("a token function may fail once", async (t) => {
+  const api = await start(t);
+  const token = t.mock.fn(() => "t0ken", assert.fail, { times: 1 });
+
+  await new Tidemark(api.url, { token }).topic("t").write("a");
+
+  assert.equal(api.requests[0].headers.authorization, "Bearer t0ken");
+});
+
+test("an expired signature names the clock", async (t) => {
+  const api = await start(t, refusal(403, { message: "Signature expired: 20260520T160000Z is now earlier than …" }));
+
+  await assert.rejects(new Tidemark(api.url).request("GET", "/topics"), /\)\. The clock of this machine/);
+});
+
+test("a connection is not used again after the process was frozen", async (t) => {
+  const api = await start(t);
+
+  await api.program(`
+    import { Tidemark } from "tidemark";
+    const topic = new Tidemark().topic("t");
+    await topic.write("before");
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5000);
+    await topic.write("after");`).ended;
+
+  assert.deepEqual(api.values(), ["before", "after"]);
+  assert.notEqual(api.requests[0].port, api.requests[1].port);
+});

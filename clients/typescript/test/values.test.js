@@ -1,0 +1,131 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Tidemark } from "tidemark";
+import { fields, page, refusal, start } from "./api.js";
+
+const SPACED = '{"price": 1.10, "tags": []}';
+const headers = [
+  { name: "h", value: "/w==" },
+  { name: "h", value: null },
+];
+const WAYS = {
+  write: (topic, record) => topic.write(record),
+  writeAll: (topic, record) => topic.writeAll([record]),
+  async send(topic, record) {
+    const producer = topic.producer();
+    await producer.send(record);
+    await producer.close();
+  },
+};
+
+async function readOne(api, value = SPACED, others = {}) {
+  api.answers.push(page([fields(0, value, { key: { type: "BINARY", data: "/g==" }, headers, ...others })]));
+  return (await api.topic.read().next()).value;
+}
+
+for (const [name, write] of Object.entries(WAYS)) {
+  test(`${name} copies a record that was read exactly, in each form`, async (t) => {
+    const api = await start(t);
+    for (const form of ["auto", "json", "text", "bytes"]) {
+      await write(new Tidemark(api.url).topic("t", { form }), await readOne(api));
+
+      const { key, headers: copied, timestamp } = api.written().at(-1);
+      assert.deepEqual([api.values().at(-1), key.data, copied, timestamp], [SPACED, "/g==", headers, 1e12]);
+    }
+  });
+
+  test(`${name} takes the record of an error as that record`, async (t) => {
+    const api = await start(t, refusal(403, { error_code: 40301 }));
+    const error = await api.topic.write("tea", { key: "k", partition: 2 }).catch((each) => each);
+
+    await write(api.topic, error.records.get(0));
+
+    assert.deepEqual(api.written()[1], api.written()[0]);
+  });
+}
+
+test("a copy keeps what the value cannot tell apart", async (t) => {
+  const api = await start(t);
+  const values = [null, "null", "", '"a"', "1e400", "12345678901234567890"];
+  for (const value of values) {
+    await api.topic.write(await readOne(api, value));
+  }
+
+  assert.deepEqual(api.values(), values);
+});
+
+test("a change of a value is stored", async (t) => {
+  const api = await start(t);
+  for (const others of [{}, { decoded_value: { data: { price: 1.1, tags: [] } } }]) {
+    const record = await readOne(api, SPACED, others);
+    record.value.tags.push("new");
+    record.headers.push(["seen", "1"]);
+
+    await api.topic.write(record);
+
+    assert.deepEqual([api.values().at(-1), api.written().at(-1).headers.length], ['{"price":1.1,"tags":["new"]}', 3]);
+  }
+});
+
+test("a subject encodes the value of a copy", async (t) => {
+  const api = await start(t);
+
+  await new Tidemark(api.url).topic("t", { subject: "s" }).write(await readOne(api), { key: "other" });
+
+  const [{ value, key }] = api.written();
+  assert.deepEqual([value, atob(key.data)], [{ subject: "s", data: { price: 1.1, tags: [] } }, "other"]);
+});
+
+test("an option that is null is absent", async (t) => {
+  const api = await start(t, page([fields(0)]), page([fields(0)]));
+  const names = ["start", "end", "limit", "key", "search", "filters", "partition", "readCommitted", "signal"];
+
+  await api.topic.read().next();
+  await api.topic.read(Object.fromEntries(names.map((name) => [name, null]))).next();
+  await api.topic.write("a", { time: null, headers: null, idempotencyKey: null });
+
+  assert.deepEqual(api.requests[1].documents, api.requests[0].documents);
+  assert.equal(api.written()[0].timestamp, undefined);
+  assert.ok(api.keys()[2]);
+});
+
+test("a misspelled option is refused, and another unknown one gets one warning", async (t) => {
+  const { topic, url, warnings } = await start(t);
+  for (const name of ["newest_first", "NewestFirst", "limt", "limits", "lmiit", "filter", "readCommited"]) {
+    assert.throws(() => topic.read({ [name]: 1 }), /read has no option \w+\. Write/, name);
+  }
+  assert.throws(() => new Tidemark(url, { timeout: 5 }), /Write timeoutMs/);
+  assert.throws(() => topic.read("-1h"), /are an object/);
+  await assert.rejects(topic.create(6), /are an object/);
+  await assert.rejects(topic.write("a", 42), /key is an option/);
+  await assert.rejects(topic.writeAll([], { idempotency_key: "job" }), /Write idempotencyKey/);
+  await assert.rejects(topic.queue("q").work(String, { lock_ms: 1 }), /Write lockMs/);
+
+  topic.read({ tenant: 1 });
+  topic.read({ tenant: 2 });
+
+  assert.equal(warnings.callCount(), 1);
+});
+
+test("what is no time or limit is refused", async (t) => {
+  const { topic } = await start(t);
+  for (const value of [new Date("no"), { at: new Date("no") }]) {
+    await assert.rejects(topic.write(value), /invalid Date/);
+  }
+  for (const time of [new Date("no"), null, true, [], 5n]) {
+    await assert.rejects(topic.offsetsAt(time), /not a clear time/);
+  }
+  assert.throws(() => topic.read({ limit: -1 }), /leave it out/);
+});
+
+test("read takes each key that write takes", async (t) => {
+  const api = await start(t, page([]), page([]), page([]));
+  for (const key of [42, Uint8Array.of(0xfe), { id: 1 }]) {
+    await api.topic.read({ key }).next();
+  }
+
+  assert.deepEqual(
+    api.requests.map(({ documents }) => documents[0].key),
+    ["42", "base64:/g==", '{"id":1}'],
+  );
+});
