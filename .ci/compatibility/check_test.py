@@ -129,7 +129,7 @@ class CompatibilityTest(unittest.TestCase):
             client_api.read_python,
             check.sources(check.ROOT, "python/src/tidemark"),
             [
-                ("def write_all(self,", "def write_many(self,", "python Topic.write_all"),
+                ("def offsets_at(self,", "def offsets(self,", "python Topic.offsets_at"),
                 ("linger_ms: int = 20", "linger_ms: int = 5", "producer(linger_ms) = 20"),
                 ("def queue(self, group: str)", "def queue(self, name: str)", "Topic.queue(group)"),
                 ("def queue(self, group: str)", "def queue(self, group: str, size: int)", "newly required"),
