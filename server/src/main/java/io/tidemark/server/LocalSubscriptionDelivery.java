@@ -59,7 +59,7 @@ final class LocalSubscriptionDelivery implements AutoCloseable {
             String clusterId, StorageBackend location, EnvironmentVariables variables, ServerEnvironment environment)
             throws StartupException {
         this.environment = environment;
-        this.invoker = new HttpSubscriberInvoker(clusterId, SubscriberInvoker.CALL_TIMEOUT);
+        this.invoker = new HttpSubscriberInvoker(clusterId, SubscriberInvoker.CALL_TIMEOUT, environment.clock());
         this.threads = Executors.newCachedThreadPool(environment.threads("tidemark-delivery"));
         this.isActive = location instanceof StorageBackend.Directory || location instanceof StorageBackend.Memory;
         this.access = isActive

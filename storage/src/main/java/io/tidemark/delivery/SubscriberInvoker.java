@@ -1,5 +1,6 @@
 package io.tidemark.delivery;
 
+import java.util.Map;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,10 @@ public interface SubscriberInvoker {
 
     /** The response of a function, or the reason why the function has not responded. */
     sealed interface Answer {
+        /** Returns whether the function may still be running. */
+        default boolean mayRun() {
+            return false;
+        }
 
         /** The function has handled all records. */
         record Handled() implements Answer {}
@@ -39,10 +44,26 @@ public interface SubscriberInvoker {
          * @param firstFailed index of the first failed record in the list that was sent; empty if unknown
          * @param onlyFailed the indexes of all failed records, if the function says that it has handled the others; else
          *     empty. A subscription ignores it, because it must keep the order.
+         * @param reasons by index, why a record has failed, where that is not {@code error}
+         * @param rejected the indexes of the records that shall become dead letters at once
+         * @param mayRun whether the function may still be running, because it has ended the connection without an answer
          */
-        record Failed(Optional<Integer> firstFailed, String error, Set<Integer> onlyFailed) implements Answer {
+        record Failed(
+                Optional<Integer> firstFailed,
+                String error,
+                Set<Integer> onlyFailed,
+                Map<Integer, String> reasons,
+                Set<Integer> rejected,
+                boolean mayRun)
+                implements Answer {
             public Failed {
                 onlyFailed = Set.copyOf(onlyFailed);
+                reasons = Map.copyOf(reasons);
+                rejected = Set.copyOf(rejected);
+            }
+
+            public Failed(Optional<Integer> firstFailed, String error, Set<Integer> onlyFailed) {
+                this(firstFailed, error, onlyFailed, Map.of(), Set.of(), false);
             }
 
             public Failed(Optional<Integer> firstFailed, String error) {
@@ -53,13 +74,30 @@ public interface SubscriberInvoker {
             public boolean includes(int index) {
                 return onlyFailed.isEmpty() ? index >= firstFailed.orElse(0) : onlyFailed.contains(index);
             }
+
+            public String reasonOf(int index) {
+                return reasons.getOrDefault(index, error);
+            }
         }
 
         /**
          * The function was not invoked, or its response was lost. This does not count as a failure of the function.
          *
          * @param mayRun whether the function may still be running
+         * @param retryAfter the pause that the function asks for, cut to 15 minutes; zero if it names none
+         * @param mayTakeOthers whether the refusal may be meant for one of the records, and not for each call
          */
-        record Unavailable(String error, boolean mayRun) implements Answer {}
+        record Unavailable(String error, boolean mayRun, Duration retryAfter, boolean mayTakeOthers) implements Answer {
+            private static final Duration LONGEST_PAUSE = Duration.ofMinutes(15);
+
+            public Unavailable {
+                retryAfter = retryAfter.isNegative() ? Duration.ZERO : retryAfter;
+                retryAfter = retryAfter.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : retryAfter;
+            }
+
+            public Unavailable(String error, boolean mayRun) {
+                this(error, mayRun, Duration.ZERO, false);
+            }
+        }
     }
 }

@@ -53,7 +53,8 @@ public record Acknowledgement(RecordLock lock, Type type, Optional<Set<Long>> of
         this(lock, type, offsets, Optional.empty());
     }
 
-    private static String cut(String text) {
+    /** Returns as much of a reason as a dead letter gets. */
+    public static String cut(String text) {
         int kept = Math.min(text.codePointCount(0, text.length()), MAX_REASON_CHARS);
         return text.substring(0, text.offsetByCodePoints(0, kept));
     }

@@ -1,39 +1,53 @@
 package io.tidemark.api.delivery;
 
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
+import org.apache.hc.client5.http.config.TlsConfig;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
-import java.io.ByteArrayOutputStream;
-import java.net.ConnectException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
-import java.nio.charset.StandardCharsets;
+import io.tidemark.record.Bytes;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
+import org.apache.hc.client5.http.classic.methods.HttpPost;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
+import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.io.entity.HttpEntityWrapper;
 
 /**
  * Invokes a subscriber function at an HTTP URL, for example in Lambda's runtime interface emulator. The request body is
  * the event, and the response body is the function's result. Thread-safe.
+ *
+ * <p>Each call has a new connection. If a used one ends without an answer, nobody can tell whether the function has
+ * seen the event.
  */
 public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final int CONNECT_SECONDS = 5;
 
-    /** Lambda has the same limit. The rest of a larger answer is not kept. */
+    /** Lambda has the same limit. The rest of a larger answer is not read. */
     private static final int MAX_ANSWER_BYTES = 6 << 20;
+
+    private static final int MAX_HEADER_BYTES = 32 << 10;
+    private static final int MAX_HEADERS = 200;
 
     /** Statuses that no record is to blame for: the login, the address or the load is the cause. */
     private static final Set<Integer> NOT_CALLED = Set.of(401, 403, 404, 405, 429, 503);
@@ -45,105 +59,135 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
 
     private final String clusterId;
     private final Duration timeout;
-    /** Actions that {@link #close} runs to cancel the HTTP calls in progress, one for each call. */
-    private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
+    private final Clock clock;
+    /** The calls that {@link #close} must cancel. */
+    private final Set<HttpPost> running = ConcurrentHashMap.newKeySet();
 
-    private Optional<HttpClient> http = Optional.empty();
+    private Optional<CloseableHttpClient> http = Optional.empty();
     private volatile boolean closed;
 
+    /** A request body that knows whether all of it has left this process. */
+    private static final class Event extends HttpEntityWrapper {
+        private boolean isSent;
+
+        Event(Bytes json) {
+            super(new ByteArrayEntity(json.toByteArray(), null));
+        }
+
+        @Override
+        public void writeTo(OutputStream connection) {
+            try {
+                super.writeTo(connection);
+                connection.flush();
+                isSent = true;
+            } catch (IOException e) {
+                // The server may have answered without reading all, for example with 413. So the client must go on.
+            }
+        }
+    }
+
     /** @param timeout how long to wait for the subscriber function's response */
-    public HttpSubscriberInvoker(String clusterId, Duration timeout) {
+    public HttpSubscriberInvoker(String clusterId, Duration timeout, Clock clock) {
         this.clusterId = clusterId;
         this.timeout = timeout;
+        this.clock = clock;
     }
 
     @Override
     public Answer call(String function, List<DeliveredRecord> records) {
-        if (closed) {
-            return STOPPING;
+        Optional<FunctionUrl> url = FunctionUrl.parse(function);
+        if (url.isEmpty()) {
+            return new Answer.Unavailable("this is no valid URL: " + UrlSecrets.hide(function), false);
         }
-        byte[] event = LambdaKafkaEventCodec.event(clusterId, records).toByteArray();
-        HttpRequest request = request(URI.create(function), event);
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        CompletableFuture<HttpResponse<Void>> call = http().sendAsync(
-                        request,
-                        HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                                part -> part.filter(bytes -> body.size() <= MAX_ANSWER_BYTES)
-                                        .ifPresent(body::writeBytes)));
-        Runnable cancellation = () -> call.cancel(true);
-        cancellations.add(cancellation);
+        Event event = new Event(LambdaKafkaEventCodec.event(clusterId, records));
+        HttpPost request = request(url.get(), event);
+        running.add(request);
+        // The timeout of a socket ends neither a write nor an answer that trickles.
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        var unused = ended.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> request.cancel());
         try {
-            // close() may have run before this call was registered. Then cancel the call here.
             if (closed) {
-                cancellation.run();
+                return STOPPING;
             }
-            // The timeout of HttpRequest covers only the wait for the response headers. The timeout of get() also
-            // covers the response body.
-            Answer answer = answer(
-                    call.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode(), body.toByteArray(), records);
-            // The error goes into dead letters and the log, whose readers may not see all of the URL.
-            return answer instanceof Answer.Failed failed
-                    ? new Answer.Failed(
-                            failed.firstFailed(), UrlSecrets.hideInError(function, failed.error()), failed.onlyFailed())
-                    : answer;
-        } catch (TimeoutException e) {
-            call.cancel(true);
-            return failed(function, new HttpTimeoutException("the answer is incomplete"));
-        } catch (InterruptedException e) {
-            call.cancel(true);
-            Thread.currentThread().interrupt();
-            return STOPPING;
-        } catch (CancellationException e) {
-            return STOPPING;
-        } catch (ExecutionException e) {
-            // A cancelled call can also end with an I/O error. That is not a failure of the function.
-            return closed ? STOPPING : failed(function, e.getCause());
+            Answer answer = answer(http().executeOpen(url.get().host(), request, null), records);
+            return answer instanceof Answer.Failed failed ? withoutSecrets(function, failed) : answer;
+        } catch (IOException | RuntimeException e) {
+            // A call that is cancelled while it takes its connection can throw anything.
+            if (e instanceof RuntimeException unexpected && !request.isCancelled()) {
+                throw unexpected;
+            }
+            return closed ? STOPPING : event.isSent ? unanswered(request) : unsent(function, e);
         } finally {
-            cancellations.remove(cancellation);
+            ended.complete(true);
+            running.remove(request);
+            // Closes the connection. To close the response would first read all of it.
+            request.cancel();
         }
     }
 
-    private HttpRequest request(URI function, byte[] event) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(function)
-                .timeout(timeout)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofByteArray(event));
-        String login = function.getUserInfo();
-        if (login != null) {
-            byte[] userAndPassword = (login.contains(":") ? login : login + ":").getBytes(StandardCharsets.UTF_8);
-            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(userAndPassword));
-        }
-        return request.build();
+    private static HttpPost request(FunctionUrl url, Event event) {
+        HttpPost request = new HttpPost("/");
+        request.setPath(url.target());
+        request.setEntity(event);
+        request.setHeader("Content-Type", "application/json");
+        request.setHeader("Connection", "close");
+        url.login()
+                .map(login -> Base64.getEncoder().encodeToString(Bytes.utf8(login).toByteArray()))
+                .ifPresent(login -> request.setHeader("Authorization", "Basic " + login));
+        return request;
     }
 
-    Answer failed(String function, @Nullable Throwable failure) {
-        // The client sometimes wraps the reason in a plain IOException.
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
-                return new Answer.Unavailable("cannot connect to " + UrlSecrets.hide(function), false);
-            }
-            if (cause instanceof SSLException) {
-                return new Answer.Unavailable(
-                        "no TLS connection to " + UrlSecrets.hide(function) + ": " + cause.getMessage(), false);
-            }
+    private static Answer unsent(String function, Exception failure) {
+        String url = UrlSecrets.hide(function);
+        return new Answer.Unavailable(
+                failure instanceof SSLException
+                        ? "no TLS connection to " + url + ": " + failure.getMessage()
+                        : "cannot connect to " + url,
+                false);
+    }
+
+    private Answer unanswered(HttpPost request) {
+        if (request.isCancelled()) {
+            return new Answer.Failed(Optional.empty(), "no answer within " + timeout.toSeconds() + " seconds");
         }
-        String reason = failure instanceof HttpTimeoutException
-                ? "no answer within " + timeout.toSeconds() + " seconds"
-                : "the connection ended without an answer";
-        return new Answer.Failed(Optional.empty(), reason);
+        String error = "the connection ended without an answer; let the function answer 500 when it fails";
+        return new Answer.Failed(Optional.empty(), error, Set.of(), Map.of(), Set.of(), /* mayRun= */ true);
+    }
+
+    /** The errors go into dead letters and the log, whose readers may not see all of the URL. */
+    private static Answer withoutSecrets(String function, Answer.Failed failed) {
+        Map<Integer, String> reasons = new HashMap<>(failed.reasons());
+        reasons.replaceAll((index, reason) -> UrlSecrets.hideInError(function, reason));
+        return new Answer.Failed(
+                failed.firstFailed(),
+                UrlSecrets.hideInError(function, failed.error()),
+                failed.onlyFailed(),
+                reasons,
+                failed.rejected(),
+                failed.mayRun());
     }
 
     /** Cancels all running invocations, and rejects new ones. */
     @Override
     public void close() {
         closed = true;
-        cancellations.forEach(Runnable::run);
+        running.forEach(HttpPost::cancel);
     }
 
-    private static Answer answer(int status, byte[] body, List<DeliveredRecord> records) {
+    private Answer answer(ClassicHttpResponse response, List<DeliveredRecord> records) throws IOException {
+        int status = response.getCode();
         if (NOT_CALLED.contains(status)) {
-            return new Answer.Unavailable("the function was not called: HTTP status " + status, false);
+            Duration pause = RetryAfter.of(
+                    status,
+                    name -> Optional.ofNullable(response.getFirstHeader(name)).map(Header::getValue),
+                    clock.instant());
+            // Many web frameworks answer 404 if a record names something that does not exist.
+            return new Answer.Unavailable(
+                    "the function was not called: HTTP status " + status, false, pause, status == 404);
         }
+        byte[] body = response.getEntity() == null
+                ? new byte[0]
+                : response.getEntity().getContent().readNBytes(MAX_ANSWER_BYTES + 1);
         if (body.length > MAX_ANSWER_BYTES) {
             return new Answer.Failed(Optional.empty(), "the answer is larger than 6 MiB");
         }
@@ -159,11 +203,38 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
     }
 
     /** Returns the HTTP client. Creates it at the first delivery, because it would slow down the server's start. */
-    private synchronized HttpClient http() {
+    private synchronized CloseableHttpClient http() {
         if (http.isEmpty()) {
-            http = Optional.of(HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(CONNECT_TIMEOUT)
+            http = Optional.of(HttpClients.custom()
+                    .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
+                            .setTlsSocketStrategy(DefaultClientTlsStrategy.createSystemDefault())
+                            .setMaxConnTotal(Integer.MAX_VALUE)
+                            .setMaxConnPerRoute(Integer.MAX_VALUE)
+                            .setDefaultConnectionConfig(ConnectionConfig.custom()
+                                    .setConnectTimeout(CONNECT_SECONDS, TimeUnit.SECONDS)
+                                    .setSocketTimeout(0, TimeUnit.SECONDS)
+                                    .build())
+                            .setDefaultTlsConfig(TlsConfig.custom()
+                                    .setHandshakeTimeout(CONNECT_SECONDS, TimeUnit.SECONDS)
+                                    .build())
+                            .setConnectionFactory(ManagedHttpClientConnectionFactory.builder()
+                                    .http1Config(Http1Config.custom()
+                                            .setMaxLineLength(MAX_HEADER_BYTES)
+                                            .setMaxHeaderCount(MAX_HEADERS)
+                                            .build())
+                                    .build())
+                            .build())
+                    .setConnectionReuseStrategy((request, response, context) -> false)
+                    .setRoutePlanner(new SystemDefaultRoutePlanner(null))
+                    .setDefaultRequestConfig(RequestConfig.custom()
+                            .setAuthenticationEnabled(false)
+                            .setProtocolUpgradeEnabled(false)
+                            .build())
+                    .setUserAgent("tidemark")
+                    .disableCookieManagement()
+                    .disableAutomaticRetries()
+                    .disableRedirectHandling()
+                    .disableContentCompression()
                     .build());
         }
         return http.get();

@@ -1,5 +1,9 @@
 package io.tidemark.api.delivery;
 
+import io.tidemark.queue.Acknowledgement;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.TreeMap;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -129,37 +133,86 @@ public final class LambdaKafkaEventCodec {
     /**
      * Reads the response of a subscriber function that returned normally. Such a function can still list failed records
      * in the field {@code batchItemFailures}. If it lists a record that it did not receive, all records count as
-     * failed, as on AWS. Any other answer is a success, also a text such as "OK".
+     * failed, as on AWS. So they do if it names failures in another form. Any other answer is a success, also a text
+     * such as "OK".
      */
     public static Answer answer(byte[] body, List<DeliveredRecord> records) {
         JsonNode answer;
         try {
             answer = tree(body);
         } catch (IOException e) {
-            // A list of failures that cannot be read must not count as a success.
-            return Bytes.wrap(body).utf8().contains(FAILURES)
-                    ? new Answer.Failed(Optional.empty(), "the answer is not JSON: " + shown(body))
+            return UnreadFailures.areIn(Bytes.wrap(body).utf8(), /* isJson= */ false, records)
+                    ? wrongForm("the answer is not JSON", body, records)
                     : new Answer.Handled();
         }
         JsonNode failures = answer.path(FAILURES);
-        if (failures.isMissingNode() || failures.isNull() || (failures.isArray() && failures.isEmpty())) {
+        if (failures.isMissingNode() || failures.isNull()) {
+            return UnreadFailures.areIn(Bytes.wrap(body).utf8() + base64Body(answer), /* isJson= */ true, records)
+                    ? wrongForm("the answer names failures in a wrong form", body, records)
+                    : new Answer.Handled();
+        }
+        if (failures.isArray() && failures.isEmpty()) {
             return new Answer.Handled();
         }
-        TreeSet<Integer> failed = new TreeSet<>();
+        return failed(failures, answer.path("othersHandled").booleanValue(), records)
+                .orElseGet(() -> wrongForm(FAILURES + " names no record of the batch", body, records));
+    }
+
+    /** Returns the decoded body of an answer in the style of API Gateway; else an empty text. */
+    private static String base64Body(JsonNode answer) {
+        try {
+            return answer.path("isBase64Encoded").asBoolean()
+                    ? Bytes.wrap(Base64.getMimeDecoder().decode(answer.path("body").asText())).utf8()
+                    : "";
+        } catch (IllegalArgumentException e) {
+            return "";
+        }
+    }
+
+    /** The example comes before the answer, because a stored error is cut. */
+    private static Answer wrongForm(String problem, byte[] body, List<DeliveredRecord> records) {
+        DeliveredRecord first = records.get(0);
+        return new Answer.Failed(
+                Optional.empty(),
+                problem + "; return {\"" + FAILURES + "\":[{\"itemIdentifier\":{\"partition\":\"" + first.source()
+                        + "\",\"offset\":" + first.sourceOffset() + "}}]}, not " + shown(body));
+    }
+
+    /** Returns empty unless the list has entries, and each names a record. */
+    private static Optional<Answer> failed(JsonNode failures, boolean othersHandled, List<DeliveredRecord> records) {
+        TreeMap<Integer, String> reasons = new TreeMap<>();
+        Set<Integer> rejected = new HashSet<>();
         for (JsonNode failure : failures) {
             int position = position(failure.path("itemIdentifier"), records);
             if (position < 0) {
-                failed.clear();
-                break;
+                return Optional.empty();
             }
-            failed.add(position);
+            reasons.putIfAbsent(position, reason(failure));
+            if (failure.path("reject").booleanValue()) {
+                rejected.add(position);
+            }
         }
-        return failed.isEmpty()
-                ? new Answer.Failed(Optional.empty(), "batchItemFailures names no record of the batch: " + shown(body))
-                : new Answer.Failed(
-                        Optional.of(failed.first()),
-                        "the function reported this record as failed",
-                        answer.path("othersHandled").booleanValue() ? failed : Set.of());
+        if (reasons.isEmpty()) {
+            return Optional.empty();
+        }
+        Map.Entry<Integer, String> first = reasons.firstEntry();
+        for (int i = first.getKey(); i < records.size() && !othersHandled; i++) {
+            reasons.putIfAbsent(i, "an earlier record of the call has failed");
+        }
+        Set<Integer> onlyFailed = othersHandled ? reasons.keySet() : Set.of();
+        return Optional.of(new Answer.Failed(
+                Optional.of(first.getKey()), first.getValue(), onlyFailed, reasons, rejected, /* mayRun= */ false));
+    }
+
+    private static String reason(JsonNode failure) {
+        JsonNode reason = failure.path("reason");
+        String text = reason.isContainerNode() ? reason.toString() : reason.asText("");
+        if (!text.isBlank()) {
+            return Acknowledgement.cut(text);
+        }
+        return failure.path("reject").booleanValue()
+                ? "the function has rejected this record"
+                : "the function reported this record as failed";
     }
 
     private static int position(JsonNode identifier, List<DeliveredRecord> records) {

@@ -51,16 +51,10 @@ public record SubscriberInvocationConfig(
 
     /** Returns an error message if {@code function} is not an HTTP URL; empty if it is one. */
     public static Optional<String> refuseUnlessUrl(String function) {
-        try {
-            URI url = URI.create(function);
-            if (url.getHost() != null && List.of("http", "https").contains(url.getScheme())) {
-                return Optional.empty();
-            }
-        } catch (IllegalArgumentException e) {
-            // Not a URL. Fall through to the error below.
-        }
-        return Optional.of("On this server, the function must be a URL that accepts POST requests, such as"
-                + " http://127.0.0.1:9000/2015-03-31/functions/function/invocations.");
+        return FunctionUrl.parse(function).isPresent()
+                ? Optional.empty()
+                : Optional.of("On this server, the function must be a URL that accepts POST requests, such as"
+                        + " http://127.0.0.1:9000/2015-03-31/functions/function/invocations. A port is 1 to 65535.");
     }
 
     /**

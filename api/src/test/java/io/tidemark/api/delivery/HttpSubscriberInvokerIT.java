@@ -1,5 +1,8 @@
 package io.tidemark.api.delivery;
 
+import java.time.Clock;
+import java.io.DataInputStream;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -44,7 +47,8 @@ class HttpSubscriberInvokerIT {
     private static final Answer STOPPING = new Answer.Unavailable("the server is stopping", false);
 
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final HttpSubscriberInvoker invoker = new HttpSubscriberInvoker("test", Duration.ofMinutes(1));
+    private final HttpSubscriberInvoker invoker = new HttpSubscriberInvoker("test", Duration.ofMinutes(1), Clock.systemUTC());
+    private final List<ServerSocket> listeners = new ArrayList<>();
     private HttpServer server;
 
     @BeforeEach
@@ -55,7 +59,10 @@ class HttpSubscriberInvokerIT {
     }
 
     @AfterEach
-    void stop() {
+    void stop() throws IOException {
+        for (ServerSocket listener : listeners) {
+            listener.close();
+        }
         stopped.countDown();
         server.stop(0);
         invoker.close();
@@ -178,7 +185,7 @@ class HttpSubscriberInvokerIT {
     }
 
     private void assertCallTimesOut() {
-        try (HttpSubscriberInvoker impatient = new HttpSubscriberInvoker("test", Duration.ofMillis(500))) {
+        try (HttpSubscriberInvoker impatient = new HttpSubscriberInvoker("test", Duration.ofMillis(500), Clock.systemUTC())) {
             assertThat(impatient.call(url(), RECORDS))
                     .isInstanceOfSatisfying(
                             Answer.Failed.class,
@@ -189,7 +196,138 @@ class HttpSubscriberInvokerIT {
     @Test
     void functionThatClosesTheConnectionIsReportedAsFailed() {
         server.createContext("/", HttpExchange::close);
-        assertThat(invoker.call(url(), RECORDS)).isInstanceOf(Answer.Failed.class);
+        assertThat(invoker.call(url(), RECORDS)).isInstanceOf(Answer.Failed.class).matches(Answer::mayRun);
+    }
+
+    /** Python's http.server speaks HTTP/1.0, and closes the connection only when its handler returns. */
+    @ParameterizedTest
+    @CsvSource({"HTTP/1.0", "HTTP/1.1"})
+    void serverThatClosesAConnectionSomeTimeAfterItsAnswerGetsEachCall(String version) throws IOException {
+        String url = serveSockets(socket -> {
+            readUntil(socket, "]}}");
+            write(socket, version + " 200 OK\r\nContent-Length: 2\r\n\r\n{}");
+            socket.getInputStream().read();
+        });
+
+        assertThat(List.of(invoker.call(url, RECORDS), invoker.call(url, RECORDS)))
+                .containsOnly(new Answer.Handled());
+    }
+
+    @Test
+    void connectionThatEndsBeforeTheEventIsSentIsNoCall() throws IOException {
+        String url = serveSockets(socket -> readUntil(socket, "\r\n\r\n"));
+
+        assertThat(invoker.call(url, largerThanTheBuffersOfASocket()))
+                .isInstanceOf(Answer.Unavailable.class)
+                .matches(answer -> !answer.mayRun());
+    }
+
+    @Test
+    void answerBeforeTheEventIsSentCounts() throws IOException {
+        String url = serveSockets(socket -> {
+            readUntil(socket, "\r\n\r\n");
+            write(socket, "HTTP/1.0 413 Too Large\r\nContent-Length: 0\r\n\r\n");
+        });
+
+        assertThat(invoker.call(url, largerThanTheBuffersOfASocket()))
+                .isEqualTo(new Answer.Failed(Optional.empty(), "HTTP status 413"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            429 | 120                           | 120
+            503 | 7                             | 7
+            429 | 1.5                           | 2
+            429 | 86400                         | 900
+            429 | 99999999999999999999999       | 900
+            503 | Wed, 21 Oct 2015 07:30:00 GMT | 120
+            503 | Wed, 21 Oct 2015 07:00:00 GMT | 0
+            429 | -5                            | 0
+            429 | soon                          | 0
+            401 | 120                           | 0
+            """)
+    void retryAfterOfAnOverloadedFunctionSetsThePause(int status, String header, long seconds) throws IOException {
+        String url = serveSockets(socket -> {
+            readUntil(socket, "]}}");
+            write(socket, "HTTP/1.1 " + status + " No\r\nDate: Wed, 21 Oct 2015 07:28:00 GMT\r\nretry-after: " + header
+                    + "\r\nContent-Length: 0\r\n\r\n");
+        });
+
+        assertThat(((Answer.Unavailable) invoker.call(url, RECORDS)).retryAfter()).hasSeconds(seconds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"404, true", "401, false", "429, false", "503, false"})
+    void onlyStatus404MayBeMeantForOneRecord(int status, boolean expected) {
+        assertThat(((Answer.Unavailable) answer(status, "")).mayTakeOthers()).isEqualTo(expected);
+    }
+
+    @Test
+    void reasonThatQuotesTheUrlLosesItsSecrets() {
+        String body = "{'batchItemFailures':[{'itemIdentifier':{'partition':'orders-0','offset':3},"
+                + "'reason':'no /in?sig=secret','reject':true}]}";
+
+        Answer.Failed failed = (Answer.Failed) answer(url() + "in?sig=secret", 200, body.replace('\'', '"'));
+
+        assertThat(List.of(failed.error(), failed.reasonOf(0))).containsOnly("no /in?***");
+        assertThat(failed.rejected()).containsExactly(0);
+    }
+
+    @Test
+    void storedUrlWithAnImpossiblePortIsNotCalled() {
+        assertThat(invoker.call("http://127.0.0.1:99999/", RECORDS)).isInstanceOf(Answer.Unavailable.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', /", "?a=%2F, /?a=%2F", "/a%20b/ü#c, /a%20b/%C3%BC"})
+    void pathAndQueryAreSentAsTheyAreWritten(String rest, String target) {
+        CompletableFuture<String> seen = new CompletableFuture<>();
+        server.createContext("/", exchange -> {
+            seen.complete(exchange.getRequestURI().toString());
+            exchange.close();
+        });
+
+        invoker.call("http://127.0.0.1:" + server.getAddress().getPort() + rest, RECORDS);
+
+        assertThat(seen).isCompletedWithValue(target);
+    }
+
+    private interface SocketHandler {
+        void handle(Socket socket) throws IOException;
+    }
+
+    /** Returns the URL of a server that closes each connection when the handler returns. */
+    private String serveSockets(SocketHandler handler) throws IOException {
+        ServerSocket listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        listeners.add(listener);
+        new Thread(() -> {
+                    while (!listener.isClosed()) {
+                        try (Socket socket = listener.accept()) {
+                            handler.handle(socket);
+                        } catch (IOException e) {
+                            // The client or the test has ended.
+                        }
+                    }
+                })
+                .start();
+        return "http://127.0.0.1:" + listener.getLocalPort() + "/";
+    }
+
+    private static void readUntil(Socket socket, String end) throws IOException {
+        StringBuilder text = new StringBuilder();
+        while (!text.toString().endsWith(end)) {
+            text.append((char) new DataInputStream(socket.getInputStream()).readByte());
+        }
+    }
+
+    private static void write(Socket socket, String text) throws IOException {
+        socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static List<DeliveredRecord> largerThanTheBuffersOfASocket() {
+        StoredRecord record =
+                new StoredRecord(3, 1, Optional.empty(), Optional.of(Bytes.wrap(new byte[12 << 20])), List.of());
+        return List.of(new DeliveredRecord(RECORDS.get(0).source(), 3, TimestampType.CREATE_TIME, record));
     }
 
     @Test
@@ -212,21 +350,13 @@ class HttpSubscriberInvokerIT {
         }
     }
 
-    /** The JDK's HTTP client wraps about one failed handshake in 200, depending on timing. */
-    @Test
-    void wrappedFailureToConnectIsReportedAsUnavailable() {
-        assertThat(List.of(new SSLException("plaintext connection?"), new ConnectException()))
-                .map(cause -> invoker.failed(url(), new IOException("received no bytes", cause)))
-                .hasOnlyElementsOfType(Answer.Unavailable.class);
-    }
-
     @Test
     void callAfterCloseReportsTheSubscriberAsUnavailable() {
         invoker.close();
         assertThat(invoker.call(url(), RECORDS)).isEqualTo(STOPPING);
     }
 
-    /** Repeated, because the JDK's HTTP client reports a cancelled call in one of two ways, depending on timing. */
+    /** Repeated, because what the HTTP client throws for a cancelled call depends on timing. */
     @RepeatedTest(30)
     void closeDuringACallReportsTheSubscriberAsUnavailable() {
         server.createContext("/", exchange -> {

@@ -1,5 +1,16 @@
 package io.tidemark.functions.delivery;
 
+import org.apache.hc.core5.http.ConnectionRequestTimeoutException;
+import org.apache.hc.client5.http.ConnectTimeoutException;
+import javax.net.ssl.SSLHandshakeException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.util.stream.Stream;
+import java.util.function.Predicate;
+import java.util.Objects;
+import java.time.Instant;
+import io.tidemark.api.delivery.RetryAfter;
 import io.tidemark.api.delivery.DeliverySettings;
 import io.tidemark.api.delivery.LambdaKafkaEventCodec;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
@@ -32,6 +43,15 @@ import software.amazon.awssdk.services.lambda.model.LambdaException;
  */
 public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** After these failures, no byte of the request was sent. */
+    private static final List<Class<?>> BEFORE_REQUEST = List.of(
+            UnknownHostException.class,
+            NoRouteToHostException.class,
+            ConnectException.class,
+            ConnectTimeoutException.class,
+            ConnectionRequestTimeoutException.class,
+            SSLHandshakeException.class);
 
     private static final Logger LOG = LoggerFactory.getLogger(LambdaSubscriberInvoker.class);
 
@@ -88,9 +108,14 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
         } catch (LambdaException e) {
             // Status 500 is an internal error of Lambda, so the subscriber function may have started. Any other error
             // status means that the function did not start, for example because it is throttled or missing.
-            return new Answer.Unavailable(String.valueOf(e.getMessage()), e.statusCode() == 500);
+            Duration pause = RetryAfter.of(
+                    e.statusCode(), e.awsErrorDetails().sdkHttpResponse()::firstMatchingHeader, Instant.now());
+            return new Answer.Unavailable(String.valueOf(e.getMessage()), e.statusCode() == 500, pause, false);
         } catch (SdkClientException e) {
-            return isReadTimeout(e)
+            if (hasCause(e, LambdaSubscriberInvoker::isBeforeRequest)) {
+                return new Answer.Unavailable("cannot connect to Lambda: " + e.getMessage(), false);
+            }
+            return hasCause(e, LambdaSubscriberInvoker::isReadTimeout)
                     ? new Answer.Failed(
                             Optional.empty(),
                             "no answer within " + CALL_LIMIT.toMinutes() + " minutes, the longest time allowed")
@@ -103,12 +128,15 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
      * can happen if the function's own Lambda timeout is longer than that limit.
      */
     private static boolean isReadTimeout(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SocketTimeoutException && "Read timed out".equals(cause.getMessage())) {
-                return true;
-            }
-        }
-        return false;
+        return failure instanceof SocketTimeoutException && "Read timed out".equals(failure.getMessage());
+    }
+
+    private static boolean isBeforeRequest(Throwable failure) {
+        return BEFORE_REQUEST.stream().anyMatch(type -> type.isInstance(failure));
+    }
+
+    private static boolean hasCause(Throwable failure, Predicate<Throwable> test) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).anyMatch(test);
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.tidemark.functions.delivery;
 
+import org.junit.jupiter.params.provider.MethodSource;
+import java.util.Set;
+import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.amazonaws.services.lambda.runtime.events.KafkaEvent;
@@ -36,6 +39,9 @@ class LambdaKafkaEventCodecTest {
                     List.of(new RecordHeader("name", Optional.of(Bytes.wrap(new byte[] {104, 101, -61}))))),
             record(16, Optional.empty(), Optional.empty(), List.of(new RecordHeader("flag", Optional.empty()))),
             record(18, Optional.empty(), Optional.of("{\"item\":\"milk\"}"), List.of()));
+
+    /** An entry of the list of failures, without its closing brace. */
+    private static final String SIXTEEN = "{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":16}";
 
     /** The type into which a user's function converts the value of a record. */
     record Order(String item) {}
@@ -138,6 +144,109 @@ class LambdaKafkaEventCodecTest {
                 .isInstanceOfSatisfying(
                         Answer.Failed.class,
                         failed -> assertThat(failed.firstFailed()).isEmpty());
+    }
+
+    /** In the form, @ is the right answer, $ the same inside a JSON string, % in base64, and # only the entries. */
+    private static String inForm(String form, String entries) {
+        String json = "{\"batchItemFailures\": [" + entries + "]}";
+        return form.replace("@", json)
+                .replace("$", json.replace("\"", "\\\""))
+                .replace("%", Base64.getEncoder().encodeToString(json.getBytes(StandardCharsets.UTF_8)))
+                .replace("#", entries);
+    }
+
+    static Stream<String> formsThatAreNotRead() {
+        return Stream.of(
+                "\"$\"",
+                "{\"statusCode\":200,\"body\":\"$\"}",
+                "{\"statusCode\":200,\"body\":@}",
+                "{\"statusCode\":200,\"isBase64Encoded\":true,\"body\":\"%\"}",
+                "{\"BatchItemFailures\":[#]}",
+                "{\"batch_item_failures\":[\n#\n]}",
+                "{\"batchItemFailure\":[#]}",
+                "[@,200]",
+                "{}\n@");
+    }
+
+    @ParameterizedTest
+    @MethodSource("formsThatAreNotRead")
+    void listOfFailuresInAnotherFormFailsTheCallAndShowsTheRightOne(String form) {
+        for (String entry : List.of(SIXTEEN + "}", "{\"itemIdentifier\":\"16\"}", "16")) {
+            assertThat(answer(inForm(form, entry))).isInstanceOfSatisfying(Answer.Failed.class, failed -> {
+                assertThat(failed.firstFailed()).isEmpty();
+                assertThat(failed.error().substring(0, Math.min(200, failed.error().length())))
+                        .contains("{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":15}}]}");
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("formsThatAreNotRead")
+    void emptyListInAnotherFormIsASuccess(String form) {
+        assertThat(answer(inForm(form, ""))).isEqualTo(new Answer.Handled());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[#]", "{\"failures\":[#]}"})
+    void entryThatNamesARecordOutsideTheListFailsTheCall(String form) {
+        assertThat(answer(inForm(form, SIXTEEN + "}"))).isInstanceOf(Answer.Failed.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"log\":\"no batchItemFailures today\"}",
+                "{\"itemIdentifier\":\"sku-7\"}",
+                "{\"stats\":{\"batchItemFailures\":0}}",
+                "\"{\\u0022batchItemFailures\\u0022: [\\n]}\""
+            })
+    void answerThatOnlyHasTheWordsIsASuccess(String answer) {
+        assertThat(answer(answer)).isEqualTo(new Answer.Handled());
+    }
+
+    @Test
+    void echoOfRecordsThatSpeakOfFailuresIsASuccessUnlessItNamesOneOfThem() {
+        String other = SIXTEEN.replace("16", "7") + "}";
+        List<DeliveredRecord> records = List.of(record(
+                16,
+                Optional.empty(),
+                Optional.of(inForm("@", other)),
+                List.of(new RecordHeader("batchItemFailures", Optional.of(Bytes.utf8("x"))))));
+
+        assertThat(Stream.of(
+                        LambdaKafkaEventCodec.event("tidemark", records).utf8(),
+                        inForm("{\"seen\":[@]}", other),
+                        inForm("\"$\"", other),
+                        inForm("got @", other)))
+                .map(echo -> LambdaKafkaEventCodec.answer(echo.getBytes(StandardCharsets.UTF_8), records))
+                .containsOnly(new Answer.Handled());
+        assertThat(LambdaKafkaEventCodec.answer(
+                        inForm("\"$\"", SIXTEEN + "}").getBytes(StandardCharsets.UTF_8), records))
+                .isInstanceOf(Answer.Failed.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ,"reason":"no price"               | no price                                    | false
+            ,"reason":"no price","reject":true | no price                                    | true
+            ,"reject":true                     | the function has rejected this record       | true
+            ,"reason":" ","reject":"true"      | the function reported this record as failed | false
+            ,"reason":null,"reject":false      | the function reported this record as failed | false
+            ,"reason":{"code":7}               | {"code":7}                                  | false
+            """)
+    void entryCanHaveAReasonAndRejectItsRecord(String fields, String reason, boolean isRejected) {
+        Answer.Failed failed = (Answer.Failed) answer(inForm("@", SIXTEEN + fields + "}"));
+
+        assertThat(List.of(failed.error(), failed.reasonOf(1))).containsOnly(reason);
+        assertThat(failed.reasonOf(2)).isEqualTo("an earlier record of the call has failed");
+        assertThat(failed.rejected()).isEqualTo(isRejected ? Set.of(1) : Set.of());
+    }
+
+    @Test
+    void longReasonIsCutBetweenCharacters() {
+        Answer.Failed failed = (Answer.Failed) answer(inForm("@", SIXTEEN + ",\"reason\":\"" + "🙂".repeat(5_000) + "\"}"));
+
+        assertThat(failed.reasonOf(1)).isEqualTo("🙂".repeat(1_000));
     }
 
     @Test

@@ -115,4 +115,22 @@ class LambdaSubscriberInvokerIT {
                 .startsWith("Event ")
                 .contains("\"topic_id\":\"" + topic + "\"", "\"partition_id\":2", "\"subscription\":\"billing\"");
     }
+
+    @Test
+    void refusedConnectionHasStartedNothing() {
+        lambda.stop(0);
+        assertThat(call()).isInstanceOf(Answer.Unavailable.class).matches(answer -> !answer.mayRun());
+    }
+
+    @Test
+    void connectionThatEndsAfterTheRequestMayHaveStartedTheFunction() {
+        lambda.createContext("/", exchange -> exchange.close());
+        assertThat(call()).isInstanceOf(Answer.Unavailable.class).matches(Answer::mayRun);
+    }
+
+    @Test
+    void retryAfterOfLambdaSetsThePause() {
+        answer(429, Map.of("X-Amzn-ErrorType", "TooManyRequestsException", "Retry-After", "30"), "{}");
+        assertThat(((Answer.Unavailable) call()).retryAfter()).hasSeconds(30);
+    }
 }
