@@ -1264,6 +1264,53 @@ paths:
               schema:
                 $ref: "#/components/schemas/Problem"
         default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/queues/{group_id}:pause:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+      - $ref: "#/components/parameters/group_id"
+    post:
+      operationId: pauseQueue
+      tags: [admin]
+      summary: Stop calling the function of the queue
+      description: |
+        Calls that have begun end as usual. A redrive stops too, until the next `:resume` or `:redrive`. Other workers of
+        the queue go on. Release 0.6.0 ignores the pause.
+      responses:
+        "200":
+          description: the queue
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Queue"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/queues/{group_id}:resume:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+      - $ref: "#/components/parameters/group_id"
+    post:
+      operationId: resumeQueue
+      tags: [admin]
+      summary: Call the function of the queue again
+      description: |
+        Also ends the pause after refused calls, clears the last error, and stops counting calls whose answer was lost.
+      responses:
+        "200":
+          description: the queue
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Queue"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/topics/{topic_name}/queues/{group_id}:redrive:
     parameters:
       - $ref: "#/components/parameters/cluster_id"
@@ -1275,7 +1322,7 @@ paths:
       summary: Send the dead letters to the function of the queue again
       description: |
         Sends the dead letters of this queue that exist now and were not sent again yet. One that fails again becomes a
-        new letter. `function.redrive_lag` shows the progress.
+        new letter. `function.redrive_lag` shows the progress. It also runs if the function was paused before.
       responses:
         "200":
           description: the queue
@@ -1299,7 +1346,7 @@ paths:
       summary: Let the queue call a function, or change its settings
       description: |
         Gives the group `share.isolation.level=read_committed` and `tidemark.retry.backoff.ms=10000`, unless it has set
-        these configs. Ends a pause after refused calls.
+        these configs. Ends a pause after refused calls, but not one of `:pause`.
       requestBody:
         required: true
         content:
@@ -4135,11 +4182,13 @@ components:
         batch_size: {type: integer}
         decode: {type: boolean}
         state:
-          description: WAITING if the last call was refused, for example because the function is throttled or missing
+          description: |
+            WAITING if the last call was refused, for example because the function is throttled or missing. PAUSED after
+            `:pause`.
           type: string
-          enum: [IDLE, RUNNING, WAITING]
+          enum: [IDLE, RUNNING, WAITING, PAUSED]
         last_error:
-          description: the last error since the function was set; null without one, or without READ on the topic
+          description: the last error since the function was set or resumed; null without one, or without READ on the topic
           type: [string, "null"]
         last_error_time: {type: [string, "null"], format: date-time}
         redrive_lag:

@@ -14,7 +14,7 @@ def handler(event: dict[str, Any], context: object) -> dict[str, Any]:
                 say(f"offset {offset}: one {order['item']}")
             except Exception as error:  # noqa: BLE001
                 say(f"offset {offset}, delivery {record['deliveryCount']}: {error!r}")
-                failures.append({"itemIdentifier": {"partition": partition, "offset": offset}})
+                failures.append({"itemIdentifier": {"partition": partition, "offset": offset}, "reason": repr(error)})
     return {"batchItemFailures": failures, "othersHandled": True}
 
 

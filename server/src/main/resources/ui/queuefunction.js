@@ -1,18 +1,23 @@
-/** The function of a queue: its state, and the dialogs that set it, remove it and redrive its dead letters. */
+/** The function of a queue: its state, its pause, and the dialogs that set it, remove it and redrive its dead letters. */
 
 import { post, put, remove } from './api.js';
-import { ask } from './dialog.js';
+import { ask, reportDone } from './dialog.js';
 import { button, card, checkbox, facts, field, h, textInput } from './dom.js';
 import { count, moment, number } from './format.js';
 import { mayOnCluster } from './rights.js';
 
-const STATES = { IDLE: 'idle', RUNNING: 'running', WAITING: 'waiting, because its last call was refused' };
+const STATES = { IDLE: 'idle', RUNNING: 'running', WAITING: 'waiting, because its last call was refused', PAUSED: 'paused' };
 
 /** Returns the card of a queue's function; false if there is none, and the user may not set one. */
 export function functionCard(queue, path, allowedOnTopic, after) {
   const current = queue.function;
   const maySet = mayOnCluster('ALTER');
-  const mayRedrive = current && queue.dead_letter_topic && (maySet || allowedOnTopic.includes('ALTER'));
+  const mayControl = current && (maySet || allowedOnTopic.includes('ALTER'));
+  const action = (label, route, report, key) => button(label, async () => {
+    await post(`${path}:${route}`, {});
+    reportDone(report);
+    await after();
+  }, { 'data-key': key });
   return Boolean(current || maySet) && card(
     current ? facts([
       ['Function', current.function],
@@ -22,9 +27,13 @@ export function functionCard(queue, path, allowedOnTopic, after) {
       current.last_error && ['Last error',
         [`${moment(Date.parse(current.last_error_time))}: `, h('span', { class: 'problem error' }, current.last_error)]],
     ]) : h('p', {}, 'This queue calls no function, so workers must ask for its records.'),
-    (maySet || mayRedrive) && h('div', { class: 'toolbar' },
+    (maySet || mayControl) && h('div', { class: 'toolbar' },
       maySet && button(current ? 'Change function…' : 'Set function…', () => askToSet(queue, path, after)),
-      mayRedrive && button('Redrive…', () => askToRedrive(queue, path, after)),
+      mayControl && current.state === 'WAITING' && action('Retry', 'resume', `${queue.group_id} tries again now.`),
+      mayControl && (current.state === 'PAUSED'
+        ? action('Resume', 'resume', `Resumed the function of ${queue.group_id}.`, 'pause')
+        : action('Pause', 'pause', `Paused the function of ${queue.group_id}.`, 'pause')),
+      mayControl && queue.dead_letter_topic && button('Redrive…', () => askToRedrive(queue, path, after)),
       maySet && current && button('Remove function…', () => askToRemove(queue, path, after), { class: 'quiet-button problem' })));
 }
 
@@ -41,7 +50,7 @@ function askToSet(queue, path, after) {
     verb: 'Save',
     change: () => put(`${path}/function`, {
       function: target.value.trim(), concurrency: Number(concurrency.value), batch_size: Number(batchSize.value), decode: decode.control.checked,
-    }).then(() => `The queue ${queue.group_id} calls the function.`),
+    }).then(() => (current.state === 'PAUSED' ? 'Saved. The function stays paused.' : `The queue ${queue.group_id} calls the function.`)),
     after,
   });
 }

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -69,8 +70,12 @@ final class QueueRoutes {
                 this::putFunction,
                 "deleteQueueFunction",
                 this::deleteFunction,
+                "pauseQueue",
+                request -> control(request, functions::pause),
+                "resumeQueue",
+                request -> control(request, functions::resume),
                 "redriveQueue",
-                this::redrive);
+                request -> control(request, functions::redrive));
     }
 
     static QueueName name(ApiRequest request) {
@@ -170,11 +175,11 @@ final class QueueRoutes {
         return ApiReply.noContent();
     }
 
-    private ApiReply redrive(ApiRequest request) {
+    private ApiReply control(ApiRequest request, Function<QueueName, ResultOrError<QueueName>> action) {
         return reply(
                 200,
                 request,
-                HttpErrorConverter.valueOf(functions.redrive(name(request)).then(queues::describe)));
+                HttpErrorConverter.valueOf(action.apply(name(request)).then(queues::describe)));
     }
 
     private ApiReply reply(int status, ApiRequest request, QueueStatus queue) {

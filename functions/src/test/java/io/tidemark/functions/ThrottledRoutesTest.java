@@ -89,6 +89,8 @@ final class ThrottledRoutesTest {
             POST topics/dlq.g/queues/g/deliveries:receive {}
             POST topics/dlq.g/queues/g/deliveries:receive {'acknowledgements':[{'lock':$lock,'type':'ACCEPT'}]}
             PUT topics/jobs/queues/g/function {'function':'arn:f'}
+            POST topics/jobs/queues/g:pause
+            POST topics/jobs/queues/g:resume
             POST topics/jobs/queues/g:redrive
             GET topics/jobs/queues/g
             DELETE topics/jobs/queues/g/function

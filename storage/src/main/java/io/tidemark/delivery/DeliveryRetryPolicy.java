@@ -108,7 +108,8 @@ record DeliveryRetryPolicy(Subscription subscription) {
     SubscriptionCursor afterRefusal(SubscriptionCursor cursor, Answer.Unavailable answer, Instant now) {
         Attempts before = cursor.attempts();
         int refusals = before.refusals() + 1;
-        Duration pause = answer.mayRun() ? SubscriberInvoker.CALL_LIMIT : pauseAfter(refusals);
+        Duration own = answer.mayRun() ? SubscriberInvoker.CALL_LIMIT : pauseAfter(refusals);
+        Duration pause = answer.retryAfter().isZero() || answer.mayRun() ? own : answer.retryAfter();
         return cursor.with(
                 cursor.state(),
                 new Attempts(
@@ -131,6 +132,10 @@ record DeliveryRetryPolicy(Subscription subscription) {
         DeliveredRecord record = sent.records().get(first);
         SubscriptionCursor atRecord =
                 first == 0 ? cursor : handled(cursor, record.record().offset());
+        if (failed.rejected().contains(first) && subscription.deadLetters().isPresent()) {
+            // A function that rejects a record is not broken, so this is no further one in a row.
+            return deadLetter(atRecord, record, atRecord.attempts().deadInARow(), failed.error());
+        }
         int tries = atRecord.attempts().tries() + 1;
         if (atRecord.state() == State.WAITING
                 || tries >= subscription.settings().tries()) {

@@ -54,6 +54,8 @@ final class PartitionDeliveryWorker {
      */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
+    private static final Duration STORE_RETRY = Duration.ofSeconds(1);
+
     private static final int FETCH_BYTES = 4 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionDeliveryWorker.class);
@@ -158,6 +160,9 @@ final class PartitionDeliveryWorker {
         /** Present if the next step is to wait for a full batch: the last stable offset at which it can be full. */
         private Optional<Long> fullAt = Optional.empty();
 
+        /** Until when the store may have a lease of this run that guards no call. */
+        private Instant idleLeaseEnd = Instant.EPOCH;
+
         DeliveryRun(
                 SubscriptionAndPartition id,
                 Subscription subscription,
@@ -182,6 +187,24 @@ final class PartitionDeliveryWorker {
                 while (cursor.isPresent()) {
                     cursor = fullAt.isPresent() ? awaitRecords(cursor.get(), fullAt.get()) : deliverNext(cursor.get());
                 }
+            } catch (StoreUnavailableException e) {
+                releaseLeaseAfterOutage();
+                throw e;
+            }
+        }
+
+        /** Waits for the store. The next check of all partitions then starts a run, and need not wait for the lease. */
+        private void releaseLeaseAfterOutage() {
+            while (now().isBefore(idleLeaseEnd) && deadline.isWanted().getAsBoolean()) {
+                try {
+                    if (subscriptions.cursor(id).flatMap(this::releaseLease).isEmpty()) {
+                        return;
+                    }
+                } catch (StoreUnavailableException e) {
+                    LOG.debug(
+                            "cannot release a lease yet, subscription={} reason={}", subscription.name(), e.toString());
+                }
+                environment.sleeper().sleep(STORE_RETRY);
             }
         }
 
@@ -414,6 +437,9 @@ final class PartitionDeliveryWorker {
                         leased, next, rules.forTooLarge(leased, next.records().get(0), now()));
             }
             Answer answer = invoker.call(subscription.settings().function(), next.records());
+            if (answer instanceof Answer.Unavailable && answer.mayRun()) {
+                idleLeaseEnd = Instant.EPOCH;
+            }
             return store(leased, next, rules.afterCall(leased, next, answer, now()));
         }
 
@@ -494,7 +520,8 @@ final class PartitionDeliveryWorker {
         }
 
         private Optional<Lease> newLease() {
-            return Optional.of(new Lease(holder, now().plus(LEASE)));
+            idleLeaseEnd = now().plus(LEASE);
+            return Optional.of(new Lease(holder, idleLeaseEnd));
         }
 
         private Instant now() {

@@ -1,8 +1,8 @@
 package io.tidemark.delivery;
 
-import java.util.Map;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 

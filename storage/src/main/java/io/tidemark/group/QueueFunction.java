@@ -5,6 +5,7 @@ import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The function of a queue, and what the runs that call it must tell each other.
@@ -17,7 +18,16 @@ public record QueueFunction(
         Runs runs,
         Pause pause,
         Optional<Failure> lastFailure,
-        Optional<Redrive> redrive) {
+        Optional<Redrive> redrive,
+        Stop stop) {
+    /** What a user has paused. */
+    public enum Stop {
+        NONE,
+        ALL,
+        /** A redrive was asked for during the pause, and runs. */
+        ALL_BUT_REDRIVE
+    }
+
     /**
      * What a user chooses.
      *
@@ -33,7 +43,7 @@ public record QueueFunction(
      *
      * @param holder the random id of a run
      * @param leasedUntilMs 0 if the lease was released
-     * @param earlier the calls of runs that have released the lease
+     * @param earlier the calls of runs that have released the lease, and those whose answer was lost
      */
     public record Runs(long holder, long leasedUntilMs, List<Calls> earlier) {
         public static final Runs NONE = new Runs(0, 0, List.of());
@@ -52,10 +62,32 @@ public record QueueFunction(
                     .mapToInt(Calls::count)
                     .sum();
         }
+
+        /** Adds a call that counts until this time. To add it again changes nothing. */
+        public Runs withLostCall(long untilMs, long nowMs) {
+            Stream<Calls> others = earlier.stream().filter(calls -> calls.untilMs() > nowMs && calls.run() != untilMs);
+            return new Runs(
+                    holder,
+                    leasedUntilMs,
+                    Stream.concat(others, Stream.of(new Calls(untilMs, 1, untilMs)))
+                            .toList());
+        }
+
+        public Runs withoutLostCalls() {
+            return new Runs(
+                    holder,
+                    leasedUntilMs,
+                    earlier.stream().filter(calls -> !calls.isLost()).toList());
+        }
     }
 
     /** Calls of one run that may still be running. At {@code untilMs}, all of them have ended. */
-    public record Calls(long run, int count, long untilMs) {}
+    public record Calls(long run, int count, long untilMs) {
+        /** No run waits for a call whose answer was lost. It has its end in the place of a run's id. */
+        boolean isLost() {
+            return run == untilMs;
+        }
+    }
 
     /**
      * How calls slow down after one was refused, for example because the function is throttled.
@@ -66,9 +98,11 @@ public record QueueFunction(
     public record Pause(int refusals, long untilMs, int calls) {
         public static final Pause NONE = new Pause(0, 0, 0);
 
+        /** The number of calls doubles after this time. A call that is older does not count towards that number. */
+        public static final long DOUBLES_AFTER_MS = 10_000;
+
         private static final long FIRST_MS = 1_000;
         private static final long LONGEST_MS = 60_000;
-        private static final long DOUBLES_AFTER_MS = 10_000;
         private static final int MAX_DOUBLINGS = 16;
 
         /** Returns how many calls may run. Once the function runs again, the number doubles every ten seconds. */
@@ -80,13 +114,24 @@ public record QueueFunction(
             return calls == 0 ? concurrency : (int) Math.min(concurrency, (long) calls << doublings);
         }
 
-        /** Doubles the pause, and halves the calls. Calls that are refused together count once. */
-        public Pause afterRefusal(int concurrency, long nowMs) {
+        /**
+         * Doubles the pause, and halves the calls. Calls that are refused together count once.
+         *
+         * @param asked the pause that the function wants; zero if it names none
+         */
+        public Pause afterRefusal(int concurrency, Duration asked, long nowMs) {
             if (nowMs < untilMs) {
-                return this;
+                return new Pause(refusals, Math.max(untilMs, nowMs + asked.toMillis()), calls);
             }
-            long pauseMs = Math.min(LONGEST_MS, FIRST_MS << Math.min(refusals, MAX_DOUBLINGS));
+            long pauseMs = asked.isZero()
+                    ? Math.min(LONGEST_MS, FIRST_MS << Math.min(refusals, MAX_DOUBLINGS))
+                    : asked.toMillis();
             return new Pause(refusals + 1, nowMs + pauseMs, Math.max(1, allowedCalls(concurrency, nowMs) / 2));
+        }
+
+        /** Notes the refusal, but lets the calls go on. */
+        public Pause afterRefusedRecord() {
+            return new Pause(Math.max(1, refusals), untilMs, calls);
         }
 
         /** Returns whether the last call was refused, or the last pause has ended within a minute. */
@@ -109,16 +154,32 @@ public record QueueFunction(
     /**
      * The dead letters that the function gets again: the offsets from {@code next} to before {@code end}, in partition 0.
      * It stays when it is done, so that the next redrive begins there.
+     *
+     * @param batchSize the most letters in a call, while the one that fails is searched for; 0 for no limit
      */
-    public record Redrive(TopicName topic, TopicId letters, long next, long end) {
+    public record Redrive(TopicName topic, TopicId letters, long next, long end, int batchSize) {
         public Redrive at(long offset) {
-            return new Redrive(topic, letters, offset, end);
+            return new Redrive(topic, letters, offset, end, batchSize);
+        }
+
+        public Redrive endingAt(long offset) {
+            return new Redrive(topic, letters, next, offset, batchSize);
+        }
+
+        public Redrive inBatchesOf(int size) {
+            return new Redrive(topic, letters, next, end, size);
         }
     }
 
     /** Returns a function that was never called. */
     public static QueueFunction of(long queueId, Settings settings) {
-        return new QueueFunction(queueId, settings, Runs.NONE, Pause.NONE, Optional.empty(), Optional.empty());
+        return new QueueFunction(
+                queueId, settings, Runs.NONE, Pause.NONE, Optional.empty(), Optional.empty(), Stop.NONE);
+    }
+
+    /** Returns whether a user has paused the calls for the records of the queue. */
+    public boolean isStopped() {
+        return stop != Stop.NONE;
     }
 
     /** Returns how many offsets of the dead-letter topic the redrive has not passed yet. */
@@ -128,22 +189,35 @@ public record QueueFunction(
 
     /** A call of an earlier run may have the next letters. So the redrive waits for those calls. */
     public boolean isRedriveDue(long nowMs) {
-        return redriveLag() > 0 && runs.earlierCalls(nowMs) == 0;
+        return redriveLag() > 0 && stop != Stop.ALL && runs.withoutLostCalls().earlierCalls(nowMs) == 0;
     }
 
     public QueueFunction with(Settings changed) {
-        return new QueueFunction(queueId, changed, runs, pause, lastFailure, redrive);
+        return new QueueFunction(queueId, changed, runs, pause, lastFailure, redrive, stop);
     }
 
     public QueueFunction with(Runs changed) {
-        return new QueueFunction(queueId, settings, changed, pause, lastFailure, redrive);
+        return new QueueFunction(queueId, settings, changed, pause, lastFailure, redrive, stop);
     }
 
-    public QueueFunction with(Pause changed, Optional<Failure> failure) {
-        return new QueueFunction(queueId, settings, runs, changed, failure, redrive);
+    public QueueFunction with(Pause changed) {
+        return new QueueFunction(queueId, settings, runs, changed, lastFailure, redrive, stop);
+    }
+
+    public QueueFunction with(Failure failure) {
+        return new QueueFunction(queueId, settings, runs, pause, Optional.of(failure), redrive, stop);
     }
 
     public QueueFunction with(Redrive changed) {
-        return new QueueFunction(queueId, settings, runs, pause, lastFailure, Optional.of(changed));
+        return new QueueFunction(queueId, settings, runs, pause, lastFailure, Optional.of(changed), stop);
+    }
+
+    public QueueFunction with(Stop changed) {
+        return new QueueFunction(queueId, settings, runs, pause, lastFailure, redrive, changed);
+    }
+
+    /** Ends the pause after a refusal, and forgets the last error. */
+    public QueueFunction cleared() {
+        return new QueueFunction(queueId, settings, runs, Pause.NONE, Optional.empty(), redrive, stop);
     }
 }

@@ -38,6 +38,10 @@ record AttributeReader(String name, Item item) {
         return number(attribute.attribute());
     }
 
+    long numberOrZero(String attribute) {
+        return item.attribute(attribute).isPresent() ? number(attribute) : 0;
+    }
+
     String text(String attribute) {
         if (value(attribute) instanceof ItemValue.Text text) {
             return text.value();

@@ -20,6 +20,10 @@ final class ItemBuilder {
         return set(attribute.attribute(), value);
     }
 
+    ItemBuilder setUnlessZero(String attribute, long number) {
+        return number == 0 ? this : set(attribute, ItemValue.of(number));
+    }
+
     ItemBuilder version(long version) {
         return set(ItemFormatVersion.ATTRIBUTE, ItemValue.of(version));
     }

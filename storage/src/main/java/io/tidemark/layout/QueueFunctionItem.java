@@ -8,6 +8,7 @@ import io.tidemark.group.QueueFunction.Pause;
 import io.tidemark.group.QueueFunction.Redrive;
 import io.tidemark.group.QueueFunction.Runs;
 import io.tidemark.group.QueueFunction.Settings;
+import io.tidemark.group.QueueFunction.Stop;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -18,17 +19,20 @@ import io.tidemark.store.ItemValue;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Stores a {@link QueueFunction}. The item has the partition key {@code F}, and the sort key {@code <topic id>#<group id>}.
  * Releases before 0.6.0 never read this partition key.
  *
  * <p>An empty text in "error" or "letters" means that there is no failure or no redrive. The maps "running" and "ends"
- * have the calls of earlier runs.
+ * have the calls of earlier runs. "paused" is the end of the pause after a refusal, and "stopped" the pause of a user.
+ * "stopped" and "narrowed" are left out while they are 0. Release 0.6.0 keeps them, but does not read them.
  *
  * @param revision random, and new with each write. So a write that arrives late cannot undo a later one.
  */
@@ -40,6 +44,9 @@ public record QueueFunctionItem(
     private static final AttributePath QUEUE_ID = AttributePath.of("queue");
     private static final String CALL_COUNTS = "running";
     private static final String CALL_ENDS = "ends";
+    private static final String STOP = "stopped";
+    private static final String REDRIVE_BATCH = "narrowed";
+    private static final List<Stop> STOP_BY_CODE = List.of(Stop.NONE, Stop.ALL, Stop.ALL_BUT_REDRIVE);
 
     public static ItemKey key(TopicId topic, GroupId group) {
         return new ItemKey(PARTITION_KEY, topic + SEPARATOR + group.value());
@@ -72,7 +79,11 @@ public record QueueFunctionItem(
     /** Returns the write of this item. Unlike a put, it keeps the attributes that a later release has added. */
     public ItemUpdate updateWhen(ItemCondition condition) {
         ItemUpdate.Builder update = ItemUpdate.builder().when(condition);
-        new TreeMap<>(encode().attributes()).forEach((name, value) -> update.set(AttributePath.of(name), value));
+        Map<String, ItemValue> attributes = new TreeMap<>(encode().attributes());
+        attributes.forEach((name, value) -> update.set(AttributePath.of(name), value));
+        Stream.of(STOP, REDRIVE_BATCH)
+                .filter(name -> !attributes.containsKey(name))
+                .forEach(name -> update.remove(AttributePath.of(name)));
         return update.build();
     }
 
@@ -106,6 +117,8 @@ public record QueueFunctionItem(
                         ItemValue.of(redrive.map(range -> range.topic().value()).orElse("")))
                 .set("next", ItemValue.of(redrive.map(Redrive::next).orElse(0L)))
                 .set("end", ItemValue.of(redrive.map(Redrive::end).orElse(0L)))
+                .setUnlessZero(REDRIVE_BATCH, redrive.map(Redrive::batchSize).orElse(0))
+                .setUnlessZero(STOP, STOP_BY_CODE.indexOf(function.stop()))
                 .build();
     }
 
@@ -138,14 +151,16 @@ public record QueueFunctionItem(
                                     new TopicName(read.text("dead")),
                                     TopicId.parse(id),
                                     read.number("next"),
-                                    read.number("end"))));
+                                    read.number("end"),
+                                    Math.toIntExact(read.numberOrZero(REDRIVE_BATCH)))),
+                    STOP_BY_CODE.get(Math.toIntExact(read.numberOrZero(STOP))));
             return new QueueFunctionItem(
                     TopicId.parse(ids[0]),
                     new TopicName(read.text("topic")),
                     new GroupId(ids.length == 2 ? ids[1] : ""),
                     function,
                     read.number(REVISION));
-        } catch (IllegalArgumentException | ArithmeticException e) {
+        } catch (IllegalArgumentException | ArithmeticException | IndexOutOfBoundsException e) {
             throw new UnreadableItemException(read.name() + ": " + e.getMessage());
         }
     }

@@ -14,8 +14,9 @@ import java.util.Optional;
  * A dead letter of a queue, as {@link DeadLetterWriter} has written it.
  *
  * @param partition where its record was, together with {@code offset}
+ * @param timestampMs that of its record; that of the letter, if a release before 0.7.0 has written it
  */
-public record DeadLetter(StoredRecord stored, int partition, long offset, int deliveries) {
+public record DeadLetter(StoredRecord stored, int partition, long offset, long timestampMs, int deliveries) {
     private static final String PREFIX = DeadLetterWriter.HEADER_PREFIX;
     private static final String DELIVERIES = PREFIX + "delivery.count";
     private static final String MESSAGE = PREFIX + "message";
@@ -35,6 +36,8 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, int de
                             record,
                             Integer.parseInt(headers.getOrDefault(PREFIX + "partition", "")),
                             Long.parseLong(headers.getOrDefault(PREFIX + "offset", "")),
+                            Long.parseLong(
+                                    headers.getOrDefault(PREFIX + "timestamp", Long.toString(record.timestampMs()))),
                             Short.parseShort(headers.getOrDefault(DELIVERIES, ""))))
                     .filter(letter -> letter.partition >= 0);
         } catch (NumberFormatException e) {
@@ -42,17 +45,17 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, int de
         }
     }
 
-    /** Returns the letter without the headers that were added to its record. */
+    /** Returns the letter with the time of its record, and without the headers that were added. */
     public StoredRecord content() {
         List<RecordHeader> own = stored.headers().stream()
                 .filter(header -> !header.name().startsWith(PREFIX))
                 .toList();
-        return new StoredRecord(stored.offset(), stored.timestampMs(), stored.key(), stored.value(), own);
+        return new StoredRecord(stored.offset(), timestampMs, stored.key(), stored.value(), own);
     }
 
     /** Returns false if the letter only names its record. A function would take it for a tombstone. */
     public boolean hasContent() {
-        return !content().equals(StoredRecord.withoutContent(stored.offset(), stored.timestampMs()));
+        return !content().equals(StoredRecord.withoutContent(stored.offset(), timestampMs));
     }
 
     public NewRecord copy(long nowMs) {
@@ -65,7 +68,7 @@ public record DeadLetter(StoredRecord stored, int partition, long offset, int de
         headers.removeIf(header -> List.of(DELIVERIES, MESSAGE).contains(header.name()));
         int count = Math.min(deliveries + 1, Short.MAX_VALUE);
         headers.add(new RecordHeader(DELIVERIES, Optional.of(Bytes.utf8(Integer.toString(count)))));
-        headers.add(new RecordHeader(MESSAGE, Optional.of(Bytes.utf8(reason))));
+        headers.add(new RecordHeader(MESSAGE, Optional.of(Bytes.utf8(Acknowledgement.cut(reason)))));
         return new NewRecord(nowMs, stored.key(), stored.value(), headers);
     }
 }

@@ -119,7 +119,7 @@ final class DeadLetterWriter {
                 + new NewRecord(0, record.key(), record.value(), record.headers()).payloadBytes();
     }
 
-    /** A letter has the current time. With that of its record, retention could delete it at once. */
+    /** A letter has the current time. With that of its record, retention could delete it at once. So that is a header. */
     private NewRecord letter(
             SharedPartition partition, Lease lease, RangeRecord found, LongFunction<Optional<String>> reasons) {
         OpenQueue queue = partition.queue();
@@ -140,6 +140,7 @@ final class DeadLetterWriter {
         headers.add(header("group", queue.group()));
         headers.add(header("delivery.count", deliveries));
         headers.add(header("message", found.isTooLarge() ? message + " It is too large to copy." : message));
+        headers.add(header("timestamp", found.record().timestampMs()));
         return new NewRecord(clock.millis(), content.key(), content.value(), headers);
     }
 

@@ -1,6 +1,8 @@
 package io.tidemark.queue;
 
 import io.tidemark.concurrent.CpuBudget;
+import io.tidemark.layout.Lease;
+import io.tidemark.layout.ShareItem;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -37,6 +39,10 @@ final class LeaseReader {
     private final PageLimits limits;
     private final int maxRecordBytes;
     private long usedBytes;
+    private OffsetRange ahead = OffsetRange.NONE;
+    private Optional<Fetched> last = Optional.empty();
+
+    private record Fetched(long from, FetchedBatches batches) {}
 
     /**
      * The result of a read.
@@ -59,6 +65,15 @@ final class LeaseReader {
         this.partition = partition;
         this.limits = limits;
         this.maxRecordBytes = maxRecordBytes;
+    }
+
+    /** Lets the reads of leases that lie side by side share their fetches. */
+    void expect(List<Lease> leases) {
+        long from = leases.stream().mapToLong(Lease::first).min().orElse(0);
+        long to = leases.stream().mapToLong(Lease::end).max().orElse(0);
+        ahead = to - from == ShareItem.spanOf(leases) && leases.size() > 1
+                ? new OffsetRange(from, to)
+                : OffsetRange.NONE;
     }
 
     /** @param offsets at least one, in ascending order */
@@ -112,6 +127,11 @@ final class LeaseReader {
         }
 
         private FetchResult fetch() {
+            if (last.isPresent()
+                    && last.get().from() <= next
+                    && next < last.get().batches().nextOffset()) {
+                return last.get().batches();
+            }
             OpenQueue queue = partition.queue();
             FetchRequest request = new FetchRequest(
                     queue.topicPartition(partition.number()),
@@ -120,15 +140,21 @@ final class LeaseReader {
                     queue.isolation(),
                     Duration.ZERO,
                     Optional.empty(),
-                    wanted.last() - next + 1);
+                    Math.max(wanted.last() + 1, ahead.skip(next)) - next);
             var found = new TopicAndPartitionFinder.ResolvedPartition(
                     queue.topic(), queue.topic().partition(partition.number()));
-            return fetcher.fetch(request, found, partition.head());
+            FetchResult result = fetcher.fetch(request, found, partition.head());
+            if (result instanceof FetchedBatches batches) {
+                last = Optional.of(new Fetched(next, batches));
+            }
+            return result;
         }
 
         private void collect(FetchedBatches fetched) {
             for (StoredBatch batch : fetched.visibleBatches(partition.queue().isolation())) {
-                batch.visit(maxRecordBytes, (record, isTooLarge) -> take(batch, record, isTooLarge));
+                if (batch.lastOffset() >= next) {
+                    batch.visit(maxRecordBytes, (record, isTooLarge) -> take(batch, record, isTooLarge));
+                }
                 if (isOver) {
                     return;
                 }

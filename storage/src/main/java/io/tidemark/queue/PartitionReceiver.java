@@ -46,6 +46,7 @@ final class PartitionReceiver {
      * @param results one for each acknowledgement
      * @param mayHaveMore whether the last round has acquired offsets and passed them all, so that another is worth a try
      * @param deadLetters how many dead offsets need no letter any more
+     * @param unstored the corrections whose update has failed
      * @param failure why acquired records could not be read
      */
     record Outcome(
@@ -54,6 +55,7 @@ final class PartitionReceiver {
             List<ReceivedRecord> records,
             boolean mayHaveMore,
             long deadLetters,
+            List<Correction> unstored,
             Optional<KafkaErrorDetails> failure) {}
 
     /** Adds the leases that a request acquires to a plan, and returns their tokens. */
@@ -99,6 +101,7 @@ final class PartitionReceiver {
                 exchange.records,
                 exchange.mayHaveMore,
                 exchange.letters,
+                exchange.corrections,
                 exchange.failure);
     }
 
@@ -136,7 +139,12 @@ final class PartitionReceiver {
                     .distinct()
                     .forEach(token -> writeDeadLetters(token, acknowledgements));
             page.map(limits -> new LeaseReader(fetcher, partition, limits, limits.maxBytes()))
-                    .ifPresent(reader -> acquired.forEach(token -> read(reader, token)));
+                    .ifPresent(reader -> {
+                        reader.expect(acquired.stream()
+                                .flatMap(token -> partition.share().lease(token).stream())
+                                .toList());
+                        acquired.forEach(token -> read(reader, token));
+                    });
             return updated.result().results();
         }
 
@@ -215,6 +223,7 @@ final class PartitionReceiver {
                             return corrections;
                         })
                         .partition();
+                corrections.clear();
             } catch (StoreUnavailableException | StaleQueueException e) {
                 LOG.warn(
                         "cannot correct a lease of the {}, reason={}",

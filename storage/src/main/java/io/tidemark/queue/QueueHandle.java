@@ -15,11 +15,15 @@ import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,8 +48,30 @@ public final class QueueHandle {
      * @param due about how many offsets it can get now
      * @param nextRetry the time until a failed record is due
      * @param hasPushFlag whether a change of the head starts deliveries
+     * @param isBlocked whether records that are due leave no room for new ones
+     * @param busy the leases that somebody may work on
      */
-    public record Work(int partition, int due, Optional<Duration> nextRetry, boolean hasLag, boolean hasPushFlag) {}
+    public record Work(
+            int partition,
+            int due,
+            Optional<Duration> nextRetry,
+            boolean hasLag,
+            boolean hasPushFlag,
+            boolean isBlocked,
+            Set<LeaseToken> busy) {
+        /** Returns work whose amount is not known. */
+        public static Work some(int partition, boolean hasPushFlag) {
+            return new Work(partition, 1, Optional.empty(), true, hasPushFlag, false, Set.of());
+        }
+    }
+
+    /**
+     * Which records a receive gets.
+     *
+     * @param prefersNew takes new records first, and then random ones. Otherwise the oldest come first.
+     * @param refused the offsets to pass over. If present, the oldest come first, and each that was out before goes alone.
+     */
+    public record Choice(boolean prefersNew, Optional<LongPredicate> refused) {}
 
     /**
      * The answer to a receive.
@@ -58,10 +84,22 @@ public final class QueueHandle {
     /** How many offsets a request has finished without an acceptance. */
     public record Losses(long skipped, long deadLetters) {}
 
-    /** What a worker says about its records. The {@code unsent} offsets go back, and their delivery does not count. */
-    public record Settlement(List<Acknowledgement> acknowledgements, Map<RecordLock, List<Long>> unsent) {
-        public Settlement() {
-            this(new ArrayList<>(), new LinkedHashMap<>());
+    /** All that a worker says about some locks. Offsets that no acknowledgement names go back, without a delivery. */
+    public static final class Settlement {
+        private final Set<RecordLock> locks = new LinkedHashSet<>();
+        private final List<Acknowledgement> acknowledgements = new ArrayList<>();
+        /** Also has the letters that a failed attempt has appended, so that the next does not double them. */
+        private final List<Correction> corrections = new ArrayList<>();
+
+        public void add(Acknowledgement acknowledgement) {
+            locks.add(acknowledgement.lock());
+            acknowledgements.add(acknowledgement);
+        }
+
+        /** Gives offsets back before the acknowledgements apply, so that the wait of their lock can begin. */
+        public void giveBack(RecordLock lock, List<Long> offsets) {
+            locks.add(lock);
+            corrections.add(new Correction(lock.token(), Correction.Reason.NOT_SENT, offsets));
         }
     }
 
@@ -111,7 +149,7 @@ public final class QueueHandle {
         boolean hasPushFlag = stored.headItem()
                 .flatMap(head -> head.attribute(PartitionHead.SUBSCRIBED_FLAG.attribute()))
                 .isPresent();
-        Work unknown = new Work(stored.number(), 1, Optional.empty(), true, hasPushFlag);
+        Work unknown = Work.some(stored.number(), hasPushFlag);
         try {
             return stored.shared()
                     .map(partition -> workIn(partition, hasPushFlag))
@@ -129,7 +167,12 @@ public final class QueueHandle {
                 plan.untilDue().filter(time -> plan.waiting() > 0),
                 partition.share().count() > 0
                         || partition.share().next() < partition.head().offsets().high(),
-                hasPushFlag);
+                hasPushFlag,
+                plan.isBlockedByDue(),
+                partition.share().leases().entrySet().stream()
+                        .filter(entry -> entry.getValue().isBusy())
+                        .map(Map.Entry::getKey)
+                        .collect(Collectors.toSet()));
     }
 
     /**
@@ -137,29 +180,43 @@ public final class QueueHandle {
      *
      * @param sizes for each lock, the most records; at most {@link #MAX_LOCKS} entries
      * @param page its bytes are for all locks together
-     * @param prefersNew takes new records first, and then random ones. Otherwise the oldest come first.
+     * @param planned gets each token before its write. After a failure, such a lease may exist without a worker.
      */
     public ResultOrError<Locked> receive(
-            int number, List<Integer> sizes, PageLimits page, Duration lockTime, boolean prefersNew) {
+            int number,
+            List<Integer> sizes,
+            PageLimits page,
+            Duration lockTime,
+            Choice choice,
+            Consumer<LeaseToken> planned) {
         PartitionReceiver.Acquirer oneLeaseEach = (plan, hadConflict) -> {
             List<LeaseToken> tokens = new ArrayList<>();
-            for (int size : sizes) {
-                tokens.addAll(
-                        prefersNew
-                                ? plan.acquire(size, lockTime, /* prefersClaim= */ true)
-                                : plan.acquireInOrder(size, lockTime, (from, left) -> left == size ? size : 0, true));
-            }
+            sizes.forEach(size -> tokens.addAll(acquire(plan, size, lockTime, choice)));
+            tokens.forEach(planned);
             return tokens;
         };
         return PartitionErrorConverter.guard(queue.topicPartition(number), () -> {
             try {
                 SharedPartition partition = queues.partition(queue, number);
+                if (choice.prefersNew() || choice.refused().isPresent()) {
+                    partition = update(
+                            partition, plan -> plan.joinRefused(choice.refused().orElse(offset -> true)));
+                }
                 return locked(
                         partition, receiver.exchange(partition, List.of(), Optional.of(page), oneLeaseEach, lockTime));
             } catch (StaleQueueException e) {
                 return ResultOrError.failure(KafkaError.KAFKA_STORAGE_ERROR, e.getMessage() + ".");
             }
         });
+    }
+
+    private static List<LeaseToken> acquire(SharePlan plan, int size, Duration lockTime, Choice choice) {
+        if (choice.refused().isPresent()) {
+            return plan.acquireAround(choice.refused().get(), size, lockTime);
+        }
+        return choice.prefersNew()
+                ? plan.acquire(size, lockTime, /* prefersClaim= */ true)
+                : plan.acquireInOrder(size, lockTime, (from, left) -> left == size ? size : 0, true);
     }
 
     private static ResultOrError<Locked> locked(SharedPartition before, Outcome outcome) {
@@ -175,39 +232,71 @@ public final class QueueHandle {
                 new Losses(Math.max(0, skipped), outcome.deadLetters())));
     }
 
+    /** Lets the locks of one receive last for this time from now. Returns false if one is lost. Throws if the store fails. */
+    public boolean renew(int number, List<RecordLock> locks, Duration lockTime) {
+        List<Acknowledgement> renewals = locks.stream()
+                .map(lock -> new Acknowledgement(lock, Acknowledgement.Type.RENEW, Optional.empty()))
+                .toList();
+        return in(number, partition -> receiver.exchange(partition, renewals, Optional.empty(), lockTime))
+                .filter(outcome -> outcome.results().stream().allMatch(Acknowledgement.Result.APPLIED::equals))
+                .isPresent();
+    }
+
+    /** Ends a lease whose records were never sent. Throws if the store fails. */
+    public void leave(int number, LeaseToken token) {
+        in(number, partition -> update(partition, plan -> plan.leave(token)));
+    }
+
     /**
-     * Applies a settlement of at most {@link #MAX_LOCKS} locks. Throws if the store fails, and can then be repeated. In a
-     * partition that is gone or damaged, it does nothing.
+     * Applies a settlement of at most {@link #MAX_LOCKS} locks, and ends them. Throws if the store fails, and can then be
+     * repeated. In a partition that is gone or damaged, it does nothing.
      */
     public Losses settle(Settlement settlement) {
-        long letters = Stream.concat(
-                        settlement.unsent().keySet().stream(),
-                        settlement.acknowledgements().stream().map(Acknowledgement::lock))
+        long letters = settlement.locks.stream()
                 .map(RecordLock::partition)
                 .distinct()
-                .mapToLong(number -> settleIn(number, settlement))
+                .mapToLong(number ->
+                        in(number, partition -> settleIn(partition, settlement)).orElse(0L))
                 .sum();
         return new Losses(0, letters);
     }
 
-    private long settleIn(int number, Settlement settlement) {
-        List<Correction> unsent = settlement.unsent().entrySet().stream()
-                .filter(entry -> entry.getKey().partition() == number)
-                .map(entry -> new Correction(entry.getKey().token(), Correction.Reason.NOT_SENT, entry.getValue()))
-                .toList();
+    private long settleIn(SharedPartition seen, Settlement settlement) {
+        List<Acknowledgement> own =
+                new Acknowledgements(settlement.acknowledgements, Optional.empty()).in(seen.number());
+        SharedPartition partition = update(seen, plan -> settlement.corrections.forEach(plan::correct));
+        long letters = 0;
+        Outcome outcome;
+        // One exchange copies only a page of dead letters.
+        do {
+            outcome = receiver.exchange(partition, own, Optional.empty(), Duration.ZERO);
+            partition = outcome.partition();
+            letters += outcome.deadLetters();
+            settlement.corrections.addAll(outcome.unstored());
+        } while (outcome.deadLetters() > 0 && outcome.unstored().isEmpty());
+        update(partition, plan -> {
+            settlement.corrections.forEach(plan::correct);
+            settlement.locks.forEach(lock -> plan.leave(lock.token()));
+        });
+        return letters;
+    }
+
+    /** Writes only if the steps change something. */
+    private SharedPartition update(SharedPartition partition, Consumer<SharePlan> steps) {
+        return shares.update(partition, (plan, hadConflict) -> {
+                    steps.accept(plan);
+                    return plan;
+                })
+                .partition();
+    }
+
+    /** Returns empty if the partition is gone or damaged. */
+    private <T> Optional<T> in(int number, Function<SharedPartition, T> request) {
         try {
-            SharedPartition partition = shares.update(queues.partition(queue, number), (plan, hadConflict) -> {
-                        unsent.forEach(plan::correct);
-                        return unsent;
-                    })
-                    .partition();
-            List<Acknowledgement> own =
-                    new Acknowledgements(settlement.acknowledgements(), Optional.empty()).in(number);
-            return receiver.exchange(partition, own, Optional.empty(), Duration.ZERO)
-                    .deadLetters();
+            return Optional.of(request.apply(queues.partition(queue, number)));
         } catch (StaleQueueException | UnreadableItemException e) {
             LOG.info("cannot acknowledge in partition {} of the {}, reason={}", number, queue.name(), e.getMessage());
-            return 0;
+            return Optional.empty();
         }
     }
 }

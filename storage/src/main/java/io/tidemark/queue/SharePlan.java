@@ -9,6 +9,7 @@ import io.tidemark.layout.ShareUpdate;
 import io.tidemark.queue.Acknowledgement.Result;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -36,6 +37,12 @@ final class SharePlan {
 
     /** No lock lasts this long. So a deadline that is further ahead comes from a wrong clock, and counts as passed. */
     static final Duration MAX_AHEAD = Duration.ofHours(2);
+
+    /** So many leases are kept free for new locks, as far as gaps can be traded for them. */
+    private static final int SPARE_LEASES = 10;
+
+    /** After this time, the next taker tries a dead letter again that a worker has left. */
+    private static final Duration LETTER_RETRY = Duration.ofSeconds(30);
 
     private final ShareItem item;
     private final OffsetRange log;
@@ -199,6 +206,34 @@ final class SharePlan {
         }
     }
 
+    /** Ends a lock whose worker knows that it has sent none of the offsets that are still held. That costs no delivery. */
+    void leave(LeaseToken token) {
+        correct(new Correction(token, Correction.Reason.NOT_SENT, offsets(token, State.HELD)));
+        if (!offsets(token, State.DEAD).isEmpty()) {
+            Lease lease = lease(token);
+            store(token, lease.first(), Math.min(lease.deadlineMs(), nowMs + LETTER_RETRY.toMillis()), lease.marks());
+        }
+    }
+
+    /** Joins due leases that begin with a refused record, if the item is short of leases. Changes at most 30 leases. */
+    void joinRefused(LongPredicate isRefused) {
+        for (int i = 0; i < SPARE_LEASES && !hasRoomForLeases(SPARE_LEASES); i++) {
+            gapToJoin(isRefused).ifPresent(gap -> {
+                List<Mark> marks = new ArrayList<>(lease(gap.left()).marks());
+                marks.addAll(Collections.nCopies(gap.size(), Mark.DONE));
+                marks.addAll(lease(gap.right()).marks());
+                store(LeaseToken.random(random), lease(gap.left()).first(), Lease.DUE, marks);
+                leases.keySet().removeAll(List.of(gap.left(), gap.right()));
+            });
+        }
+    }
+
+    /** A join leaves half of the free span, or the new lock could have no offsets. */
+    private Optional<Gap> gapToJoin(LongPredicate isRefused) {
+        return Gap.narrowestBetween(leases, lease -> !lease.isBusy() && isDue(lease) && isRefused.test(lease.first()))
+                .filter(gap -> 2 * gap.size() < freeSpan());
+    }
+
     /** Moves {@code next} over deleted offsets, and over a range that has no records. Call it before {@link #acquire}. */
     void jumpOver(OffsetRange empty) {
         count(QueueEvent.SKIPPED, log.from() - start);
@@ -230,6 +265,19 @@ final class SharePlan {
         return acquire(oldest, wanted, lockTime, size);
     }
 
+    /** Takes one record of the oldest lease that does not begin with a refused one. Without such a lease, it claims. */
+    List<LeaseToken> acquireAround(LongPredicate isRefused, int wanted, Duration lockTime) {
+        // Without room for a split, the rest of a lease would stay behind its first record. A running call makes room.
+        boolean waitsForRoom =
+                !hasRoomForLeases(1) && leases.values().stream().anyMatch(lease -> !isDue(lease) && lease.isBusy());
+        Optional<LeaseToken> oldest = due().stream()
+                .filter(token -> !waitsForRoom && !isRefused.test(lease(token).first()))
+                .min(Comparator.comparingLong(token -> lease(token).first()));
+        return oldest.isPresent()
+                ? acquire(oldest, 1, lockTime, (from, left) -> 0)
+                : acquire(oldest, wanted, lockTime, (from, left) -> left);
+    }
+
     private List<LeaseToken> acquire(Optional<LeaseToken> taken, int wanted, Duration lockTime, ClaimSize size) {
         long deadlineMs = nowMs + lockTime.toMillis();
         List<LeaseToken> tokens = new ArrayList<>();
@@ -239,13 +287,36 @@ final class SharePlan {
             left = take(taken.get(), token, wanted, deadlineMs);
             tokens.add(token);
         }
-        int claimed = left == 0 ? 0 : Math.min(size.of(start + claimed(), left), claimable());
+        int asked = left == 0 ? 0 : size.of(start + claimed(), left);
+        if (taken.isEmpty() && asked > roomFrom(start, 0)) {
+            gapToCut(start).ifPresent(this::cut);
+        }
+        int claimed = Math.min(asked, roomFrom(start, 0));
         if (claimed > 0) {
             LeaseToken token = LeaseToken.random(random);
             claims.add(new ShareUpdate.Claim(token, claimed, deadlineMs));
             tokens.add(token);
         }
         return tokens;
+    }
+
+    /** Returns the finished offsets inside a lease that a claim from this offset could use best. */
+    private Optional<Gap> gapToCut(long from) {
+        int room = roomFrom(from, 0);
+        boolean lacksSpan = from + claimed() + room < log.to();
+        return lacksSpan && hasRoomForLeases(room == 0 ? 2 : SPARE_LEASES + 1)
+                ? Gap.widestInside(leases).filter(gap -> roomFrom(from, gap.size()) > room)
+                : Optional.empty();
+    }
+
+    /** Both parts keep the wait of their lease. */
+    private void cut(Gap gap) {
+        Lease lease = lease(gap.left());
+        List<Mark> marks = lease.marks();
+        List<Mark> before = marks.subList(0, (int) (gap.from() - lease.first()));
+        List<Mark> after = marks.subList((int) (gap.to() - lease.first()), marks.size());
+        leases.put(gap.left(), new Lease(lease.first(), lease.deadlineMs(), before));
+        leases.put(LeaseToken.random(random), new Lease(gap.to(), lease.deadlineMs(), after));
     }
 
     /** Returns whether {@link #jumpOver} or {@link #acquire} would change something. */
@@ -262,6 +333,15 @@ final class SharePlan {
     /** Returns whether only the limits of the item keep new offsets from being claimed. */
     boolean isFull() {
         return !hasWork() && start + claimed() < log.to();
+    }
+
+    /** Returns whether new offsets cannot be claimed, mostly because of leases that are due. */
+    boolean isBlockedByDue() {
+        if (start >= log.to() || claimable() > 0 || gapToJoin(offset -> true).isPresent()) {
+            return false;
+        }
+        List<Lease> due = due().stream().map(this::lease).toList();
+        return 2 * due.size() > ShareItem.MAX_LEASES || 2 * ShareItem.spanOf(due) > rules.maxSpan();
     }
 
     /** Returns the time until the next lease becomes due; empty if all are due already. */
@@ -322,8 +402,16 @@ final class SharePlan {
     }
 
     private int claimableFrom(long from) {
-        int room = hasRoomForLeases(1) ? rules.maxSpan() - ShareItem.spanOf(leases.values()) : 0;
+        return roomFrom(from, gapToCut(from).map(Gap::size).orElse(0));
+    }
+
+    private int roomFrom(long from, int moreSpan) {
+        int room = hasRoomForLeases(1) ? freeSpan() + moreSpan : 0;
         return (int) Math.max(0, Math.min(room, log.to() - from) - claimed());
+    }
+
+    private int freeSpan() {
+        return rules.maxSpan() - ShareItem.spanOf(leases.values());
     }
 
     private int claimed() {

@@ -29,6 +29,7 @@ final class Backlog {
     private final Map<Integer, Long> lastTurns = new HashMap<>();
     private final Map<Integer, Failures> failures = new HashMap<>();
     private Optional<Integer> dueSoon = Optional.empty();
+    private Optional<Integer> blocked = Optional.empty();
     private long turns;
 
     private record Failures(int count, long lastMs) {}
@@ -41,9 +42,10 @@ final class Backlog {
     }
 
     void see(List<Work> scan, boolean isRedriveDue, long nowMs) {
+        blocked = scan.stream().filter(Work::isBlocked).map(Work::partition).findFirst();
         List<Work> usable = new ArrayList<>(scan);
         if (isRedriveDue) {
-            usable.add(new Work(REDRIVE, 1, Optional.empty(), true, true));
+            usable.add(Work.some(REDRIVE, true));
         }
         usable.removeIf(work -> !isDueSoon(work) || isResting(work.partition(), nowMs));
         dueSoon = usable.stream().map(Work::partition).findFirst();
@@ -59,6 +61,11 @@ final class Backlog {
     /** Returns a partition for which a run is needed, as of the last scan. */
     Optional<Integer> dueSoon() {
         return dueSoon;
+    }
+
+    /** Returns a partition whose due records leave no room for new ones, as of the last scan. */
+    Optional<Integer> blocked() {
+        return blocked;
     }
 
     /** Returns the partition with work that has waited longest for its turn. */

@@ -3,9 +3,9 @@ package io.tidemark.queuefunction;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.group.QueueFunction;
-import io.tidemark.group.QueueFunction.Failure;
 import io.tidemark.group.QueueFunction.Pause;
 import io.tidemark.queue.QueueHandle;
+import io.tidemark.queue.QueueHandle.Choice;
 import io.tidemark.queuefunction.RunningCalls.Started;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
@@ -33,8 +33,7 @@ final class FunctionRun {
     private static final long QUEUE_AGE_MS = 15_000;
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
-    private static final int MAX_RETRIES = 30;
-    private static final int MAX_ERROR_CHARS = 200;
+    private static final int RETRIES_PER_WARNING = 30;
     private static final Logger LOG = LoggerFactory.getLogger(FunctionRun.class);
 
     private final CallSource source;
@@ -44,6 +43,8 @@ final class FunctionRun {
     private final RequestDeadline deadline;
     private final RuntimeEnvironment environment;
     private final Backlog backlog = new Backlog();
+    private final RefusedRecords refused = new RefusedRecords();
+    private final Answers answers;
     private long nextLookMs;
     private long nextOpenMs;
     private boolean needsScan;
@@ -63,6 +64,7 @@ final class FunctionRun {
         this.heads = heads;
         this.deadline = deadline;
         this.environment = environment;
+        this.answers = new Answers(source, lease, backlog, refused, environment.clock());
     }
 
     void run() {
@@ -82,17 +84,24 @@ final class FunctionRun {
         }
     }
 
-    /** Repeats an action while the store fails. To give up would lose the answers of calls, and keep the lease. */
+    /**
+     * Repeats an action while the store fails. To give up would lose the answers of calls, and keep the lease and the locks.
+     * So it tries for as long as these last.
+     */
     private boolean repeated(BooleanSupplier action) {
+        long endMs = now() + RunLease.TIME.toMillis();
         for (int retries = 0; ; retries++) {
             try {
                 return CpuLimit.UNSHARED.call(action::getAsBoolean);
             } catch (StoreUnavailableException e) {
-                if ((retries >= MAX_RETRIES && !calls.waitsForFunction())
+                if ((now() >= endMs && !calls.waitsForFunction())
                         || !deadline.isWanted().getAsBoolean()) {
                     throw e;
                 }
-                LOG.warn("the store has failed for the function of the {}, reason={}", queue().name(), e.toString());
+                if (retries % RETRIES_PER_WARNING == 0) {
+                    LOG.warn(
+                            "the store has failed for the function of the {}, reason={}", queue().name(), e.toString());
+                }
                 environment.sleeper().sleep(RETRY_PAUSE);
             }
         }
@@ -126,7 +135,7 @@ final class FunctionRun {
             }
             nextOpenMs = now() + QUEUE_AGE_MS;
         }
-        boolean isKept = lease.keep(queue());
+        boolean isKept = lease.keep(queue(), refused::clear);
         nextLookMs = now() + lookTime().toMillis();
         needsScan = true;
         return isKept;
@@ -144,7 +153,10 @@ final class FunctionRun {
     }
 
     private void see(List<QueueHandle.Work> scan) {
-        backlog.see(scan, lease.function().isRedriveDue(now()) && !calls.hasLetters(), now());
+        List<QueueHandle.Work> work = source.withoutStrays(scan, now());
+        QueueFunction function = lease.function();
+        backlog.see(
+                function.isStopped() ? List.of() : work, function.isRedriveDue(now()) && !calls.hasLetters(), now());
         needsScan = false;
         hasWorkedSinceScan = false;
     }
@@ -153,10 +165,13 @@ final class FunctionRun {
         return backlog.dueSoon().isPresent() && RunStarter.resumesSoon(lease.function(), now());
     }
 
+    /** After a refusal, only one call may be allowed. One that hangs must not be that one. */
     private int freeThreads() {
         QueueFunction function = lease.function();
-        int allowed = function.pause().allowedCalls(function.settings().concurrency(), now());
-        return allowed - function.runs().earlierCalls(now()) - calls.count();
+        int concurrency = function.settings().concurrency();
+        return Math.min(
+                concurrency - function.runs().earlierCalls(now()) - calls.count(),
+                function.pause().allowedCalls(concurrency, now()) - calls.startedAfter(now() - Pause.DOUBLES_AFTER_MS));
     }
 
     /** Returns false if there is no memory for more records. */
@@ -165,25 +180,26 @@ final class FunctionRun {
         // A function may refuse only one record. So other records get their turn after a refusal, and then go alone.
         int batchSize = function.pause().refusals() > 1 ? 1 : source.batchSize(function.settings());
         List<Integer> sizes = backlog.callSizes(partition, free, batchSize, QueueHandle.MAX_LOCKS);
+        Choice choice = new Choice(function.pause().isRecent(now()), refused.in(partition, now()));
         return calls.withRoom(() -> {
+            long lockedMs = now();
             ResultOrError<CallSource.Taken> taken = partition == Backlog.REDRIVE
                     ? source.takeLetters(function)
-                    : source.take(
-                            partition,
-                            sizes,
-                            function.settings(),
-                            function.pause().isRecent(now()));
+                    : source.take(partition, sizes, function.settings(), choice, lockedMs);
             if (taken instanceof ResultOrError.Failure<CallSource.Taken> failure) {
-                failIn(
-                        partition,
-                        "cannot read the records: " + failure.details().message());
+                backlog.failed(partition, now());
+                answers.noteError(
+                        "cannot read the records: " + failure.details().message(), "");
+                // A deleted queue shows as a failure too.
+                nextOpenMs = now();
                 return;
             }
             CallSource.Taken got = ((ResultOrError.Success<CallSource.Taken>) taken).value();
             backlog.took(partition, got.offsets());
-            // The store can take so long that the lease would end during the call.
-            Optional<String> refusal =
-                    lease.coversCall() ? got.refusal() : Optional.of("the store was too slow to start a call");
+            Optional<String> refusal = coversCall(lockedMs) || renew(partition, got)
+                    ? got.refusal()
+                    : Optional.of("the store was too slow to start a call");
+            source.started(got);
             got.calls()
                     .forEach(call -> refusal.ifPresentOrElse(
                             error -> calls.refuse(call, error),
@@ -191,11 +207,17 @@ final class FunctionRun {
         });
     }
 
-    private void failIn(int partition, String error) {
-        backlog.failed(partition, now());
-        lease.note(lease.function().pause(), failure(error));
-        // A deleted queue shows as a failure too.
-        nextOpenMs = now();
+    /** The store can take so long that the lease or the locks would end during the call. */
+    private boolean coversCall(long lockedMs) {
+        return lease.coversCall() && lease.lockCoversCall(lockedMs);
+    }
+
+    private boolean renew(int partition, CallSource.Taken taken) {
+        long lockedMs = now();
+        return source.renew(partition, taken)
+                && lease.keep(queue(), refused::clear)
+                && coversCall(lockedMs)
+                && !deadline.hasPassed(environment.clock());
     }
 
     /** Stores the answers of the calls that have ended. */
@@ -208,55 +230,21 @@ final class FunctionRun {
                     call.settle(one.answer().join(), settlement);
                 }
             }
-            source.settle(settlement);
+            // The settlement remembers its progress, so each attempt must have the same one.
+            repeated(() -> {
+                source.settle(settlement);
+                return true;
+            });
             for (Started one : ended) {
-                finish(one.call(), one.answer().join());
+                answers.note(one);
                 calls.remove(one);
+                needsScan |= one.answer().join() instanceof Answer.Unavailable;
             }
             hasWorkedSinceScan = true;
+            if (ended.stream().anyMatch(one -> one.call() instanceof LetterReader.Letters)) {
+                lease.save();
+            }
         }
-    }
-
-    private void finish(Call call, Answer answer) {
-        Pause pause = lease.function().pause();
-        if (answer instanceof Answer.Unavailable refused) {
-            lease.note(pause.afterRefusal(lease.function().settings().concurrency(), now()), failure(refused.error()));
-            needsScan = true;
-            return;
-        }
-        if (!call.sent().isEmpty()) {
-            lease.note(
-                    pause.afterAnswer(),
-                    answer instanceof Answer.Failed failed
-                            ? failure(failed.error())
-                            : lease.function().lastFailure());
-        }
-        if (call instanceof LetterReader.Letters letters) {
-            finishLetters(letters, answer);
-        } else {
-            backlog.succeeded(((QueueCall) call).lock().partition());
-        }
-    }
-
-    /** Appends the new letters before it moves the redrive, so that a crash can double them, but not lose them. */
-    private void finishLetters(LetterReader.Letters letters, Answer answer) {
-        if (source.appendFailed(letters, answer, now()) instanceof ResultOrError.Failure<?> failure) {
-            failIn(
-                    Backlog.REDRIVE,
-                    "cannot store a dead letter: " + failure.details().message());
-            return;
-        }
-        lease.change(letters::passedIn);
-        backlog.succeeded(Backlog.REDRIVE);
-        if (lease.function().isRedriveDue(now())) {
-            backlog.addRedrive();
-        }
-    }
-
-    private Optional<Failure> failure(String error) {
-        int chars = Math.min(error.codePointCount(0, error.length()), MAX_ERROR_CHARS);
-        String shortened = error.substring(0, error.offsetByCodePoints(0, chars));
-        return Optional.of(new Failure(shortened.equals(error) ? error : shortened + "…", now()));
     }
 
     /**

@@ -14,6 +14,7 @@ import io.tidemark.log.PartitionFetcher;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.queue.DeadLetter;
 import io.tidemark.queue.QueueName;
+import io.tidemark.queue.QueueService;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
@@ -24,6 +25,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** Reads the dead letters for one call of a redrive. It passes over those of other queues. Not thread-safe. */
 final class LetterReader {
@@ -50,23 +54,52 @@ final class LetterReader {
             return new Letters(List.of(), List.of(), redrive.at(redrive.end()));
         }
 
-        /** Moves the redrive past this call. A request may have given it a later end, or another topic, meanwhile. */
-        QueueFunction passedIn(QueueFunction function) {
+        /**
+         * Moves the redrive past the letters that need no further call. If the function has failed without naming a letter,
+         * that is none of them, and the next call has half as many.
+         */
+        QueueFunction passedIn(QueueFunction function, Answer answer) {
+            int settled = settled(answer);
+            long next = settled < letters.size() ? letters.get(settled).stored().offset() : after.next();
+            return change(function, now -> now.at(Math.max(now.next(), next)).inBatchesOf(nextBatchSize(answer)));
+        }
+
+        private int nextBatchSize(Answer answer) {
+            if (answer instanceof Answer.Failed failed && failed.firstFailed().isEmpty()) {
+                return (sent.size() + 1) / 2;
+            }
+            return after.batchSize() < QueueService.MAX_RECORDS ? 2 * after.batchSize() : 0;
+        }
+
+        /** Ends the redrive before this offset, where the next one begins. */
+        QueueFunction stoppedIn(QueueFunction function, long offset) {
+            return change(function, now -> now.at(Math.max(now.next(), offset)).endingAt(offset));
+        }
+
+        /** A request may have given the redrive a later end, or another topic, meanwhile. */
+        private QueueFunction change(QueueFunction function, UnaryOperator<Redrive> change) {
             return function.redrive()
                     .filter(now -> now.letters().equals(after.letters()))
-                    .map(now -> function.with(now.at(Math.max(now.next(), after.next()))))
+                    .map(now -> function.with(change.apply(now)))
                     .orElse(function);
         }
 
-        /** Returns the new letters for those that have failed again. */
-        List<NewRecord> failedAgain(Answer answer, long nowMs) {
-            List<NewRecord> again = new ArrayList<>();
-            for (int i = 0; i < letters.size(); i++) {
+        /** Returns of how many letters the answer says whether they have failed. */
+        private int settled(Answer answer) {
+            return answer instanceof Answer.Failed failed && failed.onlyFailed().isEmpty() && sent.size() > 1
+                    ? failed.firstFailed().map(index -> index + 1).orElse(0)
+                    : letters.size();
+        }
+
+        /** Returns the new letters for those that have failed again, by the offset of the old one. */
+        SortedMap<Long, NewRecord> failedAgain(Answer answer, long nowMs) {
+            SortedMap<Long, NewRecord> again = new TreeMap<>();
+            for (int i = 0; i < settled(answer); i++) {
                 DeadLetter letter = letters.get(i);
                 if (sent.isEmpty()) {
-                    again.add(letter.copy(nowMs));
+                    again.put(letter.stored().offset(), letter.copy(nowMs));
                 } else if (answer instanceof Answer.Failed failed && failed.includes(i)) {
-                    again.add(letter.failedAgain(failed.error(), nowMs));
+                    again.put(letter.stored().offset(), letter.failedAgain(failed.reasonOf(i), nowMs));
                 }
             }
             return again;
@@ -76,7 +109,7 @@ final class LetterReader {
     LetterReader(QueueName queue, Redrive redrive, int batchSize, EventRoom room) {
         this.queue = queue;
         this.redrive = redrive;
-        this.batchSize = batchSize;
+        this.batchSize = redrive.batchSize() == 0 ? batchSize : Math.min(batchSize, redrive.batchSize());
         this.room = room;
         this.next = redrive.next();
     }

@@ -1,5 +1,9 @@
 package io.tidemark.queuefunction;
 
+import static io.tidemark.queue.Acknowledgement.Type.ACCEPT;
+import static io.tidemark.queue.Acknowledgement.Type.REJECT;
+import static io.tidemark.queue.Acknowledgement.Type.RELEASE;
+
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.queue.Acknowledgement;
@@ -9,7 +13,10 @@ import io.tidemark.queue.RecordLock;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -21,6 +28,10 @@ import java.util.function.Function;
  * @param unsent the offsets of records that have not fitted into this one
  */
 record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarge, List<Long> unsent) implements Call {
+    private static final Verdict TOO_LARGE = new Verdict(REJECT, Optional.of("The record is too large for an event."));
+
+    private record Verdict(Acknowledgement.Type type, Optional<String> reason) {}
+
     /**
      * Creates the call for the records of one lock.
      *
@@ -48,34 +59,29 @@ record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarg
 
     /** Adds what the answer means for each record. */
     void settle(Answer answer, Settlement settlement) {
-        List<Long> accepted = new ArrayList<>();
-        List<Long> released = new ArrayList<>();
         List<Long> returned = new ArrayList<>(unsent);
+        Map<Verdict, Set<Long>> offsets = new LinkedHashMap<>();
         for (int i = 0; i < sent.size(); i++) {
             long offset = sent.get(i).sourceOffset();
             if (answer instanceof Answer.Unavailable) {
                 returned.add(offset);
-            } else if (answer instanceof Answer.Failed failed && failed.includes(i)) {
-                released.add(offset);
             } else {
-                accepted.add(offset);
+                offsets.computeIfAbsent(verdict(answer, i), first -> new HashSet<>())
+                        .add(offset);
             }
         }
-        if (!returned.isEmpty()) {
-            settlement.unsent().put(lock, returned);
-        }
-        add(settlement, Acknowledgement.Type.ACCEPT, accepted, Optional.empty());
-        add(settlement, Acknowledgement.Type.REJECT, tooLarge, Optional.of("The record is too large for an event."));
-        if (answer instanceof Answer.Failed failed) {
-            add(settlement, Acknowledgement.Type.RELEASE, released, Optional.of(failed.error()));
-        }
+        tooLarge.forEach(offset ->
+                offsets.computeIfAbsent(TOO_LARGE, first -> new HashSet<>()).add(offset));
+        settlement.giveBack(lock, returned);
+        offsets.forEach((verdict, named) ->
+                settlement.add(new Acknowledgement(lock, verdict.type(), Optional.of(named), verdict.reason())));
     }
 
-    private void add(Settlement settlement, Acknowledgement.Type type, List<Long> offsets, Optional<String> reason) {
-        if (!offsets.isEmpty()) {
-            settlement
-                    .acknowledgements()
-                    .add(new Acknowledgement(lock, type, Optional.of(Set.copyOf(offsets)), reason));
+    private static Verdict verdict(Answer answer, int index) {
+        if (answer instanceof Answer.Failed failed && failed.includes(index)) {
+            return new Verdict(
+                    failed.rejected().contains(index) ? REJECT : RELEASE, Optional.of(failed.reasonOf(index)));
         }
+        return new Verdict(ACCEPT, Optional.empty());
     }
 }

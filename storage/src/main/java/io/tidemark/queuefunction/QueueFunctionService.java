@@ -9,10 +9,10 @@ import io.tidemark.delivery.DeliveryMemory;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.group.GroupConfigKey;
 import io.tidemark.group.QueueFunction;
-import io.tidemark.group.QueueFunction.Pause;
 import io.tidemark.group.QueueFunction.Redrive;
 import io.tidemark.group.QueueFunction.Runs;
 import io.tidemark.group.QueueFunction.Settings;
+import io.tidemark.group.QueueFunction.Stop;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.layout.SubscriptionCursor.Totals;
@@ -100,7 +100,7 @@ public final class QueueFunctionService {
     }
 
     /**
-     * Gives a queue a function, or changes its settings. That also ends a pause.
+     * Gives a queue a function, or changes its settings. That also ends the pause after a refusal.
      *
      * @param maxFunctions how many queues may have one
      * @return whether the queue had no function before
@@ -146,7 +146,7 @@ public final class QueueFunctionService {
         }
         return own.or(() -> store.find(queue))
                 .flatMap(item ->
-                        store.change(item, function -> function.with(settings).with(Pause.NONE, Optional.empty())))
+                        store.change(item, function -> function.with(settings).cleared()))
                 .map(changed -> ResultOrError.of(false))
                 .orElseGet(() -> ResultOrError.failure(
                         KafkaError.REQUEST_TIMED_OUT, "Another request has deleted this function. Try again."));
@@ -170,6 +170,29 @@ public final class QueueFunctionService {
                 && store.find(queue.value()).isPresent()) {
             touchHeads(queue.value());
         }
+    }
+
+    /** Starts no more calls, also none of a redrive. Running ones end as usual. */
+    public ResultOrError<QueueName> pause(QueueName name) {
+        return log.queues().open(name).then(this::require).map(item -> {
+            store.change(item, function -> function.with(Stop.ALL));
+            return name;
+        });
+    }
+
+    /** Lets the calls go on at once: after {@link #pause}, after a refusal, and after answers that were lost. */
+    public ResultOrError<QueueName> resume(QueueName name) {
+        return log.queues()
+                .open(name)
+                .then(queue -> require(queue).map(item -> {
+                    store.change(
+                            item,
+                            function -> function.with(Stop.NONE)
+                                    .with(function.runs().withoutLostCalls())
+                                    .cleared());
+                    touchHeads(queue);
+                    return name;
+                }));
     }
 
     /** Removes the function. Its running calls end as usual, and the queue stays. */
@@ -197,20 +220,20 @@ public final class QueueFunctionService {
                                     .read(letters.partition(0))
                                     .map(PartitionHead::lastStableOffset)
                                     .orElse(0L);
-                            store.change(
-                                    item,
-                                    function -> function.with(new Redrive(
-                                            letters.name(),
-                                            letters.id(),
-                                            function.redrive()
-                                                    .filter(last ->
-                                                            last.letters().equals(letters.id()))
-                                                    .map(Redrive::next)
-                                                    .orElse(0L),
-                                            end)));
+                            store.change(item, function -> redriving(function, letters, end));
                             triggers.wake(queue.topic().partition(0));
                             return name;
                         })));
+    }
+
+    /** As in a subscription, a redrive also runs if the function was paused before. */
+    private static QueueFunction redriving(QueueFunction function, Topic letters, long end) {
+        long next = function.redrive()
+                .filter(last -> last.letters().equals(letters.id()))
+                .map(Redrive::next)
+                .orElse(0L);
+        return function.with(new Redrive(letters.name(), letters.id(), next, end, 0))
+                .with(function.isStopped() ? Stop.ALL_BUT_REDRIVE : Stop.NONE);
     }
 
     private ResultOrError<Topic> lettersOf(QueueHandle queue) {

@@ -3,13 +3,12 @@ package io.tidemark.queuefunction;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.group.QueueFunction;
 import io.tidemark.group.QueueFunction.Calls;
-import io.tidemark.group.QueueFunction.Failure;
-import io.tidemark.group.QueueFunction.Pause;
 import io.tidemark.group.QueueFunction.Runs;
 import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.queue.QueueHandle;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -33,29 +32,37 @@ final class RunLease {
     private final long run;
     private QueueFunctionItem stored;
     private boolean isDeleted;
-    /** What the next write also stores. */
-    private Optional<Note> unsaved = Optional.empty();
+    /** The changes that the next write also stores. A request may change the item before that, so they are no values. */
+    private final List<UnaryOperator<QueueFunction>> unsaved = new ArrayList<>();
 
-    private record Note(Pause pause, Optional<Failure> failure) {}
+    private QueueFunction noted;
 
     RunLease(QueueFunctionStore store, QueueFunctionItem stored, Clock clock) {
         this.store = store;
         this.stored = stored;
+        this.noted = stored.function();
         this.clock = clock;
         this.run = store.random().nextLong();
     }
 
     QueueFunction function() {
-        return withNote(stored.function());
+        return noted;
     }
 
-    private QueueFunction withNote(QueueFunction function) {
-        return unsaved.map(note -> function.with(note.pause(), note.failure())).orElse(function);
+    private QueueFunction withNotes(QueueFunction function) {
+        QueueFunction changed = function;
+        for (UnaryOperator<QueueFunction> note : unsaved) {
+            changed = note.apply(changed);
+        }
+        return changed;
     }
 
-    void note(Pause pause, Optional<Failure> failure) {
-        if (!pause.equals(function().pause()) || !failure.equals(function().lastFailure())) {
-            unsaved = Optional.of(new Note(pause, failure));
+    /** @param change may be applied twice, if the reply to a write is lost */
+    void note(UnaryOperator<QueueFunction> change) {
+        QueueFunction changed = change.apply(noted);
+        if (!changed.equals(noted)) {
+            unsaved.add(change);
+            noted = changed;
         }
     }
 
@@ -65,9 +72,17 @@ final class RunLease {
         return coversCall();
     }
 
-    /** Reads the function again, and renews the lease if that is due. Returns false if the lease is lost. */
-    boolean keep(QueueHandle queue) {
+    /**
+     * Reads the function again, and renews the lease if that is due. Returns false if the lease is lost.
+     *
+     * @param whenCleared runs if a request has cleared the last error
+     */
+    boolean keep(QueueHandle queue, Runnable whenCleared) {
+        boolean hadFailure = stored.function().lastFailure().isPresent();
         see(store.find(queue));
+        if (hadFailure && stored.function().lastFailure().isEmpty()) {
+            whenCleared.run();
+        }
         changeRuns(runs -> isOwn(runs) && !lasts(runs, TIME.minus(RENEWAL)) ? renewed(runs) : runs);
         return coversCall();
     }
@@ -76,6 +91,11 @@ final class RunLease {
     boolean coversCall() {
         Runs runs = stored.function().runs();
         return !isDeleted && isOwn(runs) && lasts(runs, SubscriberInvoker.CALL_TIMEOUT);
+    }
+
+    /** Returns whether a call that starts now ends before a lock that was acquired at this time. */
+    boolean lockCoversCall(long lockedMs) {
+        return clock.millis() + SubscriberInvoker.CALL_TIMEOUT.toMillis() < lockedMs + TIME.toMillis();
     }
 
     /** Gives up the lease, and stores how many calls of this run may still be running. Returns false if no run is needed. */
@@ -103,19 +123,25 @@ final class RunLease {
         return new Runs(run, clock.millis() + TIME.toMillis(), runs.earlier());
     }
 
-    private void changeRuns(UnaryOperator<Runs> change) {
-        change(function -> function.with(change.apply(function.runs())));
+    /** Stores the notes now. */
+    void save() {
+        changeRuns(UnaryOperator.identity());
     }
 
-    void change(UnaryOperator<QueueFunction> change) {
-        if (!isDeleted) {
-            see(store.change(stored, function -> change.apply(withNote(function))));
-        }
-        unsaved = Optional.empty();
+    private void changeRuns(UnaryOperator<Runs> change) {
+        Optional<QueueFunctionItem> written = isDeleted
+                ? Optional.empty()
+                : store.change(stored, function -> {
+                    QueueFunction changed = withNotes(function);
+                    return changed.with(change.apply(changed.runs()));
+                });
+        unsaved.clear();
+        see(written);
     }
 
     private void see(Optional<QueueFunctionItem> item) {
         isDeleted = item.isEmpty();
         stored = item.orElse(stored);
+        noted = withNotes(stored.function());
     }
 }

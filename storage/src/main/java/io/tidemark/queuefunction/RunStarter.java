@@ -62,7 +62,7 @@ record RunStarter(
         }));
     }
 
-    /** Looks at all partitions, and returns the highest age of an unfinished record; empty if a queue has failed. */
+    /** Looks at all partitions, and returns the highest age of an unfinished record that is not paused; empty if a queue has failed. */
     Optional<Duration> checkAll(Consumer<QueueName> start) {
         List<Optional<Duration>> lags = ParallelTaskRunner.map(
                 environment.executor(), PARALLEL, store.list(Optional.empty()), entry -> check(entry, start));
@@ -97,7 +97,7 @@ record RunStarter(
         scan.stream()
                 .filter(work -> !work.hasPushFlag())
                 .forEach(work -> heads.wake(queue.topic().partition(work.partition())));
-        if (scan.stream().noneMatch(Work::hasLag)) {
+        if (function.isStopped() || scan.stream().noneMatch(Work::hasLag)) {
             return Optional.of(Duration.ZERO);
         }
         QueueAdmin admin = queues.admin();
@@ -113,7 +113,7 @@ record RunStarter(
 
     private boolean hasWork(QueueFunction function, List<Work> scan) {
         return function.isRedriveDue(environment.clock().millis())
-                || scan.stream().anyMatch(Backlog::isDueSoon);
+                || (!function.isStopped() && scan.stream().anyMatch(Backlog::isDueSoon));
     }
 
     /** Deletes the function if its queue is gone. The item was read first, so it cannot be that of a newer queue. */

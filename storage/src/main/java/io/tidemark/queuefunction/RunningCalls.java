@@ -25,13 +25,11 @@ final class RunningCalls implements AutoCloseable {
     private final DeliveryMemory memory;
     private final RuntimeEnvironment environment;
     private final List<Started> started = new ArrayList<>();
-    /** For each call whose answer was lost, the time until which the function may be running. */
-    private final List<Long> lostUntilMs = new ArrayList<>();
-
     private long lastEndMs;
     private CompletableFuture<Boolean> timer = CompletableFuture.completedFuture(true);
 
-    record Started(Call call, CompletableFuture<Answer> answer, int sizeBytes, long untilMs) {}
+    /** @param untilMs when the call has ended at the latest. It differs for each call of a run. */
+    record Started(Call call, CompletableFuture<Answer> answer, int sizeBytes, long atMs, long untilMs) {}
 
     RunningCalls(SubscriberInvoker invoker, Executor threads, DeliveryMemory memory, RuntimeEnvironment environment) {
         this.invoker = invoker;
@@ -70,8 +68,9 @@ final class RunningCalls implements AutoCloseable {
     }
 
     private void add(Call call, CompletableFuture<Answer> answer) {
-        lastEndMs = environment.clock().millis() + SubscriberInvoker.CALL_TIMEOUT.toMillis();
-        Started one = new Started(call, answer, call.sizeBytes(), lastEndMs);
+        lastEndMs = Math.max(lastEndMs + 1, environment.clock().millis() + SubscriberInvoker.CALL_TIMEOUT.toMillis());
+        Started one =
+                new Started(call, answer, call.sizeBytes(), environment.clock().millis(), lastEndMs);
         memory.add(one.sizeBytes());
         started.add(one);
     }
@@ -102,9 +101,6 @@ final class RunningCalls implements AutoCloseable {
     void remove(Started one) {
         started.remove(one);
         memory.release(one.sizeBytes());
-        if (one.answer().join() instanceof Answer.Unavailable unavailable && unavailable.mayRun()) {
-            lostUntilMs.add(one.untilMs());
-        }
     }
 
     boolean isEmpty() {
@@ -119,10 +115,12 @@ final class RunningCalls implements AutoCloseable {
         return started.stream().anyMatch(one -> one.call() instanceof LetterReader.Letters);
     }
 
-    /** Returns how many calls may be running, including those whose answer was lost. */
     int count() {
-        lostUntilMs.removeIf(untilMs -> untilMs <= environment.clock().millis());
-        return started.size() + lostUntilMs.size();
+        return started.size();
+    }
+
+    int startedAfter(long timeMs) {
+        return (int) started.stream().filter(one -> one.atMs() > timeMs).count();
     }
 
     /** Returns the time at which all calls have ended. */

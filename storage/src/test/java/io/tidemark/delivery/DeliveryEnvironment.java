@@ -12,9 +12,9 @@ import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.HeadChangeNotifyingItemStore;
 import io.tidemark.simulation.PrefixFilter;
-import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -41,6 +41,7 @@ final class DeliveryEnvironment {
 
     final TopicEnvironment log;
     final Tidemark process;
+    final FaultInjector faults = new FaultInjector();
 
     /** The record values that the subscriber's function has received: one list per call, in order. */
     final List<List<String>> calls = new ArrayList<>();
@@ -67,8 +68,8 @@ final class DeliveryEnvironment {
                 partitions,
                 new Random(11),
                 Runnable::run);
-        this.process = log.process(
-                StoreInterceptor.NONE, new RuntimeEnvironment(log.clock(), new Random(12), this::sleep, Runnable::run));
+        this.process =
+                log.process(faults, new RuntimeEnvironment(log.clock(), new Random(12), this::sleep, Runnable::run));
         process.useFilters(PrefixFilter::compile);
     }
 

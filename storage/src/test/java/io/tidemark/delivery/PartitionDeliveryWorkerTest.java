@@ -5,6 +5,7 @@ import static io.tidemark.delivery.DeliveryEnvironment.TOPIC;
 import static io.tidemark.delivery.DeliveryEnvironment.failed;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.layout.SubscriptionCursor.State;
@@ -15,16 +16,24 @@ import io.tidemark.record.ExpandingBatches;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.FaultInjector.Loss;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.SubscriptionAndPartition;
 import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the delivery of records to a subscribed function, including retries and dead letters. */
 final class PartitionDeliveryWorkerTest {
@@ -272,6 +281,82 @@ final class PartitionDeliveryWorkerTest {
         env.passes(Duration.ofMinutes(7));
 
         assertThat(pauses(env.times)).isNotEmpty().allMatch(pause -> pause.compareTo(Duration.ofMinutes(5)) >= 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {4, 600})
+    void retryAfterSetsThePause(long seconds) {
+        env.subscribe();
+        env.answer(values -> env.calls.size() == 1
+                ? new Answer.Unavailable("busy", false, Duration.ofSeconds(seconds), false)
+                : new Answer.Handled());
+        env.append(0, "a");
+        env.deliver();
+        env.passes(Duration.ofMinutes(11));
+
+        assertThat(pauses(env.times)).containsExactly(Duration.ofSeconds(seconds));
+    }
+
+    private static Answer rejected(int index) {
+        return new Answer.Failed(Optional.of(index), "no price", Set.of(), Map.of(), Set.of(index), false);
+    }
+
+    @Test
+    void rejectedRecordsBecomeDeadLettersAtOnceAlsoManyInARow() {
+        env.subscribe();
+        env.answer(values -> values.contains("bad") ? rejected(values.indexOf("bad")) : new Answer.Handled());
+        env.append(0, "a");
+        env.append(0, Collections.nCopies(12, "bad").toArray(String[]::new));
+        env.append(0, "z");
+        env.deliver();
+
+        assertThat(env.calls).hasSize(13);
+        assertThat(env.progress(0).lag()).isZero();
+        assertThat(env.deadLetters())
+                .hasSize(12)
+                .allMatch(letter -> letter.headers()
+                        .contains(new RecordHeader("tidemark-error", Optional.of(Bytes.utf8("no price")))));
+    }
+
+    @Test
+    void rejectedRecordWaitsIfDeadLettersAreDisabled() {
+        value(env.process.subscriptions().put(DeliveryEnvironment.request(Optional.of(false)), 1_000));
+        env.answer(values -> rejected(0));
+        env.append(0, "bad");
+        env.deliver();
+
+        assertThat(env.progress(0).lag()).isEqualTo(1);
+    }
+
+    /** The outage begins with the reply to the write that takes the lease, or during the call. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void outageOfTheStoreLeavesNoLeaseBehind(boolean isBeforeCall) {
+        env.subscribe();
+        env.deliver();
+        env.append(0, "a");
+        List<SubscriptionAndPartition> starts = new ArrayList<>();
+        env.process.subscriptions().wakeAll(starts::add);
+        Instant end = env.log.now().plusSeconds(20);
+        env.faults.loseIf(call -> env.log.now().isBefore(end)
+                        && (env.faults.triggered() || (isBeforeCall ? call.isWrite() : !env.calls.isEmpty()))
+                ? Optional.of(env.faults.triggered() || !isBeforeCall ? Loss.NO_EFFECT : Loss.LOST_REPLY)
+                : Optional.empty());
+
+        assertThatThrownBy(() -> env.run(starts.get(0))).isInstanceOf(StoreUnavailableException.class);
+        env.passes(Duration.ofMinutes(1));
+
+        assertThat(env.progress(0).lag()).isZero();
+    }
+
+    @Test
+    void slowStoreDelaysRecordsButTheDeliveryGoesOn() {
+        env.subscribe();
+        env.append(0, IntStream.range(0, 150).mapToObj(Integer::toString).toArray(String[]::new));
+        env.faults.beforeEach((call, number) -> env.log.clock().advance(Duration.ofMillis(1_500)));
+        env.deliver();
+
+        assertThat(env.calls.stream().flatMap(List::stream)).hasSize(150);
     }
 
     @Test

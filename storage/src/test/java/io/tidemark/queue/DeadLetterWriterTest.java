@@ -61,7 +61,8 @@ final class DeadLetterWriterTest {
                                 header("__dlq.errors.offset", "1"),
                                 header("__dlq.errors.group", "billing"),
                                 header("__dlq.errors.delivery.count", "1"),
-                                header("__dlq.errors.message", "A worker has rejected the record."))));
+                                header("__dlq.errors.message", "A worker has rejected the record."),
+                                header("__dlq.errors.timestamp", "5"))));
         assertThat(log.status().lag()).isZero();
     }
 

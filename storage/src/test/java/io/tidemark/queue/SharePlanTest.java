@@ -257,6 +257,44 @@ final class SharePlanTest {
         assertThat(plan.events().getOrDefault(QueueEvent.DEAD_LETTER, 0L)).isEqualTo(letters);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "10 F1 - F1 - - - F1, 5, 10 F1 - F1 | 16 F1,  4",
+        "10 F1 - F1 - - - F1, 1, 10 F1 - F1 - - - F1, 1",
+        "10 H1 - F1 - - - F1, 5, 10 H1 - F1 - - - F1, 1"
+    })
+    void claimThatLacksRoomCutsTheWidestGapOutOfAWaitingLease(String before, int wanted, String after, int claimed) {
+        rules = new ShareRules(5, 8, true, 0);
+        log = new OffsetRange(0, NEXT + 100);
+        SharePlan plan = plan(Map.of(OTHER, lease(before, NOW_MS + 5_000)));
+
+        plan.acquire(wanted, LOCK, false);
+
+        assertThat(leases(plan)).isEqualTo(after);
+        assertThat(claimed(plan)).isEqualTo(claimed);
+        assertThat(plan.update().leases().values())
+                .extracting(Lease::deadlineMs)
+                .containsOnly(NOW_MS + 5_000);
+    }
+
+    @Test
+    void itemThatIsShortOfLeasesJoinsTheNearestRefusedOnesUnderNewTokens() {
+        Map<LeaseToken, Lease> full =
+                new HashMap<>(Map.of(OWN, lease("0 F0", Lease.DUE), OTHER, lease("2 F1", Lease.DUE)));
+        full.put(new LeaseToken(3), lease("3 F1", NOW_MS + 5_000));
+        full.put(new LeaseToken(4), lease("4 F0", Lease.DUE));
+        full.put(new LeaseToken(5), lease("5 F0", Lease.DUE));
+        for (int i = 10; full.size() < 91; i++) {
+            full.put(new LeaseToken(i), lease(4 * i + " F0", Lease.DUE));
+        }
+        SharePlan plan = plan(full);
+
+        plan.joinRefused(offset -> offset != 5);
+
+        assertThat(leases(plan)).startsWith("0 F0 - F1 | 3 F1 | 4 F0 | 5 F0 | 40 F0 | 44 F0");
+        assertThat(plan.update().leases()).hasSize(90).doesNotContainKeys(OWN, OTHER);
+    }
+
     private SharePlan plan(Map<LeaseToken, Lease> leases) {
         ShareItem item = new ShareItem(1, EPOCH, NEXT, leases, leases.size(), ShareItem.spanOf(leases.values()), 0, 0);
         return new SharePlan(item, log, rules, NOW_MS, new Random(1));

@@ -155,6 +155,12 @@ final class FunctionEnvironment {
         value(TopicEnvironment.produce(log.process(), partition, BatchWriter.plain(records, Optional.empty())));
     }
 
+    /** Returns the answer that rejects one record, and has handled the others. */
+    static Answer rejecting(int index, String reason) {
+        return new Answer.Failed(
+                Optional.of(index), reason, Set.of(index), Map.of(index, reason), Set.of(index), false);
+    }
+
     static String[] jobs(int count) {
         return IntStream.range(0, count).mapToObj(Integer::toString).toArray(String[]::new);
     }

@@ -182,11 +182,12 @@ final class FunctionRunTest {
             return HANDLED;
         });
         env.append(0, "a");
-        env.seconds(100);
+        // The run tries for as long as its lease lasts.
+        env.seconds(RunLease.TIME.toSeconds() + 1);
         env.faults.heal();
         env.answer(call -> HANDLED);
 
-        env.seconds(320);
+        env.seconds(79);
 
         assertThat(env.calls).extracting(Invocation::deliveryCount).containsExactly(1, 2);
         assertThat(env.status().lag()).isZero();
@@ -205,10 +206,6 @@ final class FunctionRunTest {
                 assertThat(number).isGreaterThan(10);
                 return;
             }
-            // A claim that lands after the run has decided again holds its record, as after a crash.
-            boolean isOrphan =
-                    faulty.calls.isEmpty() && (loss == FaultInjector.Loss.LATE || loss == FaultInjector.Loss.VERY_LATE);
-            faulty.seconds(isOrphan ? 359 : 0);
 
             assertThat(faulty.values()).as("call %d", number).containsExactly(List.of("a"));
             assertThat(faulty.status().lag()).as("call %d", number).isZero();
@@ -217,15 +214,19 @@ final class FunctionRunTest {
     }
 
     @Test
-    void storeThatIsSlowerThanTheLeaseAllowsStartsNoCall() {
+    void storeThatIsTooSlowToRenewALockStartsNoCall() {
         env.append(0, "a");
-        env.faults.beforeFirst(
-                call -> call.isWrite() && call.key().contains("Q#"), () -> env.time.sleep(Duration.ofSeconds(40)));
+        env.faults.beforeEach((call, number) -> env.time.sleep(Duration.ofSeconds(
+                call.isWrite()
+                                && call.key().contains("Q#")
+                                && env.time.elapsed().toSeconds() < 80
+                        ? 40
+                        : 0)));
         env.setFunction(1, 1);
 
-        env.seconds(45);
+        env.seconds(85);
 
-        assertThat(env.callSeconds()).containsExactly(41L);
+        assertThat(env.callSeconds()).containsExactly(81L);
         assertThat(env.calls.get(0).deliveryCount()).isEqualTo(1);
     }
 

@@ -8,6 +8,7 @@ import static io.tidemark.queuefunction.FunctionEnvironment.header;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.group.QueueFunction.Settings;
@@ -15,10 +16,16 @@ import io.tidemark.queuefunction.FunctionEnvironment.Invocation;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicConfigChange;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the answers of a function mean for its records. */
 final class QueueCallTest {
@@ -79,6 +86,91 @@ final class QueueCallTest {
         });
         assertThat(env.countedLetters).isEqualTo(1);
         assertThat(env.status().lag()).isZero();
+    }
+
+    @Test
+    void rejectedRecordBecomesALetterAtOnceAndEachLetterHasItsOwnReason() {
+        env.configure("share.delivery.count.limit", 2);
+        Answer both = new Answer.Failed(
+                Optional.of(1), "no stock", Set.of(1, 2), Map.of(1, "no stock", 2, "no price"), Set.of(2), false);
+        Answer again = new Answer.Failed(Optional.of(0), "other", Set.of(), Map.of(0, "still none"), Set.of(), false);
+        env.answer(call -> env.calls.size() == 1 ? both : again);
+        env.append(0, "a", "b", "c", "d");
+        env.setFunction(1, 10);
+
+        env.seconds(1);
+
+        assertThat(env.letters()).hasSize(1);
+        assertThat(env.stored().lastFailure().orElseThrow().error()).isEqualTo("no stock");
+        env.seconds(10);
+        assertThat(env.values()).containsExactly(List.of("a", "b", "c", "d"), List.of("b"));
+        assertThat(env.letters())
+                .extracting(letter -> header(letter, "offset") + " " + header(letter, "message"))
+                .containsExactly("2 no price", "1 still none");
+    }
+
+    @Test
+    @Exhaustive
+    void allRecordsOfAFullEventCanBeRejectedAtOnce() {
+        env.answer(call -> {
+            Set<Integer> all = IntStream.range(0, call.records().size()).boxed().collect(Collectors.toSet());
+            Map<Integer, String> reasons = all.stream().collect(Collectors.toMap(i -> i, call.values()::get));
+            return new Answer.Failed(Optional.of(0), "no", all, reasons, all, false);
+        });
+        IntStream.range(0, 500).forEach(i -> env.append(0, i + " " + "v".repeat(8_500)));
+        env.setFunction(1, 500);
+
+        env.seconds(1);
+
+        assertThat(env.letters())
+                .hasSize(500)
+                .allMatch(letter -> letter.value().orElseThrow().utf8().startsWith(header(letter, "message")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 5", "30, 60", "900, 900"})
+    void retryAfterSetsThePause(long seconds, long nextCall) {
+        env.answer(call -> env.calls.size() == 1
+                ? new Answer.Unavailable("busy", false, Duration.ofSeconds(seconds), false)
+                : HANDLED);
+        env.append(0, "a");
+        env.setFunction(1, 1);
+
+        env.seconds(nextCall);
+
+        assertThat(env.callSeconds()).containsExactly(0L, nextCall);
+    }
+
+    @Test
+    void retryAfterOutlastsTheAnswersOfCallsThatEndLater() {
+        env.answer(call -> {
+            env.time.sleep(Duration.ofMillis(100L * call.records().get(0).sourceOffset()));
+            return switch (call.at().isZero() ? call.values().get(0) : "later") {
+                case "0", "2" -> THROTTLED;
+                case "1" -> new Answer.Unavailable("busy", false, Duration.ofSeconds(8), false);
+                default -> HANDLED;
+            };
+        });
+        env.append(0, "0", "1", "2", "3");
+        env.setFunction(4, 1);
+
+        env.seconds(9);
+
+        assertThat(env.callSeconds()).containsOnly(0L, 8L);
+    }
+
+    @Test
+    @Exhaustive
+    void callThatDropsItsConnectionCountsForTheConcurrencyAndAsADelivery() {
+        Answer dropped = new Answer.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true);
+        env.answer(call -> env.calls.size() == 1 ? dropped : HANDLED);
+        env.append(0, "a");
+        env.setFunction(1, 1);
+
+        env.seconds(400);
+
+        assertThat(env.callSeconds()).containsExactly(0L, 310L);
+        assertThat(env.calls.get(1).deliveryCount()).isEqualTo(2);
     }
 
     @Test

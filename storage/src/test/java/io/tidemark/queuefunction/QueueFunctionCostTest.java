@@ -4,6 +4,7 @@ import static io.tidemark.queuefunction.FunctionEnvironment.QUEUE;
 import static io.tidemark.queuefunction.FunctionEnvironment.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.metered.StoreUsage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -125,5 +126,15 @@ final class QueueFunctionCostTest {
         env.setFunction(10, 10);
 
         assertThat(cost(() -> env.seconds(20)).itemWrites().writeUnits()).isEqualTo(22);
+    }
+
+    @Test
+    void callsThatStartTogetherShareTheReadOfTheirRecords() {
+        env.append(0, jobs(1_000));
+        env.setFunction(10, 10);
+
+        env.seconds(1);
+
+        assertThat(env.faults.count(StoreCall.CallType.GET_OBJECT)).isEqualTo(10);
     }
 }

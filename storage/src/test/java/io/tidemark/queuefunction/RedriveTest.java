@@ -15,14 +15,19 @@ import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.group.QueueFunction.Settings;
 import io.tidemark.queue.QueueName;
+import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class RedriveTest {
     private final FunctionEnvironment env = new FunctionEnvironment(2);
@@ -88,6 +93,118 @@ final class RedriveTest {
         env.calls.clear();
         redrive();
         assertThat(sent()).containsExactly("orders-0@1 #4");
+    }
+
+    private List<String> newLetters(int old) {
+        return env.letters().stream()
+                .skip(old)
+                .map(letter -> letter.value().orElseThrow().utf8())
+                .toList();
+    }
+
+    /** Makes a letter of each record, in their order. */
+    private void appendLetters(String... values) {
+        env.answer(call -> FunctionEnvironment.rejecting(0, "no"));
+        env.append(0, values);
+        env.setFunction(1, 1);
+        env.seconds(1);
+        env.setFunction(1, 10);
+        env.calls.clear();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "4, false", "9, false", "0, true", "4, true"})
+    void onlyTheLetterAtWhichTheFunctionFailsBecomesANewLetter(String bad, boolean isNamed) {
+        appendLetters(jobs(10));
+        List<String> handled = new ArrayList<>();
+        env.answer(call -> {
+            int index = call.values().indexOf(bad);
+            handled.addAll(index < 0 ? call.values() : call.values().subList(0, isNamed ? index : 0));
+            return index < 0 ? HANDLED : new Answer.Failed(Optional.of(index).filter(any -> isNamed), "bad");
+        });
+
+        redrive();
+
+        assertThat(newLetters(10)).containsExactly(bad);
+        assertThat(handled).hasSize(9).doesNotHaveDuplicates();
+        assertThat(env.stored().redriveLag()).isZero();
+    }
+
+    @Test
+    @Exhaustive
+    void searchForTheBadLetterGoesOnInTheNextRun() {
+        appendLetters(jobs(10));
+        env.answer(call -> {
+            env.time.sleep(Duration.ofSeconds(call.values().contains("0") ? 300 : 0));
+            return call.values().contains("0") ? FAILED : HANDLED;
+        });
+        redrive();
+
+        env.seconds(1_800);
+
+        assertThat(newLetters(10)).containsExactly("0");
+        assertThat(env.stored().redriveLag()).isZero();
+    }
+
+    @Test
+    void callWhoseAnswerWasLostDoesNotHoldUpARedrive() {
+        env.configure("share.delivery.count.limit", 2);
+        env.configure("tidemark.retry.backoff.ms", 0);
+        env.answer(call -> new Answer.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true));
+        env.append(0, "a");
+        env.setFunction(10, 10);
+        env.seconds(1);
+        env.answer(call -> HANDLED);
+
+        redrive();
+
+        assertThat(env.calls).hasSize(3);
+    }
+
+    @Test
+    void functionGetsTheTimeOfTheRecordInEachRedrive() {
+        long writtenMs = env.log.clock().millis();
+        env.append(0, "a");
+        env.seconds(180);
+        giveUpAll();
+        env.answer(call -> FAILED);
+
+        redrive();
+        redrive();
+
+        assertThat(env.calls)
+                .extracting(call -> call.records().get(0).record().timestampMs())
+                .containsExactly(writtenMs, writtenMs);
+        assertThat(env.letters()).allMatch(letter -> letter.timestampMs() >= writtenMs + 180_000);
+    }
+
+    @Test
+    void redriveStopsAtANewLetterThatItsTopicRefusesAndGoesOnThereNextTime() {
+        appendLetters("a", "bad", "c");
+        env.answer(call -> call.values().contains("bad")
+                ? FunctionEnvironment.rejecting(call.values().indexOf("bad"), "no")
+                : HANDLED);
+        limitLetters(100);
+
+        redrive();
+        env.seconds(180);
+
+        assertThat(env.calls).hasSize(1);
+        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.stored().lastFailure().orElseThrow().error()).contains("redrive has stopped", "redrive again");
+        limitLetters(100_000);
+        redrive();
+        assertThat(env.values().get(1)).containsExactly("bad", "c");
+        assertThat(newLetters(3)).containsExactly("bad");
+    }
+
+    private void limitLetters(int bytes) {
+        value(env.log
+                .process()
+                .topics()
+                .alterConfigs(LETTERS, List.of(TopicConfigChange.set("max.message.bytes", Integer.toString(bytes)))));
+        // The run has a cache of topics.
+        env.seconds(60);
     }
 
     @Test

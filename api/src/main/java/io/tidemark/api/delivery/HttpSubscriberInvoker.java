@@ -1,8 +1,5 @@
 package io.tidemark.api.delivery;
 
-import org.apache.hc.core5.http.config.Http1Config;
-import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
-import org.apache.hc.client5.http.config.TlsConfig;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.record.Bytes;
@@ -23,13 +20,16 @@ import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.config.TlsConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.http.io.entity.HttpEntityWrapper;
 
@@ -132,7 +132,8 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         request.setHeader("Content-Type", "application/json");
         request.setHeader("Connection", "close");
         url.login()
-                .map(login -> Base64.getEncoder().encodeToString(Bytes.utf8(login).toByteArray()))
+                .map(login ->
+                        Base64.getEncoder().encodeToString(Bytes.utf8(login).toByteArray()))
                 .ifPresent(login -> request.setHeader("Authorization", "Basic " + login));
         return request;
     }

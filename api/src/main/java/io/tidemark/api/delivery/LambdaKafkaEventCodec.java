@@ -1,9 +1,5 @@
 package io.tidemark.api.delivery;
 
-import io.tidemark.queue.Acknowledgement;
-import java.util.Base64;
-import java.util.HashSet;
-import java.util.TreeMap;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -13,6 +9,7 @@ import io.tidemark.api.http.HttpLimits;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
+import io.tidemark.queue.Acknowledgement;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
@@ -20,12 +17,14 @@ import io.tidemark.record.TimestampType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Base64;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -162,7 +161,9 @@ public final class LambdaKafkaEventCodec {
     private static String base64Body(JsonNode answer) {
         try {
             return answer.path("isBase64Encoded").asBoolean()
-                    ? Bytes.wrap(Base64.getMimeDecoder().decode(answer.path("body").asText())).utf8()
+                    ? Bytes.wrap(Base64.getMimeDecoder()
+                                    .decode(answer.path("body").asText()))
+                            .utf8()
                     : "";
         } catch (IllegalArgumentException e) {
             return "";

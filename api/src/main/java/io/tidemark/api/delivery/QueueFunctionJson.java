@@ -76,7 +76,10 @@ public final class QueueFunctionJson {
     }
 
     private static String state(QueueFunction function, long nowMs) {
-        if (function.pause().refusals() > 0) {
+        if (function.isStopped()) {
+            return "PAUSED";
+        }
+        if (function.pause().refusals() > 0 || function.pause().untilMs() > nowMs) {
             return "WAITING";
         }
         return function.runs().isLeased(nowMs) || function.runs().earlierCalls(nowMs) > 0 ? "RUNNING" : "IDLE";

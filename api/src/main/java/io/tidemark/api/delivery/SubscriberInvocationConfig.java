@@ -4,7 +4,6 @@ import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.queue.QueueName;
 import io.tidemark.topic.SubscriptionAndPartition;
-import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

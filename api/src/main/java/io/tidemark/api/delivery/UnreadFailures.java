@@ -28,7 +28,10 @@ final class UnreadFailures {
         String text = bare(answer);
         boolean hasList = isJson ? LIST_WITH_ENTRIES.matcher(text).find() : text.contains(NAME);
         // A function may echo its records. If they have the word too, only an entry that names one of them counts.
-        return (hasList && records.stream().flatMap(UnreadFailures::texts).noneMatch(own -> bare(own).contains(NAME)))
+        return (hasList
+                        && records.stream()
+                                .flatMap(UnreadFailures::texts)
+                                .noneMatch(own -> bare(own).contains(NAME)))
                 || (text.contains("itemidentifier") && namesOneOf(records, text));
     }
 

@@ -190,6 +190,8 @@ public final class RouteTable {
             onBothHosts("PUT", QUEUE, ADMIN, "putQueue", READ_QUEUE).body(JSON),
             onBothHosts("DELETE", QUEUE, ADMIN, "deleteQueue", DELETE_QUEUE),
             onBothHosts("POST", QUEUE + ":seek", ADMIN, "seekQueue", READ_QUEUE).body(JSON),
+            onBothHosts("POST", QUEUE + ":pause", ADMIN, "pauseQueue", ALTER_TOPIC_OR_CLUSTER),
+            onBothHosts("POST", QUEUE + ":resume", ADMIN, "resumeQueue", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("POST", QUEUE + ":redrive", ADMIN, "redriveQueue", ALTER_TOPIC_OR_CLUSTER),
             onBothHosts("PUT", QUEUE + "/function", ADMIN, "putQueueFunction", ALTER_CLUSTER)
                     .body(JSON),

@@ -1,8 +1,5 @@
 package io.tidemark.api.delivery;
 
-import java.time.Clock;
-import java.io.DataInputStream;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -15,20 +12,21 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
-import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -47,7 +45,8 @@ class HttpSubscriberInvokerIT {
     private static final Answer STOPPING = new Answer.Unavailable("the server is stopping", false);
 
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final HttpSubscriberInvoker invoker = new HttpSubscriberInvoker("test", Duration.ofMinutes(1), Clock.systemUTC());
+    private final HttpSubscriberInvoker invoker =
+            new HttpSubscriberInvoker("test", Duration.ofMinutes(1), Clock.systemUTC());
     private final List<ServerSocket> listeners = new ArrayList<>();
     private HttpServer server;
 
@@ -185,7 +184,8 @@ class HttpSubscriberInvokerIT {
     }
 
     private void assertCallTimesOut() {
-        try (HttpSubscriberInvoker impatient = new HttpSubscriberInvoker("test", Duration.ofMillis(500), Clock.systemUTC())) {
+        try (HttpSubscriberInvoker impatient =
+                new HttpSubscriberInvoker("test", Duration.ofMillis(500), Clock.systemUTC())) {
             assertThat(impatient.call(url(), RECORDS))
                     .isInstanceOfSatisfying(
                             Answer.Failed.class,
@@ -196,7 +196,9 @@ class HttpSubscriberInvokerIT {
     @Test
     void functionThatClosesTheConnectionIsReportedAsFailed() {
         server.createContext("/", HttpExchange::close);
-        assertThat(invoker.call(url(), RECORDS)).isInstanceOf(Answer.Failed.class).matches(Answer::mayRun);
+        assertThat(invoker.call(url(), RECORDS))
+                .isInstanceOf(Answer.Failed.class)
+                .matches(Answer::mayRun);
     }
 
     /** Python's http.server speaks HTTP/1.0, and closes the connection only when its handler returns. */
@@ -249,11 +251,14 @@ class HttpSubscriberInvokerIT {
     void retryAfterOfAnOverloadedFunctionSetsThePause(int status, String header, long seconds) throws IOException {
         String url = serveSockets(socket -> {
             readUntil(socket, "]}}");
-            write(socket, "HTTP/1.1 " + status + " No\r\nDate: Wed, 21 Oct 2015 07:28:00 GMT\r\nretry-after: " + header
-                    + "\r\nContent-Length: 0\r\n\r\n");
+            write(
+                    socket,
+                    "HTTP/1.1 " + status + " No\r\nDate: Wed, 21 Oct 2015 07:28:00 GMT\r\nretry-after: " + header
+                            + "\r\nContent-Length: 0\r\n\r\n");
         });
 
-        assertThat(((Answer.Unavailable) invoker.call(url, RECORDS)).retryAfter()).hasSeconds(seconds);
+        assertThat(((Answer.Unavailable) invoker.call(url, RECORDS)).retryAfter())
+                .hasSeconds(seconds);
     }
 
     @ParameterizedTest

@@ -35,13 +35,32 @@ class SubscriberInvocationConfigTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"http://127.0.0.1:9000/", "https://example.com/a?b=c", "http://my_app:8000/", "http://a:b@my_app", "http://[::1]:65535/"})
+    @ValueSource(
+            strings = {
+                "http://127.0.0.1:9000/",
+                "https://example.com/a?b=c",
+                "http://my_app:8000/",
+                "http://a:b@my_app",
+                "http://[::1]:65535/"
+            })
     void localServerAcceptsHttpUrlAsSubscriptionFunction(String function) {
         assertThat(SubscriberInvocationConfig.refuseUnlessUrl(function)).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {BILLING, "ftp://example.com/", "http:///", "not a url", "", "http://a:99999/", "http://my_app:99999/", "http://a:0/", "http://a:b/", "http://:80/"})
+    @ValueSource(
+            strings = {
+                BILLING,
+                "ftp://example.com/",
+                "http:///",
+                "not a url",
+                "",
+                "http://a:99999/",
+                "http://my_app:99999/",
+                "http://a:0/",
+                "http://a:b/",
+                "http://:80/"
+            })
     void localServerRejectsSubscriberThatIsNotAnHttpUrl(String function) {
         assertThat(SubscriberInvocationConfig.refuseUnlessUrl(function)).isPresent();
     }

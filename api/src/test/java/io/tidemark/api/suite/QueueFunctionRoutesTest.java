@@ -76,6 +76,22 @@ abstract class QueueFunctionRoutesTest {
                 "has no queue other");
         assertRefused(queue.send("DELETE", "/function", ""), 404, "has no function");
         assertRefused(queue.send("POST", ":redrive", ""), 404, "has no function");
+        assertRefused(queue.send("POST", ":pause", ""), 404, "has no function");
+        assertRefused(queue.send("POST", ":resume", ""), 404, "has no function");
+    }
+
+    @Test
+    void pauseLastsUntilResumeAlsoIfTheSettingsChange() {
+        ok(queue.send("PUT", "/function", FUNCTION + "}"));
+
+        assertThat(List.of(
+                        queue.send("POST", ":pause", ""),
+                        queue.send("POST", ":pause", ""),
+                        queue.send("PUT", "/function", FUNCTION + ",'concurrency':1}"),
+                        queue.send("POST", ":resume", ""),
+                        queue.send("GET", "", "")))
+                .map(answer -> ok(answer).at("/function/state").asText())
+                .containsExactly("PAUSED", "PAUSED", "PAUSED", "IDLE", "IDLE");
     }
 
     @Test

@@ -290,8 +290,12 @@ public final class QueuesCommand implements Runnable {
         if (!body.has("function")) {
             throw new CommandFailure("Name the function to call with --function.");
         }
-        api.bytes(ApiCall.json("PUT", name.path() + "/function", body).repeatable());
-        listing.say("The queue " + name.group + " calls the function.");
+        JsonNode queue =
+                api.json(ApiCall.json("PUT", name.path() + "/function", body).repeatable());
+        listing.say(
+                queue.at("/function/state").asText().equals("PAUSED")
+                        ? "The function of " + name.group + " is set, and stays paused until tidemark queues resume."
+                        : "The queue " + name.group + " calls the function.");
     }
 
     @Command(name = "remove-function", description = "stop calling the function of a queue; the queue stays")
@@ -300,13 +304,29 @@ public final class QueuesCommand implements Runnable {
         listing.say("The queue " + name.group + " calls no function any more.");
     }
 
+    @Command(description = "stop calling the function until resume; the records wait")
+    void pause(@Mixin Name name) {
+        control(name, "pause");
+        listing.say("Paused the function of " + name.group + ".");
+    }
+
+    @Command(description = "call the function again, also if it waits after a refusal")
+    void resume(@Mixin Name name) {
+        control(name, "resume");
+        listing.say("Resumed the function of " + name.group + ".");
+    }
+
     @Command(description = "send the dead letters of a queue to its function again")
     void redrive(@Mixin Name name) {
-        connection
-                .connect()
-                .bytes(ApiCall.json("POST", name.path() + ":redrive", JsonNodeFactory.instance.objectNode()));
+        control(name, "redrive");
         listing.say(
                 "Sending the dead letters of " + name.group + " again. tidemark queues describe shows the progress.");
+    }
+
+    private void control(Name name, String action) {
+        connection
+                .connect()
+                .bytes(ApiCall.json("POST", name.path() + ":" + action, JsonNodeFactory.instance.objectNode()));
     }
 
     @Command(description = "delete a queue; the records and the dead letters stay")

@@ -1,8 +1,5 @@
 package io.tidemark.functions.delivery;
 
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.Set;
-import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.amazonaws.services.lambda.runtime.events.KafkaEvent;
@@ -19,12 +16,15 @@ import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.lambda.powertools.utilities.EventDeserializer;
 
@@ -174,8 +174,10 @@ class LambdaKafkaEventCodecTest {
         for (String entry : List.of(SIXTEEN + "}", "{\"itemIdentifier\":\"16\"}", "16")) {
             assertThat(answer(inForm(form, entry))).isInstanceOfSatisfying(Answer.Failed.class, failed -> {
                 assertThat(failed.firstFailed()).isEmpty();
-                assertThat(failed.error().substring(0, Math.min(200, failed.error().length())))
-                        .contains("{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":15}}]}");
+                assertThat(failed.error()
+                                .substring(0, Math.min(200, failed.error().length())))
+                        .contains(
+                                "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":15}}]}");
             });
         }
     }
@@ -244,7 +246,8 @@ class LambdaKafkaEventCodecTest {
 
     @Test
     void longReasonIsCutBetweenCharacters() {
-        Answer.Failed failed = (Answer.Failed) answer(inForm("@", SIXTEEN + ",\"reason\":\"" + "🙂".repeat(5_000) + "\"}"));
+        Answer.Failed failed =
+                (Answer.Failed) answer(inForm("@", SIXTEEN + ",\"reason\":\"" + "🙂".repeat(5_000) + "\"}"));
 
         assertThat(failed.reasonOf(1)).isEqualTo("🙂".repeat(1_000));
     }

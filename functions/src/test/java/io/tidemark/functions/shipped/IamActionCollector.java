@@ -343,6 +343,8 @@ final class IamActionCollector {
         call("PATCH", topic, "{\"partitions_count\":2}");
         call("POST", topic + "/records", recordJson(1000, LARGE_VALUE));
         wake(Map.of());
+        call("POST", queue + ":pause", "");
+        call("POST", queue + ":resume", "");
         call("POST", queue + ":redrive", "");
         wake(Map.of());
         if (call("GET", queue, "").path("dead_letters").asLong() != 2L * round) {

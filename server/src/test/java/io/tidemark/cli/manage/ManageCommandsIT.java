@@ -231,6 +231,11 @@ class ManageCommandsIT {
                         () -> run("queues describe letters sorters --format table"),
                         text -> text.contains("cannot connect")))
                 .containsPattern("WAITING +" + url + " +7 +2 +false +0");
+        assertThat(run("queues pause letters sorters")).contains("Paused");
+        assertThat(run("queues set-function letters sorters --concurrency 3")).contains("stays paused");
+        assertThat(run("queues describe letters sorters")).contains("\"state\":\"PAUSED\"");
+        assertThat(run("queues resume letters sorters")).contains("Resumed");
+        assertThat(run("queues describe letters sorters")).doesNotContain("PAUSED");
         assertThat(run("queues redrive letters sorters")).contains("Sending the dead letters");
         run("queues remove-function letters sorters");
         assertThat(run("queues describe letters sorters")).contains("\"function\":null");

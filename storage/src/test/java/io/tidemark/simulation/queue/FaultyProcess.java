@@ -47,6 +47,7 @@ public final class FaultyProcess implements StoreInterceptor {
     private Clock clock = Clock.systemUTC();
     private Tidemark log;
     private boolean hasCrashed;
+    private Optional<Troubles> troubles = Optional.empty();
     private Duration throttledUntil = Duration.ZERO;
 
     /**
@@ -87,6 +88,11 @@ public final class FaultyProcess implements StoreInterceptor {
             }
         };
         return new Tidemark(env.objects(this), items, new RuntimeEnvironment(clock, random, time, Runnable::run));
+    }
+
+    FaultyProcess in(Troubles shared) {
+        troubles = Optional.of(shared);
+        return this;
     }
 
     public Tidemark log() {
@@ -132,6 +138,9 @@ public final class FaultyProcess implements StoreInterceptor {
             throw new StoreUnavailableException(Effect.NONE, "the process has crashed");
         }
         time.sleep(Duration.ofMillis(isFault() ? random.nextInt(8_000) : 2 + random.nextInt(8)));
+        if (troubles.isPresent()) {
+            return troubles.get().intercept(call, action, () -> hasCrashed = true);
+        }
         if (isFault() && random.nextInt(3) == 0) {
             throttledUntil = time.elapsed().plusMillis(random.nextInt(2_000));
         }

@@ -18,6 +18,30 @@ final class QueueFunctionSimulationTest {
     }
 
     @Test
+    void eachDueRecordReachesTheFunctionInThePromisedTimeOnceFaultsEnd() throws InterruptedException {
+        SeededTestRunner.forEach(
+                16,
+                200,
+                seed -> new QueueSimulation(seed)
+                        .withFunctionAndTroublesThatEnd()
+                        .run(List.of()));
+    }
+
+    @Test
+    void simulationOfProgressMeetsEachKindOfTrouble() throws InterruptedException {
+        Set<String> missing = new TreeSet<>(
+                List.of("CRASH", "OUTAGE", "SLOW_STORE", "THROTTLING", "call that hangs", "dead letter", "wait"));
+        for (long seed = 1; seed <= 100 && !missing.isEmpty(); seed++) {
+            missing.removeAll(new QueueSimulation(seed)
+                    .withFunctionAndTroublesThatEnd()
+                    .run(List.of())
+                    .keySet());
+        }
+
+        assertThat(missing).isEmpty();
+    }
+
+    @Test
     void simulationMeetsEachKindOfTrouble() throws InterruptedException {
         Set<String> missing = new TreeSet<>(List.of(
                 "all threads busy in two runs",

@@ -211,7 +211,7 @@ public final class QueueModel implements WatchedItemStore.Listener {
                         "a partition starts behind records"));
     }
 
-    private Optional<ShareItem> currentShare(int partition) {
+    Optional<ShareItem> currentShare(int partition) {
         ItemKey key = ShareItem.key(new PartitionId(env.topic().id(), partition), QueueSimulation.QUEUE.group());
         return env.items().get(key).map(item -> ShareItem.decode(key, item)).filter(this::isOfCurrentQueue);
     }

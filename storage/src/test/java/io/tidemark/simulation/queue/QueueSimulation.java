@@ -63,6 +63,7 @@ public final class QueueSimulation {
     private final boolean isCrowded;
 
     private Optional<SimulatedQueueFunction> function = Optional.empty();
+    private Optional<Troubles> troubles = Optional.empty();
     private int unfinishedActors;
     private boolean isOver;
 
@@ -107,8 +108,29 @@ public final class QueueSimulation {
 
     /** Gives the queue a function. It then has few other workers, or none. */
     QueueSimulation withFunction() {
-        function = Optional.of(new SimulatedQueueFunction(this));
+        function = Optional.of(new SimulatedQueueFunction(this, Optional.empty()));
         return this;
+    }
+
+    /** Gives the queue a function, and no other worker. Its faults end, and then {@link ProgressCheck} watches it. */
+    QueueSimulation withFunctionAndTroublesThatEnd() {
+        troubles = Optional.of(new Troubles(this));
+        function = Optional.of(new SimulatedQueueFunction(this, troubles));
+        Duration wait = Duration.ofSeconds(pick(new int[] {0, 10, 150}));
+        value(env.process().groups().alterConfigs(QUEUE.group(), List.of(QueueAdmin.retryBackoff(wait))));
+        return this;
+    }
+
+    /** More records come after the end of the troubles, and one of their calls hangs. */
+    private void endTroubles(Troubles ending, QueueProducer producer) {
+        producer.append(10, 20_000);
+        while (unfinishedActors > 1 && !isOver) {
+            pause(1_000);
+        }
+        ending.end();
+        time.execute(endingAllOnFailure(new ProgressCheck(this, function.orElseThrow(), ending)::run));
+        function.orElseThrow().letNextCallHang();
+        producer.append(random.nextInt(30), 1_500);
     }
 
     private void headChanged(PartitionId partition) {
@@ -134,11 +156,14 @@ public final class QueueSimulation {
         // The first records are old enough for a compaction.
         env.passes(Duration.ofHours(1));
         List<Runnable> actors = new ArrayList<>(others);
-        actors.add(finite(() -> producer.append(15, 1_500)));
+        actors.add(finite(() -> {
+            producer.append(15, 1_500);
+            troubles.ifPresent(ending -> endTroubles(ending, producer));
+        }));
         FaultyProcess ofOperator = new FaultyProcess(env, time, model, random(), faultsOneIn, OPERATOR_LOSES_ONE_IN);
         actors.add(finite(new QueueOperator(this, env, ofOperator, random())));
         function.ifPresent(actors::add);
-        int workers = isCrowded ? 16 : 1 + random.nextInt(6);
+        int workers = troubles.isPresent() ? 0 : isCrowded ? 16 : 1 + random.nextInt(6);
         for (int i = function.isPresent() ? workers / 5 : workers; i > 0; i--) {
             actors.add(new QueueWorker(this, random(), isCrowded ? 12 : 0));
         }
@@ -230,6 +255,9 @@ public final class QueueSimulation {
     }
 
     public FaultyProcess faultyProcess() {
+        if (troubles.isPresent()) {
+            return new FaultyProcess(env, time, model, random(), 0, 0).in(troubles.get());
+        }
         return new FaultyProcess(env, time, model, random(), faultsOneIn, faultsOneIn / 2);
     }
 
@@ -240,6 +268,10 @@ public final class QueueSimulation {
             case "flaky" -> random.nextInt(5) < 3 ? Acknowledgement.Type.RELEASE : Acknowledgement.Type.ACCEPT;
             default -> Acknowledgement.Type.ACCEPT;
         };
+    }
+
+    GroupConfig config() {
+        return config;
     }
 
     public TopicEnvironment env() {

@@ -4,6 +4,7 @@ import static io.tidemark.simulation.queue.QueueSimulation.QUEUE;
 
 import io.tidemark.Tidemark;
 import io.tidemark.delivery.DeliveredRecord;
+import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.group.QueueFunction.Settings;
 import io.tidemark.queue.Acknowledgement;
@@ -12,10 +13,12 @@ import io.tidemark.queue.RecordLock;
 import io.tidemark.queuefunction.QueueFunctionService;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.simulation.queue.QueueModel.Position;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -37,12 +40,17 @@ final class SimulatedQueueFunction implements Runnable {
     private final Random random;
     private final int concurrency;
     private final List<Call> running = new ArrayList<>();
+    private final Optional<Troubles> troubles;
+    private final Set<Position> called = new HashSet<>();
+    private boolean nextCallHangs;
     private int puts;
 
     /** @param function has a new name with each PUT. So the calls of a deleted queue do not count for the next one. */
-    private record Call(String function, FaultyProcess process, int number) {}
+    private record Call(String function, FaultyProcess process, int number, List<Position> records) {}
 
-    SimulatedQueueFunction(QueueSimulation simulation) {
+    /** @param troubles with these, nothing is lost, late or throttled after their end */
+    SimulatedQueueFunction(QueueSimulation simulation, Optional<Troubles> troubles) {
+        this.troubles = troubles;
         this.simulation = simulation;
         this.model = simulation.model();
         this.random = simulation.random();
@@ -53,7 +61,8 @@ final class SimulatedQueueFunction implements Runnable {
     public void run() {
         for (int second = 0; !simulation.isOver(); second += 5) {
             if (simulation.env().process().queueFunctions().find(QUEUE).equals(ResultOrError.of(Optional.empty()))) {
-                Settings settings = new Settings("function " + ++puts, concurrency, 1 + random.nextInt(10), false);
+                Settings settings = new Settings(
+                        "function " + ++puts, concurrency, 1 + random.nextInt(troubles.isPresent() ? 50 : 10), false);
                 inNewProcess(process -> process.log().queueFunctions().put(QUEUE, settings, 1));
             }
             if (second % 60 == 0) {
@@ -61,6 +70,24 @@ final class SimulatedQueueFunction implements Runnable {
             }
             simulation.pause(5_000);
         }
+    }
+
+    void letNextCallHang() {
+        nextCallHangs = true;
+    }
+
+    boolean hasFreeCall() {
+        return running.size() < concurrency;
+    }
+
+    boolean isInCall(Position record) {
+        return running.stream().anyMatch(call -> call.records().contains(record));
+    }
+
+    Set<Position> calledSinceLastAsked() {
+        Set<Position> records = Set.copyOf(called);
+        called.clear();
+        return records;
     }
 
     void headChanged(PartitionId partition) {
@@ -72,7 +99,7 @@ final class SimulatedQueueFunction implements Runnable {
     }
 
     private void perhaps(Consumer<FaultyProcess> action) {
-        if (random.nextInt(LOSES_ONE_IN) == 0) {
+        if (!isCalm() && random.nextInt(LOSES_ONE_IN) == 0) {
             model.count("lost start");
             return;
         }
@@ -92,7 +119,10 @@ final class SimulatedQueueFunction implements Runnable {
     }
 
     private void deliver(FaultyProcess process) {
-        long endMs = simulation.nowMs() + random.nextInt(random.nextBoolean() ? 2_000 : 100_000);
+        long endMs = simulation.nowMs()
+                + (troubles.isPresent()
+                        ? random.nextInt(20_000, 570_000)
+                        : random.nextInt(random.nextBoolean() ? 2_000 : 100_000));
         RequestDeadline deadline = new RequestDeadline(
                 process.clock().instant().plusMillis(endMs - simulation.nowMs()), () -> !simulation.isOver());
         Tidemark log = process.log();
@@ -113,11 +143,18 @@ final class SimulatedQueueFunction implements Runnable {
     }
 
     private Answer call(String function, List<DeliveredRecord> records, FaultyProcess process) {
-        if (isMishap()) {
-            model.count("throttled function");
+        if (troubles.filter(Troubles::throttlesFunction).isPresent()) {
             return new Answer.Unavailable("throttled", false);
         }
-        Call call = new Call(function, process, random.nextInt());
+        if (isMishap()) {
+            model.count("throttled function");
+            return new Answer.Unavailable("throttled", false, Duration.ZERO, /* mayTakeOthers= */ random.nextBoolean());
+        }
+        List<Position> positions = records.stream()
+                .map(each -> new Position(each.source().partition(), each.sourceOffset()))
+                .toList();
+        Call call = new Call(function, process, random.nextInt(), positions);
+        called.addAll(positions);
         running.add(call);
         try {
             checkConcurrency(function);
@@ -145,6 +182,11 @@ final class SimulatedQueueFunction implements Runnable {
 
     private Answer handle(List<DeliveredRecord> records, FaultyProcess process) {
         int durationMs = random.nextInt(isMishap() ? MAX_HANG_MS : 1_000);
+        if (nextCallHangs) {
+            nextCallHangs = false;
+            durationMs = (int) SubscriberInvoker.CALL_LIMIT.toMillis();
+            model.count("call that hangs");
+        }
         DeliveredRecord first = records.get(0);
         List<RecordLock> locks = new ArrayList<>();
         TreeSet<Integer> failed = new TreeSet<>();
@@ -179,6 +221,10 @@ final class SimulatedQueueFunction implements Runnable {
     }
 
     private boolean isMishap() {
-        return random.nextInt(MISHAP_ONE_IN) == 0;
+        return !isCalm() && random.nextInt(MISHAP_ONE_IN) == 0;
+    }
+
+    private boolean isCalm() {
+        return troubles.filter(Troubles::areOver).isPresent();
     }
 }

@@ -123,7 +123,7 @@ class QueuesPageIT extends PageWithLogins {
     }
 
     @Test
-    void adminSetsRedrivesAndRemovesAFunction() throws IOException {
+    void adminSetsRedrivesPausesAndRemovesAFunction() throws IOException {
         String url = "http://127.0.0.1:" + FreePort.find() + "/";
         open(ADMIN, view);
         user.sees("main", "This queue calls no function");
@@ -141,6 +141,11 @@ class QueuesPageIT extends PageWithLogins {
         assertThat(user.sees("main", "1 dead letter left"))
                 .contains("its last call was refused", "cannot connect to " + url);
         user.looksAt("queue-function");
+        user.click("Pause");
+        user.sees("main", "State paused");
+        user.looksAt("queue-function-paused");
+        user.click("Resume");
+        ConditionWaiter.holds("it is resumed", () -> !admin.get(path).body().contains("PAUSED"));
         user.click("Remove function");
         user.confirm("Remove");
         user.sees("main", "This queue calls no function");
