@@ -44,7 +44,7 @@ final class FunctionRun {
     private final RuntimeEnvironment environment;
     private final Backlog backlog = new Backlog();
     private final RefusedRecords refused = new RefusedRecords();
-    private final Answers answers;
+    private final AnswerNotes answers;
     private long nextLookMs;
     private long nextOpenMs;
     private boolean needsScan;
@@ -64,7 +64,7 @@ final class FunctionRun {
         this.heads = heads;
         this.deadline = deadline;
         this.environment = environment;
-        this.answers = new Answers(source, lease, backlog, refused, environment.clock());
+        this.answers = new AnswerNotes(source, lease, backlog, refused, environment.clock());
     }
 
     void run() {

@@ -198,6 +198,21 @@ final class RedriveTest {
         assertThat(newLetters(3)).containsExactly("bad");
     }
 
+    @Test
+    void letterThatGets404HoldsUpTheRedriveButNoRecord() {
+        appendLetters("bad");
+        env.answer(call ->
+                call.values().contains("bad") ? new Answer.Unavailable("404", false, Duration.ZERO, true) : HANDLED);
+        redrive();
+        env.seconds(130);
+
+        env.append(0, "new");
+        env.seconds(1);
+
+        assertThat(env.values()).contains(List.of("new")).hasSizeLessThan(15);
+        assertThat(env.stored().redriveLag()).isEqualTo(1);
+    }
+
     private void limitLetters(int bytes) {
         value(env.log
                 .process()

@@ -5,6 +5,7 @@ import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.record.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.SocketException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
@@ -29,6 +30,7 @@ import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.http.io.entity.HttpEntityWrapper;
@@ -42,6 +44,12 @@ import org.apache.hc.core5.http.io.entity.HttpEntityWrapper;
  */
 public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoCloseable {
     private static final int CONNECT_SECONDS = 5;
+
+    /**
+     * Python's servers let so many connections wait. Linux confirms further ones too, takes their request, and then resets
+     * some. So with more calls than this, a reset means that the function was not called.
+     */
+    private static final int SMALL_BACKLOG = 5;
 
     /** Lambda has the same limit. The rest of a larger answer is not read. */
     private static final int MAX_ANSWER_BYTES = 6 << 20;
@@ -60,8 +68,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
     private final String clusterId;
     private final Duration timeout;
     private final Clock clock;
-    /** The calls that {@link #close} must cancel. */
-    private final Set<HttpPost> running = ConcurrentHashMap.newKeySet();
+    private final Map<HttpPost, HttpHost> running = new ConcurrentHashMap<>();
 
     private Optional<CloseableHttpClient> http = Optional.empty();
     private volatile boolean closed;
@@ -70,8 +77,8 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
     private static final class Event extends HttpEntityWrapper {
         private boolean isSent;
 
-        Event(Bytes json) {
-            super(new ByteArrayEntity(json.toByteArray(), null));
+        Event(byte[] json) {
+            super(new ByteArrayEntity(json, null));
         }
 
         @Override
@@ -99,30 +106,43 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         if (url.isEmpty()) {
             return new Answer.Unavailable("this is no valid URL: " + UrlSecrets.hide(function), false);
         }
-        Event event = new Event(LambdaKafkaEventCodec.event(clusterId, records));
+        Event event = new Event(LambdaKafkaEventCodec.event(clusterId, records).toByteArray());
         HttpPost request = request(url.get(), event);
-        running.add(request);
+        running.put(request, url.get().host());
+        boolean wasCrowded = isCrowded(url.get());
         // The timeout of a socket ends neither a write nor an answer that trickles.
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         var unused = ended.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> request.cancel());
+        boolean isAnswered = false;
         try {
             if (closed) {
                 return STOPPING;
             }
-            Answer answer = answer(http().executeOpen(url.get().host(), request, null), records);
+            ClassicHttpResponse response = http().executeOpen(url.get().host(), request, null);
+            isAnswered = true;
+            Answer answer = answer(response, records);
             return answer instanceof Answer.Failed failed ? withoutSecrets(function, failed) : answer;
         } catch (IOException | RuntimeException e) {
             // A call that is cancelled while it takes its connection can throw anything.
             if (e instanceof RuntimeException unexpected && !request.isCancelled()) {
                 throw unexpected;
             }
-            return closed ? STOPPING : event.isSent ? unanswered(request) : unsent(function, e);
+            if (closed) {
+                return STOPPING;
+            }
+            boolean isReset = e instanceof SocketException && !request.isCancelled() && !isAnswered;
+            boolean isTurnedAway = isReset && (wasCrowded || isCrowded(url.get()));
+            return event.isSent && !isTurnedAway ? unanswered(request) : unsent(function, e);
         } finally {
             ended.complete(true);
             running.remove(request);
             // Closes the connection. To close the response would first read all of it.
             request.cancel();
         }
+    }
+
+    private boolean isCrowded(FunctionUrl url) {
+        return running.values().stream().filter(url.host()::equals).count() > SMALL_BACKLOG;
     }
 
     private static HttpPost request(FunctionUrl url, Event event) {
@@ -172,11 +192,14 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
     @Override
     public void close() {
         closed = true;
-        running.forEach(HttpPost::cancel);
+        running.keySet().forEach(HttpPost::cancel);
     }
 
     private Answer answer(ClassicHttpResponse response, List<DeliveredRecord> records) throws IOException {
         int status = response.getCode();
+        byte[] body = response.getEntity() == null
+                ? new byte[0]
+                : response.getEntity().getContent().readNBytes(MAX_ANSWER_BYTES + 1);
         if (NOT_CALLED.contains(status)) {
             Duration pause = RetryAfter.of(
                     status,
@@ -186,9 +209,6 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             return new Answer.Unavailable(
                     "the function was not called: HTTP status " + status, false, pause, status == 404);
         }
-        byte[] body = response.getEntity() == null
-                ? new byte[0]
-                : response.getEntity().getContent().readNBytes(MAX_ANSWER_BYTES + 1);
         if (body.length > MAX_ANSWER_BYTES) {
             return new Answer.Failed(Optional.empty(), "the answer is larger than 6 MiB");
         }

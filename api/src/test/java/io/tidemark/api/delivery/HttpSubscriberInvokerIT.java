@@ -224,6 +224,29 @@ class HttpSubscriberInvokerIT {
                 .matches(answer -> !answer.mayRun());
     }
 
+    /** Linux does this to connections for which a server has no room, after the client has sent all. */
+    @ParameterizedTest
+    @CsvSource({"1, Failed", "6, Unavailable"})
+    void resetAmongManyCallsMeansThatTheServerHadNoRoom(int calls, String expected) throws IOException {
+        try (ServerSocket listener = new ServerSocket(0, calls, InetAddress.getLoopbackAddress())) {
+            List<Socket> waiting = new ArrayList<>();
+            CompletableFuture<Answer> last = new CompletableFuture<>();
+            for (int i = 0; i < calls; i++) {
+                last = CompletableFuture.supplyAsync(
+                        () -> invoker.call("http://127.0.0.1:" + listener.getLocalPort(), RECORDS),
+                        task -> new Thread(task).start());
+                waiting.add(0, listener.accept());
+                readUntil(waiting.get(0), "]}}");
+            }
+            for (Socket socket : waiting) {
+                socket.setSoLinger(true, 0);
+                socket.close();
+            }
+
+            assertThat(last.join().getClass().getSimpleName()).isEqualTo(expected);
+        }
+    }
+
     @Test
     void answerBeforeTheEventIsSentCounts() throws IOException {
         String url = serveSockets(socket -> {

@@ -9,7 +9,7 @@ import java.time.Clock;
 import java.util.Optional;
 
 /** Decides what the answer to a call means for later calls: their pause, the last error and the redrive. Not thread-safe. */
-record Answers(CallSource source, RunLease lease, Backlog backlog, RefusedRecords refused, Clock clock) {
+record AnswerNotes(CallSource source, RunLease lease, Backlog backlog, RefusedRecords refused, Clock clock) {
     private static final int MAX_ERROR_CHARS = 200;
 
     /** Call it when the queue has stored what the answer means for the records. */
@@ -38,8 +38,12 @@ record Answers(CallSource source, RunLease lease, Backlog backlog, RefusedRecord
 
     private void noteRefusal(Call call, Answer.Unavailable refusal) {
         long nowMs = clock.millis();
-        if (refusal.mayTakeOthers() && call instanceof QueueCall records) {
-            refused.add(records, nowMs);
+        if (refusal.mayTakeOthers()) {
+            if (call instanceof QueueCall records) {
+                refused.add(records, nowMs);
+            } else {
+                backlog.failed(Backlog.REDRIVE, nowMs);
+            }
             lease.note(function -> function.with(function.pause().afterRefusedRecord()));
         } else {
             lease.note(function -> function.with(
