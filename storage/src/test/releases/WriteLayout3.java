@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -38,6 +39,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Writes the sample of layout 3 with release 0.3.0. Arguments: the sample's directory, and the release's script. */
 public final class WriteLayout3 {
+    /** What a later release does after the last server has stopped. */
+    static Consumer<Tidemark> lastStep = log -> {};
+
     private static int visits;
 
     public static void main(String[] arguments) throws Exception {
@@ -72,6 +76,7 @@ public final class WriteLayout3 {
             data.writeRecent(api, new StoreUnavailableException(StoreUnavailableException.Effect.UNKNOWN, "no reply"));
             subscribe(api.log());
             data.writeUnfinishedTransactions(api);
+            lastStep.accept(api.log());
             data.finish(api, sample);
         }
     }

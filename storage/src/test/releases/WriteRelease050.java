@@ -8,12 +8,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.Callable;
 
 /**
  * Writes the sample of release 0.5.0. Arguments: the sample's directory, and the release's script. Requests to its server
  * add a queue, configs of a group and a filter to what the sample of layout 4 has.
  */
-public final class WriteRelease050 {
+public class WriteRelease050 {
     private static final String QUEUE = "/topics/jobs/queues/packers";
     private static final String SUBSCRIPTION = "/topics/sales/subscriptions/paid";
     private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -22,6 +23,11 @@ public final class WriteRelease050 {
     private static Path answers;
 
     public static void main(String[] arguments) throws Exception {
+        write(arguments, () -> null);
+    }
+
+    /** @param more the requests of a later release */
+    static void write(String[] arguments, Callable<?> more) throws Exception {
         Path sample = Path.of(arguments[0]);
         answers = Files.createDirectory(sample.resolve("http"));
         int port;
@@ -37,6 +43,7 @@ public final class WriteRelease050 {
             if (server.inputReader().lines().noneMatch(line -> line.startsWith("Tidemark is ready"))) {
                 throw new IllegalStateException("the server has not started");
             }
+            more.call();
             writeSubscription();
             writeQueue();
             Files.writeString(answers.resolve("time.txt"), "" + System.currentTimeMillis());
@@ -101,22 +108,22 @@ public final class WriteRelease050 {
                 .formatted(received.findValue("lock"), type, offset));
     }
 
-    private static void createTopic(String name, int partitions) throws Exception {
+    static void createTopic(String name, int partitions) throws Exception {
         send("POST", "/topics", """
                 {"topic_name":"%s","partitions_count":%d,"configs":[{"name":"retention.ms","value":"-1"}]}"""
                 .formatted(name, partitions));
     }
 
-    private static void write(String topic, int partition, String json) throws Exception {
+    static void write(String topic, int partition, String json) throws Exception {
         send("POST", "/topics/" + topic + "/records", """
                 {"partition_id":%d,"value":{"type":"JSON","data":%s}}""".formatted(partition, json));
     }
 
-    private static void keep(String name, JsonNode answer) throws Exception {
+    static void keep(String name, JsonNode answer) throws Exception {
         Files.writeString(answers.resolve(name + ".json"), answer.toString());
     }
 
-    private static JsonNode send(String method, String path, String body) throws Exception {
+    static JsonNode send(String method, String path, String body) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/v3/clusters/local" + path))
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body))

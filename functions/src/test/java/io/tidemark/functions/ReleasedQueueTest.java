@@ -27,29 +27,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** Goes on with the queue, the group's configs and the filter of release 0.5.0. See {@code WriteRelease050}. */
+/** Goes on with the queues, configs and filters of the releases. See {@code WriteRelease050} and {@code WriteRelease060}. */
+@SuppressWarnings("NullAway.Init") // each test opens its release
 class ReleasedQueueTest {
+    private static final List<String> RELEASES = List.of("0.5.0", "0.6.0");
+    private static final String SORTERS = "/topics/tasks/queues/sorters";
+    private static final String SHIPPERS = "/topics/parcels/queues/shippers";
     private static final String QUEUE = "/topics/jobs/queues/packers";
     private static final String SUBSCRIPTION = "/topics/sales/subscriptions/paid";
     private static final String LETTERS = "/topics/dlq.packers/partitions/0/records?offset=earliest";
 
+    private final Path directory;
     private final LambdaApiHost host = new LambdaApiHost();
-    private final List<Long> delivered = new ArrayList<>();
+    private final List<Long> delivered = new CopyOnWriteArrayList<>();
 
     private Path answers;
     private ManualClock clock;
     private EmbeddedStore store;
     private HandlerDependencies service;
 
-    @BeforeEach
-    void open(@TempDir Path directory) throws IOException {
+    ReleasedQueueTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    private void open(String release) throws IOException {
         store = EmbeddedStore.open(
-                ReleasedSample.ofRelease050(directory).killed().data());
+                ReleasedSample.ofRelease(release, directory).killed().data());
         answers = directory.resolve("http");
         clock = new ManualClock(Long.parseLong(Files.readString(answers.resolve("time.txt"))));
         Tidemark log = new Tidemark(
@@ -75,8 +85,10 @@ class ReleasedQueueTest {
         store.close();
     }
 
-    @Test
-    void answersHaveEachValueThatTheReleaseGave() throws IOException {
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void answersHaveEachValueThatTheReleaseGave(String release) throws IOException {
+        open(release);
         assertHas(send("GET", QUEUE, ""), released("queue"));
         assertHas(send("GET", LETTERS, ""), released("letters"));
         assertHas(send("GET", SUBSCRIPTION, ""), released("subscription"));
@@ -84,8 +96,10 @@ class ReleasedQueueTest {
                 .containsAll(released("configs").path("data"));
     }
 
-    @Test
-    void openLocksHoldTheirRecordsForTheGroupsLockTime() {
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void openLocksHoldTheirRecordsForTheGroupsLockTime(String release) throws IOException {
+        open(release);
         assertThat(workOff())
                 .containsExactlyInAnyOrder("job 4, try 2", "job 8, try 1", "job 9, try 1", "job 10, try 1");
         clock.advance(Duration.ofMinutes(50));
@@ -97,16 +111,20 @@ class ReleasedQueueTest {
         assertThat(send("GET", QUEUE, "").required("lag").asLong()).isZero();
     }
 
-    @Test
-    void workerOfTheReleaseCanStillRejectItsRecords() throws IOException {
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void workerOfTheReleaseCanStillRejectItsRecords(String release) throws IOException {
+        open(release);
         assertThat(acknowledge(released("received").at("/data/0"), "REJECT")).isEqualTo("APPLIED");
 
         assertThat(send("GET", LETTERS, "").findValuesAsText("job")).containsExactly("1", "6");
         assertThat(send("GET", QUEUE, "").required("held").asLong()).isEqualTo(3);
     }
 
-    @Test
-    void resumedSubscriptionDeliversOnlyWhatItsFilterPasses() {
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void resumedSubscriptionDeliversOnlyWhatItsFilterPasses(String release) throws IOException {
+        open(release);
         send("POST", SUBSCRIPTION + ":resume", "{}");
         String topic = TestEnvironment.value(service.tidemark().topics().describe(new TopicName("sales")))
                 .id()
@@ -118,6 +136,38 @@ class ReleasedQueueTest {
                         FixedLambdaContext.with(Duration.ofMinutes(15)));
 
         assertThat(delivered).containsExactly(0L, 2L);
+    }
+
+    @Test
+    void releasedRecordWaitsForItsTimeAndTheDeadLetterKeepsItsReason() throws IOException {
+        open("0.6.0");
+        assertHas(send("GET", "/topics/dlq.sorters/partitions/0/records?offset=earliest", ""), released("reasons"));
+        assertThat(send("GET", SORTERS, "").toString()).contains("\"waiting\":1,", "\"retry_backoff_ms\":900000");
+        clock.advance(Duration.ofMinutes(14));
+        assertThat(send("POST", SORTERS + "/deliveries:receive", "{}").path("data"))
+                .isEmpty();
+
+        clock.advance(Duration.ofMinutes(2));
+
+        JsonNode received = send("POST", SORTERS + "/deliveries:receive", "{}");
+        assertThat(received.findValuesAsText("job")).containsExactly("2");
+        assertThat(received.findValuesAsText("delivery_count")).containsExactly("2");
+    }
+
+    @Test
+    void functionOfAQueueKeepsItsSettingsAndGetsItsRecordAndItsRedrive() throws IOException {
+        open("0.6.0");
+        assertThat(send("GET", SHIPPERS, "").path("function").toString())
+                .contains("\"concurrency\":3,\"batch_size\":1,\"decode\":true", "cannot connect");
+        clock.advance(Duration.ofHours(1));
+
+        new SubscriptionDeliveryHandler(service)
+                .handleRequest(
+                        Map.of("queue_topic", "parcels", "queue_group", "shippers"),
+                        FixedLambdaContext.with(Duration.ofMinutes(15)));
+
+        assertThat(delivered).containsExactlyInAnyOrder(1L, 2L);
+        assertThat(send("GET", SHIPPERS, "").required("lag").asLong()).isZero();
     }
 
     /** Polls for a minute, and accepts each record. */

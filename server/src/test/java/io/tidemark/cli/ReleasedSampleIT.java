@@ -24,9 +24,9 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goes on with the schemas, loads and tables of two releases. The expected values are those in {@code WriteLayout4}. */
+/** Goes on with the schemas, loads and tables of the releases. The expected values are those in {@code WriteLayout4}. */
 @ParameterizedClass
-@ValueSource(strings = {"0.4.0", "0.5.0"})
+@ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0"})
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 @Exhaustive
 final class ReleasedSampleIT {
@@ -38,8 +38,9 @@ final class ReleasedSampleIT {
 
     @BeforeParameterizedClassInvocation
     static void start(String release, @TempDir Path directory) throws IOException, StartupException {
-        ReleasedSample sample =
-                release.equals("0.4.0") ? ReleasedSample.stopped(4, directory) : ReleasedSample.ofRelease050(directory);
+        ReleasedSample sample = release.equals("0.4.0")
+                ? ReleasedSample.stopped(4, directory)
+                : ReleasedSample.ofRelease(release, directory);
         Path data = sample.killed().data();
         files = directory.resolve("files");
         server = LocalServer.start(ServerOptions.DEFAULT

@@ -60,10 +60,10 @@ class ReleasedDirectoriesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @CsvSource({"0.5.0, false", "0.5.0, true", "0.6.0, false", "0.6.0, true"})
     @Exhaustive
-    void directoryOfRelease050AnswersLikeItAndWorkGoesOn(boolean killed) throws IOException {
-        ReleasedSample stopped = ReleasedSample.ofRelease050(directory);
+    void directoryOfAReleaseAnswersLikeItAndWorkGoesOn(String version, boolean killed) throws IOException {
+        ReleasedSample stopped = ReleasedSample.ofRelease(version, directory);
         ReleasedSample sample = killed ? stopped.killed() : stopped;
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             MigratedSample opened = new MigratedSample(sample, store.objects(), store.items());

@@ -23,9 +23,9 @@ public record ReleasedSample(int layout, Path data, List<String> answers) {
         return unpack("layout-" + layout, layout, into);
     }
 
-    /** Unpacks what release 0.5.0 has written, as a clean stop has left it. It has all that the sample of layout 4 has. */
-    public static ReleasedSample ofRelease050(Path into) throws IOException {
-        return unpack("release-0.5.0", 4, into);
+    /** Unpacks what a release from 0.5.0 on has written, as a clean stop has left it. It has all that earlier ones have. */
+    public static ReleasedSample ofRelease(String version, Path into) throws IOException {
+        return unpack("release-" + version, 4, into);
     }
 
     private static ReleasedSample unpack(String name, int layout, Path into) throws IOException {
