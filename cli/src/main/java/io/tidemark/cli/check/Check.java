@@ -18,11 +18,24 @@ import java.util.Optional;
  */
 record Check(
         String name, HttpLambdaFunction function, List<String> needs, Runnable calls, String store, String advice) {
+    private static final String DID_NOT_RUN = "did not run, or crashed. After a deployment, wait until its snapshot is"
+            + " ready. A new account runs only ten functions at once.";
+    private static final String TOO_SLOW = "was too slow: the gateway has stopped waiting, but the request may have"
+            + " taken effect. Then raise its memory_mb.";
+
     /** Returns whether the caller lacks a right. A firewall, an expired token and a missing route also give 403. */
     static boolean isDenied(CommandFailure failure) {
         return failure instanceof ApiRefusal refusal
                 && refusal.status() == 403
                 && (!refusal.isFromGateway() || says(refusal, "403: Forbidden") || says(refusal, "not authorized"));
+    }
+
+    /** Returns whether the gateway has answered 403 on a route that it has. It does not say reliably why. */
+    static boolean isForbiddenByGateway(CommandFailure failure) {
+        return failure instanceof ApiRefusal refusal
+                && refusal.status() == 403
+                && refusal.isFromGateway()
+                && !isMissingRoute(refusal);
     }
 
     /** Returns the last answer, if that is why a call has failed. */
@@ -67,15 +80,15 @@ record Check(
             case 403 -> Optional.of("The gateway has refused your credentials, or a firewall the request.");
             case 429 ->
                 Optional.of("The gateway throttles this route. Raise the module's throttle or route_throttles.");
-            case 500, 502, 503 ->
-                Optional.of("The function " + function.handlerName()
-                        + " did not run, or crashed. After a deployment, wait until its snapshot is ready."
-                        + " A new account runs only ten functions at once. " + readTheLog());
-            case 504 ->
-                Optional.of("The function " + function.handlerName() + " was too slow. Raise its memory_mb. "
-                        + readTheLog());
+            case 500, 502 -> Optional.of(aboutFunction(DID_NOT_RUN));
+            case 503 -> Optional.of(aboutFunction(DID_NOT_RUN + " Or it " + TOO_SLOW));
+            case 504 -> Optional.of(aboutFunction(TOO_SLOW));
             default -> Optional.empty();
         };
+    }
+
+    private String aboutFunction(String cause) {
+        return "The function " + function.handlerName() + " " + cause + " " + readTheLog();
     }
 
     private String readTheLog() {

@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = "say whether a deployment works",
         footer = {
-            "It tries each function in a topic of its own, and deletes that topic again. It skips what you may not do.",
+            "It tries each function of the API in a topic of its own, and deletes that topic again. It skips what you",
+            "may not do. Its last lines say what it has not tried.",
             "",
             "  tidemark check --url https://abc123.execute-api.eu-central-1.amazonaws.com --maintenance"
         })
@@ -45,10 +46,16 @@ public final class CheckCommand implements Callable<Integer> {
     boolean maintenance;
 
     @Option(
+            names = "--function",
+            paramLabel = "ARN",
+            description = "also have a subscription deliver one record to this function; on a server, a URL")
+    Optional<String> function = Optional.empty();
+
+    @Option(
             names = "--wait",
             paramLabel = "TIME",
             converter = Wait.class,
-            description = "check maintenance, and wait this long for it (default: 5m)")
+            description = "check maintenance, and wait this long for it and for --function (default: 5m)")
     Optional<Duration> wait = Optional.empty();
 
     @Mixin
@@ -86,13 +93,38 @@ public final class CheckCommand implements Callable<Integer> {
         } finally {
             isClean = cleanUp(Duration.ofMinutes(1));
         }
+        summarize();
+        if (count(Result.FAILED) > 0) {
+            return ExitCode.SOFTWARE;
+        }
+        requireEnough();
+        return isClean ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private void summarize() {
+        if (function.isEmpty()) {
+            listing.summarize("Not tried: subscriptions. Give --function ARN.");
+        }
+        if (!checksMaintenance()) {
+            listing.summarize("Not tried: maintenance. Give --maintenance.");
+        }
+        listing.summarize("Not tried: functions of queues, tables and Kafka's protocol.");
         listing.summarize(count(Result.OK) + " passed, " + count(Result.FAILED) + " failed, " + count(Result.SKIPPED)
                 + " skipped.");
-        // Status 0 would hide wrong credentials, to which API Gateway also answers 403.
-        if (count(Result.FAILED) == 0 && results.get(Checks.TOPIC) != Result.OK) {
-            throw new CommandFailure("Too little could be checked. Use credentials that may create and delete topics.");
+    }
+
+    /** Status 0 would hide wrong credentials and a firewall, for which API Gateway also answers 403. */
+    private void requireEnough() {
+        for (String name : Checks.REQUIRED) {
+            if (results.get(name) == Result.SKIPPED) {
+                throw new CommandFailure("Too little could be checked. Use credentials that may run the line \"" + name
+                        + "\". If yours may, a gateway or a firewall refuses its requests.");
+            }
         }
-        return count(Result.FAILED) == 0 && isClean ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private boolean checksMaintenance() {
+        return maintenance || wait.isPresent();
     }
 
     private void runAll() {
@@ -102,8 +134,10 @@ public final class CheckCommand implements Callable<Integer> {
                 .map(client -> new Probes(client, topic))
                 .ifPresent(probes -> {
                     Checks.of(probes).forEach(check -> run(check, 2));
-                    if (maintenance || wait.isPresent()) {
-                        run(Checks.maintenance(probes, wait.orElse(Duration.ofMinutes(5))), 1);
+                    Duration limit = wait.orElse(Duration.ofMinutes(5));
+                    function.ifPresent(target -> run(Checks.subscription(probes, target, limit), 1));
+                    if (checksMaintenance()) {
+                        run(Checks.maintenance(probes, limit), 1);
                     }
                 });
     }

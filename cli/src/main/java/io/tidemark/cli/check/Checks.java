@@ -13,13 +13,17 @@ import java.util.List;
 
 /** What {@code tidemark check} tries, in its order, and what a failure of each line most likely means. */
 final class Checks {
-    static final String CONNECTION = "connection";
-
-    static final String TOPIC = "topic";
+    private static final String CONNECTION = "connection";
+    private static final String TOPIC = "topic";
     private static final String SMALL_WRITE = "small write";
+    private static final String SUBSCRIPTION = "subscription";
+    private static final String MAINTENANCE = "maintenance";
     private static final String LARGE_WRITE = "large write";
     private static final String READ = "read";
     private static final String LARGEST_WRITE = "largest write";
+
+    /** The command fails if it has skipped one of these: most lines need the first two, and the others run on request. */
+    static final List<String> REQUIRED = List.of(TOPIC, SMALL_WRITE, SUBSCRIPTION, MAINTENANCE);
 
     private static final String TABLE = "the table";
     private static final String BUCKET = "the bucket";
@@ -79,7 +83,9 @@ final class Checks {
                         List.of(SMALL_WRITE),
                         probes::callRouteWithColon,
                         TABLE,
-                        "A proxy or gateway on the way probably changes a \":\" in a path. Let paths pass as they are."),
+                        "Either a proxy or gateway on the way changes or refuses a \":\" in a path, or your credentials"
+                                + " may not call such routes. Let paths pass as they are, and allow POST on records:read."
+                                + " Queues, transactions and each read of the clients need these paths."),
                 new Check(
                         "transaction",
                         TRANSACTIONS,
@@ -102,9 +108,21 @@ final class Checks {
                 new Check("registry", SCHEMAS, List.of(), probes::readRegistry, TABLE, CHANGED));
     }
 
+    static Check subscription(Probes probes, String function, Duration wait) {
+        return new Check(
+                SUBSCRIPTION,
+                ADMIN,
+                List.of(SMALL_WRITE),
+                () -> probes.awaitDelivery(function, wait),
+                TABLE,
+                "The function must be among the module's subscriber_functions, and accept a record with the value "
+                        + Probes.DELIVERED_VALUE + ". If it was not called, wake or deliver fails, or does not run. "
+                        + Check.readTheLog("wake") + ", or NAME-deliver");
+    }
+
     static Check maintenance(Probes probes, Duration wait) {
         return new Check(
-                "maintenance",
+                MAINTENANCE,
                 ADMIN,
                 List.of(SMALL_WRITE),
                 () -> probes.awaitRetention(wait),

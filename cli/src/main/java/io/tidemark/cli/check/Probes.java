@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The calls of the checks. Each method can be repeated, and throws a {@link CommandFailure} for a wrong answer. */
 final class Probes {
@@ -37,6 +38,9 @@ final class Probes {
     /** Fixed, so that a wrong clock of this machine changes nothing. */
     private static final long TIME_MS = Instant.parse("2020-01-01T00:00:00Z").toEpochMilli();
 
+    static final String DELIVERED_VALUE = "{\"tidemark_check\":true}";
+
+    private static final String QUEUE = "/queues/" + ScratchTopic.PREFIX;
     private static final String OCTETS = "application/octet-stream";
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration QUEUE_WAIT = Duration.ofSeconds(20);
@@ -151,11 +155,28 @@ final class Probes {
                 .toString();
     }
 
+    /** A 403 of the gateway counts as a missing right only if another path with a colon gets through. */
     void callRouteWithColon() {
-        JsonNode page =
-                api.json(post("/records:read", object().put("partition", SMALL).put("limit", 1))
-                        .repeatable());
-        expect("the first value", "tea", page.at("/data/0/value/data").asText());
+        try {
+            JsonNode page = api.json(
+                    post("/records:read", object().put("partition", SMALL).put("limit", 1))
+                            .repeatable());
+            expect("the first value", "tea", page.at("/data/0/value/data").asText());
+        } catch (ApiRefusal e) {
+            Stream<String> others = Stream.of(
+                    topic.path() + "/records:batch",
+                    topic.path() + QUEUE + "/deliveries:receive",
+                    "/transactions/" + topic.name() + ":end");
+            throw Check.isForbiddenByGateway(e) && others.noneMatch(this::getsThrough)
+                    ? new CommandFailure("No path with a colon could be tried: " + e.getMessage())
+                    : e;
+        }
+    }
+
+    /** Returns whether Tidemark itself answers a POST. Its body is invalid, so it changes nothing. */
+    private boolean getsThrough(String path) {
+        return !refusalOf(() -> api.json(ApiCall.json("POST", path, JsonNodeFactory.instance.arrayNode())))
+                .isFromGateway();
     }
 
     /** A path that is decoded twice, or not at all, gives another id in the answer. */
@@ -192,17 +213,16 @@ final class Probes {
     }
 
     void workOnQueue() {
-        String queue = "/queues/" + ScratchTopic.PREFIX;
         api.json(ApiCall.json(
                         "PUT",
-                        topic.path() + queue,
+                        topic.path() + QUEUE,
                         object().put("start", "latest").put("dead_letters", false))
                 .repeatable());
         String job = UUID.randomUUID().toString();
         write(post("/records", record(OTHER, "STRING", job)));
         await(QUEUE_WAIT, "The queue did not deliver a new record", () -> {
             JsonNode delivery =
-                    api.json(post(queue + "/deliveries:receive", object())).at("/data/0");
+                    api.json(post(QUEUE + "/deliveries:receive", object())).at("/data/0");
             if (delivery.isMissingNode()) {
                 return false;
             }
@@ -212,10 +232,10 @@ final class Probes {
                     .addObject()
                     .put("lock", delivery.path("lock").asText())
                     .put("type", "ACCEPT");
-            api.json(post(queue + "/deliveries:acknowledge", accepted).repeatable());
+            api.json(post(QUEUE + "/deliveries:acknowledge", accepted).repeatable());
             return true;
         });
-        expect("the lag after the acknowledgement", 0, get(queue).path("lag").asInt(-1));
+        expect("the lag after the acknowledgement", 0, get(QUEUE).path("lag").asInt(-1));
     }
 
     /** A subject is below a greedy route of the gateway. */
@@ -225,6 +245,25 @@ final class Probes {
         if (!refusal.is(SchemaError.NO_SUBJECT)) {
             throw refusal;
         }
+    }
+
+    /** With one try and no dead letters, the position passes the record only if the function has accepted it. */
+    void awaitDelivery(String function, Duration limit) {
+        String subscription = "/subscriptions/" + ScratchTopic.PREFIX;
+        ObjectNode settings = object().put("function", function)
+                .put("start", "latest")
+                .put("tries", 1)
+                .put("dead_letters", false);
+        api.json(ApiCall.json("PUT", topic.path() + subscription, settings).repeatable());
+        long offset = write(post("/records", record(SMALL, "STRING", DELIVERED_VALUE)));
+        await(limit, "The subscription did not deliver a record", () -> {
+            JsonNode progress = get(subscription).path("partitions").path(SMALL);
+            if (progress.path("state").asText().equals("WAITING")) {
+                throw new CommandFailure("The delivery has failed: "
+                        + progress.path("last_error").asText());
+            }
+            return progress.path("next_offset").asLong() > offset;
+        });
     }
 
     /** The records are years old, and a changed config makes their partitions due at the next run. */

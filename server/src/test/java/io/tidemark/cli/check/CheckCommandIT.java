@@ -3,13 +3,18 @@ package io.tidemark.cli.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
 import io.tidemark.Exhaustive;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.Main;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.UnreliableProxy;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
@@ -19,19 +24,25 @@ import io.tidemark.server.StartupException;
 import io.tidemark.server.StorageBackend;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class CheckCommandIT {
@@ -40,7 +51,13 @@ class CheckCommandIT {
     private final LocalServer server = start(Optional.of(Duration.ofSeconds(1)));
     private final UnreliableProxy gateway = new UnreliableProxy(server.url().toString(), request -> Fate.FORWARD);
 
-    CheckCommandIT() throws IOException, StartupException {}
+    private final HttpServer functions =
+            HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final List<String> events = new CopyOnWriteArrayList<>();
+
+    CheckCommandIT() throws IOException, StartupException {
+        functions.start();
+    }
 
     private static LocalServer start(Optional<Duration> maintenance) throws StartupException {
         return LocalServer.start(ServerOptions.DEFAULT
@@ -52,20 +69,119 @@ class CheckCommandIT {
 
     @AfterEach
     void stop() {
+        functions.stop(0);
         gateway.close();
         server.close();
     }
 
     @Test
     void soundDeploymentPassesEachLineAndKeepsNothing() {
-        CommandResult result = check("--maintenance", "--format=table");
+        CommandResult result = check("--maintenance", "--function=" + function(200), "--format=table");
 
         assertThat(result.out())
                 .containsPattern("\nlookup +ok +\\d+ ms +\\d+ ms\n")
                 .containsPattern("\nmaintenance +ok +\\d+ ms\n")
-                .endsWith("17 passed, 0 failed, 0 skipped.\n");
+                .containsPattern("\nsubscription +ok +\\d+ ms\n")
+                .endsWith("Not tried: functions of queues, tables and Kafka's protocol.\n"
+                        + "18 passed, 0 failed, 0 skipped.\n");
         assertThat(result.status()).isZero();
+        assertThat(events).singleElement().satisfies(event -> {
+            JsonNode values = JSON.readTree(event).findPath("value");
+            assertThat(Base64.getDecoder().decode(values.asText())).asString().isEqualTo("{\"tidemark_check\":true}");
+        });
         assertNothingIsLeft();
+    }
+
+    @Exhaustive
+    @Test
+    void lastLinesSayWhatWasNotTried() {
+        CommandResult result = check();
+
+        assertThat(result.err().lines())
+                .containsExactly(
+                        "Not tried: subscriptions. Give --function ARN.",
+                        "Not tried: maintenance. Give --maintenance.",
+                        "Not tried: functions of queues, tables and Kafka's protocol.",
+                        "16 passed, 0 failed, 0 skipped.");
+        assertThat(result.status()).isZero();
+    }
+
+    @Exhaustive
+    @ParameterizedTest
+    @CsvSource({"500, HTTP status 500", "404, the function was not called"})
+    void functionThatDoesNotTakeTheRecordFailsTheSubscription(int status, String reason) {
+        assertOnlyFailure(check("--function=" + function(status)), "subscription", reason, "accept");
+    }
+
+    @Exhaustive
+    @Test
+    void subscriptionThatNeverDeliversFailsItsLine() {
+        // The subscription looks sound, but its filter lets nothing through, and its position never seems to move.
+        gateway.rewrite(text -> text.replace("\"tries\"", "\"filters\":[{\"value\":{\"a\":[1]}}],\"tries\""));
+        gateway.rewriteAnswers(text -> text.replaceAll("\"next_offset\":\\d+,\"lag\"", "\"next_offset\":0,\"lag\""));
+
+        CommandResult result = check("--function=" + function(200), "--wait=1s");
+
+        assertThat(rows(result, "failed").get(0).toString())
+                .contains("subscription", "did not deliver a record within 1 seconds", "NAME-wake");
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(events).isEmpty();
+    }
+
+    @Exhaustive
+    @Test
+    void functionThatTheDeploymentRefusesFailsTheSubscription() {
+        assertOnlyFailure(check("--function=billing"), "subscription", "must be a URL", "subscriber_functions");
+    }
+
+    @Exhaustive
+    @ParameterizedTest
+    @CsvSource({"--function=http://127.0.0.1/, /subscriptions/, subscription", "--maintenance, /configs/, maintenance"})
+    void lineThatWasAskedForButIsDeniedEndsWithStatusOne(String option, String denied, String line) {
+        forbidding(".*" + denied + ".*").accept(gateway);
+
+        CommandResult result = check(option);
+
+        assertThat(result.err()).contains("Too little could be checked.", '"' + line + '"');
+        assertThat(result.status()).isEqualTo(1);
+    }
+
+    @Exhaustive
+    @ParameterizedTest
+    @ValueSource(strings = {"Forbidden", "User: ann is not authorized to perform: execute-api:Invoke", "Blocked"})
+    void gatewayThatForbidsEachColonFailsAndNamesBothCauses(String message) {
+        gateway.refuse(403, message, request -> request.matches("(?s)\\S+ [^ ?]*:.*"));
+
+        CommandResult result = check();
+
+        assertThat(rows(result, "failed").get(0).toString())
+                .contains("colon in a route", "your credentials may not call", "refuses a \\\":\\\" in a path");
+        assertThat(result.status()).isEqualTo(1);
+        assertNothingIsLeft();
+    }
+
+    @Exhaustive
+    @Test
+    void callerWhoMayNotWriteGetsStatusOne() {
+        forbidding("(?s)POST \\S+/records .*").accept(gateway);
+
+        CommandResult result = check();
+
+        assertThat(result.err()).contains("Too little could be checked.", "\"small write\"");
+        assertThat(result.status()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {503, 504})
+    void gatewayThatStopsWaitingSaysThatTheOutcomeIsUnknown(int status) {
+        gateway.refuse(status, request -> true);
+        ApiClient api = CommandLine.populateCommand(
+                        new ConnectionOptions(), "--url=" + gateway.url() + "/v3/clusters/local")
+                .connect();
+
+        CommandFailure failure = catchThrowableOfType(CommandFailure.class, () -> api.relay(ApiCall.get("/")));
+
+        assertThat(Checks.connection(() -> {}).explain(failure)).contains("too slow", "may have taken effect");
     }
 
     static Stream<Arguments> faults() {
@@ -147,14 +263,7 @@ class CheckCommandIT {
     void faultFailsOnlyItsLineWithAdvice(String check, String advice, Consumer<UnreliableProxy> breaking) {
         breaking.accept(gateway);
 
-        CommandResult result = check();
-
-        assertThat(rows(result, "failed")).singleElement().satisfies(row -> {
-            assertThat(row.path("check").asText()).isEqualTo(check);
-            assertThat(row.path("advice").asText()).contains(advice);
-        });
-        assertThat(result.status()).isEqualTo(1);
-        assertNothingIsLeft();
+        assertOnlyFailure(check(), check, "", advice);
     }
 
     @Exhaustive
@@ -186,15 +295,16 @@ class CheckCommandIT {
     }
 
     @Exhaustive
-    @Test
-    void lineThatTheCallerMayNotRunIsSkipped() {
-        forbidding(".*/queues/.*").accept(gateway);
+    @ParameterizedTest
+    @CsvSource({".*/queues/.*, queue", ".*/records:.*, colon in a route"})
+    void lineThatTheCallerMayNotRunIsSkipped(String denied, String line) {
+        forbidding(denied).accept(gateway);
 
         CommandResult result = check();
 
         assertThat(rows(result, "skipped"))
                 .extracting(row -> row.path("check").asText())
-                .containsExactly("queue");
+                .containsExactly(line);
         assertThat(result.status()).isZero();
     }
 
@@ -248,8 +358,30 @@ class CheckCommandIT {
                         .toArray(String[]::new));
     }
 
+    /** Returns the URL of a function that answers with this status. */
+    private String function(int status) {
+        functions.createContext("/", exchange -> {
+            try (exchange) {
+                events.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                exchange.sendResponseHeaders(status, -1);
+            }
+        });
+        return "http://127.0.0.1:" + functions.getAddress().getPort() + "/";
+    }
+
+    private void assertOnlyFailure(CommandResult result, String check, String message, String advice) {
+        assertThat(rows(result, "failed")).singleElement().satisfies(row -> {
+            assertThat(row.path("check").asText()).isEqualTo(check);
+            assertThat(row.path("message").asText()).contains(message);
+            assertThat(row.path("advice").asText()).contains(advice);
+        });
+        assertThat(result.status()).isEqualTo(1);
+        assertNothingIsLeft();
+    }
+
     private void assertNothingIsLeft() {
-        assertThat(onServer("topics") + onServer("queues")).doesNotContain("tidemark-check");
+        assertThat(onServer("topics") + onServer("queues") + onServer("subscriptions"))
+                .doesNotContain("tidemark-check");
     }
 
     private String onServer(String command) {
