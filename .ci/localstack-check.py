@@ -15,14 +15,6 @@ from typing import Any
 import boto3
 
 ROUTES = Path(__file__).parent.parent / "infra/modules/tidemark/routes.json"
-ALARMS = [
-    "dead-letters",
-    "lookup-duration",
-    "maintenance-duration",
-    "maintenance-has-not-run",
-    "produce-duration",
-    "subscription-lag",
-]
 
 
 def expect(what: str, found: object, expected: object) -> None:
@@ -55,9 +47,9 @@ def check_routes(gateway: Any, functions: Any, api: str) -> int:
 
 def main(endpoint: str, url: str) -> None:
     session = boto3.Session(aws_access_key_id="test", aws_secret_access_key="test", region_name="us-east-1")
-    gateway, http_apis, functions, cloudwatch, events = (
+    gateway, http_apis, functions, cloudwatch, events, sns = (
         session.client(service, endpoint_url=endpoint)
-        for service in ("apigateway", "apigatewayv2", "lambda", "cloudwatch", "events")
+        for service in ("apigateway", "apigatewayv2", "lambda", "cloudwatch", "events", "sns")
     )
 
     expect("HTTP APIs, which the free LocalStack refuses", http_apis.get_apis()["Items"], [])
@@ -66,14 +58,17 @@ def main(endpoint: str, url: str) -> None:
     expect("the printed URL", url, f"{endpoint}/_aws/execute-api/{api}/{stage['stageName']}")
     routes = check_routes(gateway, functions, api)
 
-    alarms = {alarm["AlarmName"] for alarm in cloudwatch.describe_alarms()["MetricAlarms"]}
-    expect("the alarms", alarms, {f"tidemark-{name}" for name in ALARMS})
+    alarms = [alarm["AlarmName"] for alarm in cloudwatch.describe_alarms()["MetricAlarms"]]
+    expect("alarms, which the provider cannot read back from LocalStack", alarms, [])
+    expect("topics of SNS", sns.list_topics()["Topics"], [])
     readers = [mapping["FunctionArn"] for mapping in functions.list_event_source_mappings()["EventSourceMappings"]]
     expect("the readers of the table's stream", [arn.split(":")[6] for arn in readers], ["tidemark-wake"])
     targets = events.list_targets_by_rule(Rule="tidemark-each-minute")["Targets"]
     scheduled = {target["Arn"].split(":function:")[1] for target in targets}
     expect("the functions that run each minute", scheduled, {"tidemark-maintenance:live", "tidemark-wake:live"})
-    print(f"localstack: the API has all {routes} routes, and the stack has subscriptions and {len(alarms)} alarms")
+    inputs = [target["Input"] for target in targets if "Input" in target]
+    expect("inputs of the rule, since LocalStack drops an empty event", inputs, [])
+    print(f"localstack: the API has all {routes} routes, and the stack has subscriptions and no alarms")
 
 
 if __name__ == "__main__":

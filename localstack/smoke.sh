@@ -1,15 +1,14 @@
 #!/usr/bin/env bash
-# Tests the deployment of deploy.sh: runs "tidemark check" against its API, and invokes the function "maintenance".
+# Tests the deployment of deploy.sh: runs "tidemark check" against its API, and waits for scheduled maintenance.
 #
 #   localstack/smoke.sh [ENDPOINT [FUNCTIONS]]
 #
-# FUNCTIONS is the endpoint of Lambda's Invoke API, by default ENDPOINT. Use "local" for emulators that cannot run
-# functions: then the local server runs the handlers, on the table and the bucket of the deployment.
+# Give "local" as FUNCTIONS for an emulator that cannot run functions. Then the local server runs the handlers and
+# maintenance, on the table and the bucket of the deployment.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 endpoint=${1:-http://127.0.0.1:4566}
-functions=${2:-$endpoint}
-maintenance=tidemark-maintenance
+functions=${2:-}
 # shellcheck source=infra/offline.sh
 . infra/offline.sh
 
@@ -31,7 +30,7 @@ output() {
 }
 
 serve() {
-    AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test ./tidemark local --port 0 --kafka-port 0 --maintenance-interval off \
+    AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test ./tidemark local --port 0 --kafka-port 0 --maintenance-interval 5 \
         --endpoint "$endpoint" --region us-east-1 --table "$(output table_name)" --bucket "$(output bucket_name)" >"$log" 2>&1 &
     server=$!
     for _ in $(seq 300); do
@@ -45,14 +44,8 @@ serve() {
 
 if [ "$functions" = local ]; then
     serve
-    functions=$url maintenance=maintenance
 else
     url=$(output api_url)
 fi
 
-./tidemark check --url "$url" --format table
-
-answer=$(curl -sS -d '{}' "$functions/2015-03-31/functions/$maintenance/invocations?Qualifier=live" \
-    -H 'Authorization: AWS4-HMAC-SHA256 Credential=test/20260101/us-east-1/lambda/aws4_request, SignedHeaders=host, Signature=0')
-[[ ${answer// /} = *'"failed":[]'* ]] || fail "the function maintenance has answered: $answer"
-echo "localstack: maintenance has run"
+./tidemark check --url "$url" --format table --maintenance

@@ -15,18 +15,13 @@ module "tidemark" {
   }
 
   subscriber_functions = var.subscriber_functions
-  alarm_topic_arns     = [aws_sns_topic.alarms.arn]
 
-  # LocalStack does not support snapshots and traces.
+  # LocalStack does not support snapshots and traces. Alarms stay off too: it answers 500 when the provider reads them back.
   snap_start = false
   tracing    = false
 
   table_deletion_protection = false
   bucket_force_destroy      = true
-}
-
-resource "aws_sns_topic" "alarms" {
-  name = "tidemark-alarms"
 }
 
 provider "aws" {

@@ -62,7 +62,7 @@ resource "aws_cloudwatch_metric_alarm" "this" {
   tags               = local.tags
 }
 
-# This alarm is apart from the others, so that they can exist without the HTTP API, as on LocalStack.
+# This alarm is apart from the others, so that they do not depend on the HTTP API, which localstack/deploy.sh leaves out.
 resource "aws_cloudwatch_metric_alarm" "api" {
   count = length(var.alarm_topic_arns) > 0 ? 1 : 0
 
