@@ -27,7 +27,8 @@ info:
     may be in any letter case. A JSON body may begin with a byte order mark, and may have the type `application/x-ndjson`.
 
     **Errors.** For errors that Kafka also has, `kafka_error` and `kafka_error_code` contain Kafka's name and number.
-    Status 503 with `Retry-After` means that a retry may succeed.
+    Status 503 with `Retry-After` means that a retry may succeed. A 503 or 504 without `error_code` comes from a gateway,
+    and the request may have taken effect.
 
     **Logins.** A server with `--tls-cert` needs a user's password or a token for everything but `/healthz`. Each operation
     needs the ACLs that Kafka asks for the same work; `docs/security.md` lists them. Lists leave out what the user may not see.
@@ -684,6 +685,56 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        "422": {$ref: "#/components/responses/Unprocessable"}
+        default: {$ref: "#/components/responses/Error"}
+  /v3/clusters/{cluster_id}/topics/{topic_name}/values:
+    parameters:
+      - $ref: "#/components/parameters/cluster_id"
+      - $ref: "#/components/parameters/topic_name"
+    post:
+      operationId: produceValue
+      tags: [produce]
+      summary: Append the body as the value of one record
+      description: |
+        The route for senders that have their own format and look only at the status; see `docs/sources.md`. **Status 200
+        means that the record is stored.** The body is stored byte for byte, after `Content-Encoding: gzip` is undone.
+        `Content-Type` and `Accept` are ignored. An empty body is an empty value, and no tombstone.
+
+        Status 413: the record exceeds the topic's `max.message.bytes`, or 4,400,000 bytes. 422: the topic's rules refuse
+        it, or its idempotency key belongs to a record with other content. 429 and 503: send it again. 504: it is unknown
+        whether it was stored, and a retry can store it twice. With an idempotency key, that case gets 503.
+      parameters:
+        - name: key
+          in: query
+          description: The key of the record, as text. It chooses the partition. An empty value means the empty key. A bare `+` is a space.
+          schema: {type: string}
+        - name: timestamp
+          in: query
+          description: epoch milliseconds, a date, or an RFC 3339 time; the default is now
+          schema: {type: string}
+        - $ref: "#/components/parameters/idempotency_key"
+        - $ref: "#/components/parameters/producer_id"
+        - $ref: "#/components/parameters/producer_epoch"
+        - $ref: "#/components/parameters/base_sequence"
+        - $ref: "#/components/parameters/transactional_id"
+      requestBody:
+        content:
+          "*/*":
+            schema: {type: string, format: binary}
+      responses:
+        "200":
+          description: the partition and the offset of the stored record
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RecordReport"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
         "422": {$ref: "#/components/responses/Unprocessable"}

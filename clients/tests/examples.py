@@ -5,6 +5,7 @@ usage: examples.py REPOSITORY [--full]     --full also reads a million records
 A program is a block whose first line names its file, such as ```python worker.py
 """
 
+import gzip
 import json
 import os
 import re
@@ -17,6 +18,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name in ("python", "typescript", "java"))]
+PAGES += ["docs/sources.md"]
 MAX_LINES = 10
 # This memory cannot hold a million records, so a client whose memory grows with them fails.
 JAVA = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", "examples:lib/*"]
@@ -154,10 +156,26 @@ def run_all(language):
     print(f"libraries: the examples for {language} work")
 
 
+def run_cloudwatch_logs():
+    """Sends the test message of a new filter, and then one event twice, as Lambda may."""
+    call("POST", "/topics", {"topic_name": "logs", "configs": [{"name": "retention.ms", "value": "-1"}]})
+    lines = [(1779292800250, "START tea"), (1779292800100, 'a "late" line')]
+    events = [{"id": f"{time}{0:043}", "timestamp": time, "message": text} for time, text in lines]
+    for kind, sent in [("CONTROL_MESSAGE", [{**events[0], "id": ""}])] + 2 * [("DATA_MESSAGE", events)]:
+        batch = json.dumps({"messageType": kind, "logGroup": "/shop", "logStream": "web-1", "logEvents": sent})
+        data = b64encode(gzip.compress(batch.encode())).decode()
+        output(command("python", "cloudwatch_logs", {"awslogs": {"data": data}}))
+    stored = call("GET", "/topics/logs/partitions/0/records?offset=0")["data"]
+    assert [(each["timestamp"], each["value"]["data"]) for each in stored] == lines, stored
+    assert {each["key"]["data"] for each in stored} == {"web-1"}, stored
+    print("libraries: the function for CloudWatch Logs stores each line once, with its own time")
+
+
 if __name__ == "__main__":
     Path("examples").mkdir()
     extract(Path(sys.argv[1]))
     check_types()
+    run_cloudwatch_logs()
     for each in "python", "typescript", "java":
         run_all(each)
     assert "tea" in output(["from-git/bin/python", "examples/readme.py"])

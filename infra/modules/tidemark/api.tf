@@ -49,7 +49,8 @@ resource "aws_apigatewayv2_integration" "function" {
   integration_method     = "POST"
   payload_format_version = "2.0"
 
-  # Longer than the timeout of the functions, so that API Gateway never gives up on a running function.
+  # Longer than the timeout of the functions. After a slow start, API Gateway can still stop waiting while the function
+  # goes on. It then answers 503 or 504, so neither says whether the request has taken effect.
   timeout_milliseconds = 29000
 }
 

@@ -6,7 +6,7 @@ locals {
   topic_arn_path = "/v3/clusters/${module.tidemark.cluster_id}/topics/${var.topic}"
 
   topic_requests = {
-    Produce  = ["POST${local.topic_arn_path}/records", "POST${local.topic_arn_path}/records:batch"]
+    Produce  = ["POST${local.topic_arn_path}/records", "POST${local.topic_arn_path}/records:batch", "POST${local.topic_arn_path}/values"]
     Batches  = ["POST${local.topic_arn_path}/partitions/*/records"]
     Describe = ["GET${local.topic_arn_path}", "GET${local.topic_arn_path}/partitions"]
     Lookup   = ["GET${local.topic_arn_path}/partitions/*/offset"]

@@ -24,4 +24,14 @@ run "example_can_be_planned" {
     ]))
     error_message = "The application must have permissions for exactly one topic."
   }
+
+  assert {
+    condition = alltrue([
+      for route in jsondecode(file("../../routes.json")) : strcontains(
+        aws_iam_policy.application.policy,
+        "/POST${replace(replace(replace(route.path, "{cluster_id}", "orders-eu"), "{topic_name}", "orders"), "{partition_id}", "*")}\"",
+      ) if route.function == "produce"
+    ])
+    error_message = "The application must be allowed each route that writes."
+  }
 }

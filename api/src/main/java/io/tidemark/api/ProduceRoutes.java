@@ -36,10 +36,14 @@ import java.util.function.LongFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** HTTP operations that append records, which are sent as JSON or as a batch in Kafka's binary format. */
+/** HTTP operations that append records, which are sent as JSON, as one bare value, or as a batch of Kafka. */
 final class ProduceRoutes {
     private static final int MULTI_STATUS = 207;
     private static final int UNAVAILABLE = 503;
+    private static final HttpError KEY_OF_OTHER_RECORD = new HttpError(
+            42200,
+            "This record was not stored: an earlier request with the same Idempotency-Key or sequence number has stored"
+                    + " other content. Send it with a new key or number.");
     private static final long NO_APPEND_TIME = -1;
     private static final System.Logger LOG = System.getLogger(ProduceRoutes.class.getName());
 
@@ -55,6 +59,7 @@ final class ProduceRoutes {
         return Map.of(
                 "produceRecords", this::records,
                 "produceRecordsBatch", this::recordsBatch,
+                "produceValue", this::value,
                 "produceBatch", this::batch);
     }
 
@@ -76,6 +81,19 @@ final class ProduceRoutes {
             var answers = produce(request, body, topic);
             return ApiReply.json(MULTI_STATUS, replyJson(topic, answers).batch(body, answers));
         }
+    }
+
+    /** Unlike the routes for several records, this one answers with status 200 only if the record is in the log. */
+    private ApiReply value(ApiRequest request) {
+        TopicName topic = request.topic();
+        ProduceRequestJson body =
+                ProduceRequestJson.ofValue(request, service.clock().millis());
+        var answers = appendOrAskForRetry(request, body, topic);
+        if (HttpErrorConverter.valueOfProduce(answers.get(0)).differs()) {
+            throw new HttpErrorException(KEY_OF_OTHER_RECORD);
+        }
+        count(request.invocation(), answers);
+        return ApiReply.json(200, replyJson(topic, answers).stream(body.records(), answers));
     }
 
     private ProduceReplyJson replyJson(TopicName topic, List<ResultOrError<RecordAppendResult>> answers) {
@@ -100,6 +118,13 @@ final class ProduceRoutes {
 
     private List<ResultOrError<RecordAppendResult>> produce(
             ApiRequest request, ProduceRequestJson body, TopicName topic) {
+        var answers = appendOrAskForRetry(request, body, topic);
+        count(request.invocation(), answers);
+        return answers;
+    }
+
+    private List<ResultOrError<RecordAppendResult>> appendOrAskForRetry(
+            ApiRequest request, ProduceRequestJson body, TopicName topic) {
         requireWrite(request, body.producer().transactionalId());
         FunctionInvocation invocation = request.invocation();
         var answers = append(
@@ -108,12 +133,15 @@ final class ProduceRoutes {
         errorForRetry(answers, body.producer().isIdempotent()).ifPresent(error -> {
             throw new HttpErrorException(error);
         });
+        return answers;
+    }
+
+    private void count(FunctionInvocation invocation, List<ResultOrError<RecordAppendResult>> answers) {
         invocation.addErrors(answers);
         invocation.add(
                 InvocationMetric.RECORDS,
                 answers.stream().filter(ResultOrError.Success.class::isInstance).count());
         invocation.add(InvocationMetric.SEAL_LAG, service.tidemark().takeLongestTail());
-        return answers;
     }
 
     private List<ResultOrError<RecordAppendResult>> append(ProduceRecordsRequest records, Caller caller) {

@@ -3,16 +3,24 @@ package io.tidemark.functions;
 import com.amazonaws.services.lambda.runtime.Context;
 import com.amazonaws.services.lambda.runtime.RequestStreamHandler;
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
+import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent.RequestContext;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tidemark.api.ApiFactory;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.GatewayEvent;
 import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpApi;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.OtherEvents;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationRunner;
@@ -33,17 +41,14 @@ import java.util.Optional;
  * from the writer of the response, which is {@link GatewayResponse}.
  */
 public abstract class HttpEventHandler implements RequestStreamHandler {
-    /**
-     * The event that a schedule sends once a day, only to keep the function active. Lambda deactivates a SnapStart
-     * function after 14 days without an invocation.
-     */
-    private static final APIGatewayV2HTTPEvent EMPTY_EVENT = new APIGatewayV2HTTPEvent();
-
-    private static final ObjectReader EVENTS = JsonMapper.builder()
+    private static final JsonMapper EVENTS = JsonMapper.builder(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxTokenCount(HttpLimits.MAX_EVENT_TOKENS)
+                            .build())
+                    .build())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
-            .build()
-            .readerFor(APIGatewayV2HTTPEvent.class);
+            .build();
 
     private final HttpLambdaFunction function;
     private final InvocationRunner invocations;
@@ -57,29 +62,53 @@ public abstract class HttpEventHandler implements RequestStreamHandler {
 
     @Override
     public void handleRequest(InputStream input, OutputStream output, Context context) throws IOException {
-        APIGatewayV2HTTPEvent event = EVENTS.readValue(input);
-        CallContext known =
-                LambdaCalls.of(context, Optional.ofNullable(event).map(APIGatewayV2HTTPEvent::getRequestContext));
-        output.write(
-                invocations.run(function.handlerName(), known, call -> GatewayResponse.encode(answer(event, call))));
+        JsonNode event = read(input);
+        Optional<APIGatewayV2HTTPEvent> request = asRequest(event);
+        CallContext known = LambdaCalls.of(context, request.map(APIGatewayV2HTTPEvent::getRequestContext));
+        output.write(invocations.run(
+                function.handlerName(),
+                known,
+                call -> GatewayResponse.encode(
+                        request.map(http -> answer(fields(http), call)).orElseGet(() -> answerOther(event, call)))));
     }
 
-    private ApiReply answer(APIGatewayV2HTTPEvent event, FunctionInvocation invocation) {
-        if (EMPTY_EVENT.equals(event)) {
-            invocation.setIdle();
-            return ApiReply.noContent();
+    /** Returns a missing node for an event that has more tokens than any request. */
+    private static JsonNode read(InputStream input) throws IOException {
+        try {
+            return EVENTS.readTree(input);
+        } catch (StreamConstraintsException e) {
+            return MissingNode.getInstance();
         }
-        // If a caller sends the JSON value null as event, the event is a null reference.
-        GatewayEvent fields = fields(Optional.ofNullable(event).orElse(EMPTY_EVENT));
-        return CpuLimit.UNSHARED.call(() -> api.answer(fields.head(function), fields::content, invocation));
+    }
+
+    private static Optional<APIGatewayV2HTTPEvent> asRequest(JsonNode event) {
+        try {
+            return Optional.ofNullable(EVENTS.treeToValue(event, APIGatewayV2HTTPEvent.class))
+                    .filter(request -> Optional.ofNullable(request.getRequestContext())
+                            .map(RequestContext::getHttp)
+                            .map(RequestContext.Http::getMethod)
+                            .isPresent());
+        } catch (JsonProcessingException e) {
+            return Optional.empty();
+        }
+    }
+
+    private ApiReply answer(GatewayEvent request, FunctionInvocation invocation) {
+        return CpuLimit.UNSHARED.call(() -> api.answer(request.head(function), request::content, invocation));
+    }
+
+    private ApiReply answerOther(JsonNode event, FunctionInvocation invocation) {
+        if (OtherEvents.isWarmUp(event)) {
+            invocation.setIdle();
+        }
+        return OtherEvents.answer(function, event);
     }
 
     private static GatewayEvent fields(APIGatewayV2HTTPEvent event) {
-        Optional<APIGatewayV2HTTPEvent.RequestContext> context = Optional.ofNullable(event.getRequestContext());
+        RequestContext context = event.getRequestContext();
         return new GatewayEvent(
-                context.map(APIGatewayV2HTTPEvent.RequestContext::getRequestId),
-                context.map(APIGatewayV2HTTPEvent.RequestContext::getHttp)
-                        .map(APIGatewayV2HTTPEvent.RequestContext.Http::getMethod),
+                Optional.ofNullable(context.getRequestId()),
+                context.getHttp().getMethod(),
                 Optional.ofNullable(event.getRouteKey()),
                 Objects.requireNonNullElse(event.getRawPath(), ""),
                 Objects.requireNonNullElse(event.getRawQueryString(), ""),

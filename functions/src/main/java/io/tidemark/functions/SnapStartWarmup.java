@@ -132,6 +132,7 @@ public final class SnapStartWarmup {
         send(new ProduceHandler(fresh.get()), post(TOPICS + "/t/records", records));
         send(new ProduceHandler(fresh.get()), withHeader(post(TOPICS + "/t/records", records), "idempotency-key", "k"));
         send(new ProduceHandler(fresh.get()), post(TOPICS + "/t/records:batch", "{\"entries\":[{\"id\":\"1\"}]}"));
+        send(new ProduceHandler(fresh.get()), post(TOPICS + "/t/values?key=k", "{}"));
         NewRecord line = new NewRecord(
                 environment.clock().millis(), Optional.empty(), Optional.of(Bytes.utf8("line")), List.of());
         for (Bytes batch : BatchWriter.inEachCodec(List.of(line))) {

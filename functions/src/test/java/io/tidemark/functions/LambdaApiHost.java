@@ -90,7 +90,7 @@ public final class LambdaApiHost implements ApiHost {
     }
 
     HttpAnswer answer(HttpLambdaFunction function, APIGatewayV2HTTPEvent event, Duration timeLeft) {
-        JsonNode response = invoke(Objects.requireNonNull(handlers.get(function)), event, timeLeft);
+        JsonNode response = invoke(handler(function), event, timeLeft);
         String body = response.path("body").textValue();
         assertThat(body).as("body of status %s", response.path("statusCode")).isNotNull();
         Map<String, String> headers = new TreeMap<>();
@@ -101,6 +101,10 @@ public final class LambdaApiHost implements ApiHost {
                 response.path("isBase64Encoded").booleanValue()
                         ? Bytes.wrap(Base64.getDecoder().decode(body))
                         : Bytes.utf8(body));
+    }
+
+    HttpEventHandler handler(HttpLambdaFunction function) {
+        return Objects.requireNonNull(handlers.get(function));
     }
 
     /** Gives an event to a handler as JSON. Like Lambda, fails if the handler writes too many bytes. */

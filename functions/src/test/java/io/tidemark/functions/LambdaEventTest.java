@@ -2,11 +2,15 @@ package io.tidemark.functions;
 
 import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.amazonaws.services.lambda.runtime.events.APIGatewayV2HTTPEvent;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.CallContext;
 import io.tidemark.api.invocation.Caller;
 import io.tidemark.api.invocation.FunctionInvocation;
@@ -26,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what only the Lambda host has: events, separate functions, and a timeout. */
 class LambdaEventTest {
@@ -107,6 +112,68 @@ class LambdaEventTest {
         assertThat(answer.text()).contains("payload format 2.0");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'awslogs':{'data':'H4sI'}}",
+                "{'Records':[{'eventSource':'aws:sqs','body':'tea'}]}",
+                "{'eventSource':'aws:kafka','records':{'orders-0':[]}}",
+                "{'version':'0','source':'shop','detail-type':'Order','detail':{'item':'tea'}}",
+                "{'version':'0','source':'shop','detail-type':'Scheduled Event','detail':{'item':'tea'}}",
+                "{'version':'0','source':'aws.events','detail-type':'AWS API Call via CloudTrail','detail':{}}",
+                "{'version':'1.0','requestContext':{'condition':'Success'},'requestPayload':{'item':'tea'}}",
+                "[{'body':'tea'}]",
+                "{'item':'tea'}",
+                "{'body':'tea'}",
+                "{'body':{'item':'tea'},'headers':[]}",
+                "'tea'",
+                "7"
+            })
+    void eventWithTheDataOfAnotherServiceFailsAndSaysWhatToDo(String event) {
+        assertThatThrownBy(() -> invoke(event))
+                .hasMessageContainingAll("function produce", "nothing of this event was stored", "/values")
+                .hasMessageNotContaining("tea");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{}",
+                "{'version':'0','source':'aws.events','detail-type':'Scheduled Event','detail':{}}",
+                "{'version':'0','source':'aws.scheduler','detail-type':'Scheduled Event','detail':'{}'}"
+            })
+    void emptyOrScheduledEventOnlyWarmsTheFunction(String event) {
+        assertThat(invoke(event).path("statusCode").intValue()).isEqualTo(204);
+    }
+
+    @Test
+    void eventWithTooManyTokensFailsAndSaysWhatToDo() {
+        Map<String, int[]> event = Map.of("Records", new int[HttpLimits.MAX_EVENT_TOKENS]);
+
+        assertThatThrownBy(() -> LambdaApiHost.invoke(host.handler(HttpLambdaFunction.PRODUCE), event, TIME))
+                .hasMessageContaining("nothing of this event was stored");
+    }
+
+    @Test
+    void requestInPayloadFormat1Returns400() {
+        assertThat(invoke("{'httpMethod':'POST','path':'/','body':'tea'}").toString())
+                .contains("\"statusCode\":400", "payload format 2.0");
+    }
+
+    @Test
+    void requestMayHaveItsFieldsInAnyLetterCase() {
+        String event = "{'RawPath':'" + TOPICS + "/t/values','RequestContext':{'Http':{'Method':'POST'}}}";
+
+        assertThat(invoke(event).path("body").asText()).contains("UNKNOWN_TOPIC_OR_PARTITION");
+    }
+
+    @Test
+    void refusedValueCountsAsOneError() {
+        host.send("POST", TOPICS + "/missing/values", Map.of(), "tea");
+
+        assertThat(ended.get(0).errors()).isEqualTo(Map.of("UNKNOWN_TOPIC_OR_PARTITION", 1L));
+    }
+
     @Test
     void adminRequestSentToTheFetchFunctionReturns404() {
         HttpAnswer answer = host.answer(
@@ -176,6 +243,11 @@ class LambdaEventTest {
         host.send("GET", TOPICS + "/t/partitions/0/records?offset=1", Map.of(), "");
 
         assertThat(ended.get(1).errors()).isEqualTo(Map.of("OFFSET_OUT_OF_RANGE", 1L));
+    }
+
+    private JsonNode invoke(String event) {
+        return LambdaApiHost.invoke(
+                host.handler(HttpLambdaFunction.PRODUCE), StrictJsonMapper.read(event.replace('\'', '"')), TIME);
     }
 
     private void init(String id) {

@@ -49,6 +49,7 @@ final class ThrottledRoutesTest {
             POST topics/t/records {'partition_id':0,'value':{'type':'STRING','data':'$large'}}
             POST topics/t/records {'partition_id':1,'key':{'type':'JSONSCHEMA','schema':'{}','data':1}}
             POST topics/t/records:batch {'entries':[{'id':'a','partition_id':1},{'id':'b','partition_id':2}]}
+            POST topics/t/values?key=k tea
             POST topics/t/partitions/0/records $batch
             POST producers {}
             POST topics/t/records {'partition_id':0,$producer,'base_sequence':0}

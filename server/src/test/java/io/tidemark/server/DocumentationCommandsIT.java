@@ -58,6 +58,12 @@ class DocumentationCommandsIT {
 
     @Test
     @Exhaustive
+    void commandsOfTheGuideForOtherServicesPrintTheDocumentedOutput() throws Exception {
+        assertSucceeds("docs/sources.md");
+    }
+
+    @Test
+    @Exhaustive
     void commandsInLoadGuidePrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
         // The guide shows its files with cat, and the answers as a terminal in UTC has them.
         Files.writeString(directory.resolve("app.log"), """

@@ -51,6 +51,10 @@ final class ApiRequestReader {
     }
 
     private static MediaType answerType(Route route, String accept, boolean allowsStream) {
+        // The sender of any body looks only at the status, and often cannot choose its headers.
+        if (route.consumes().contains(MediaType.ANY)) {
+            return MediaType.JSON;
+        }
         // Clients that are generated from the API description list events after JSON, and expect JSON.
         if (allowsStream
                 && route.produces().contains(MediaType.EVENTS)
@@ -66,17 +70,7 @@ final class ApiRequestReader {
     }
 
     private static Bytes body(Supplier<Bytes> content, Route route, Map<String, String> headers) {
-        String type = headers.getOrDefault("content-type", "");
-        String named = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
-        String essence = named.equals(JSON_LINES) || route.is(Route.Trait.TOLERANT) ? MediaType.JSON.value() : named;
-        if (route.consumes().stream().noneMatch(consumed -> consumed.value().equals(essence))) {
-            throw new HttpErrorException(new HttpError(
-                    41500,
-                    "The content type is \"" + ErrorTextShortener.text(type) + "\": send "
-                            + names(route.consumes(), " or ") + "."));
-        }
-        int maxBytes =
-                essence.equals(MediaType.OCTETS.value()) ? HttpLimits.MAX_BINARY_BYTES : HttpLimits.MAX_CARRIED_BYTES;
+        int maxBytes = maxBytes(route, headers.getOrDefault("content-type", ""));
         String encoding =
                 headers.getOrDefault("content-encoding", "identity").strip().toLowerCase(Locale.ROOT);
         return switch (encoding) {
@@ -88,6 +82,22 @@ final class ApiRequestReader {
                         "The content encoding is \"" + ErrorTextShortener.text(encoding)
                                 + "\": send gzip, or no encoding."));
         };
+    }
+
+    /** Returns the size limit of a body with this content type, if the route takes that type. */
+    private static int maxBytes(Route route, String type) {
+        if (route.consumes().contains(MediaType.ANY)) {
+            return HttpLimits.MAX_BINARY_BYTES;
+        }
+        String named = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+        String essence = named.equals(JSON_LINES) || route.is(Route.Trait.TOLERANT) ? MediaType.JSON.value() : named;
+        if (route.consumes().stream().noneMatch(consumed -> consumed.value().equals(essence))) {
+            throw new HttpErrorException(new HttpError(
+                    41500,
+                    "The content type is \"" + ErrorTextShortener.text(type) + "\": send "
+                            + names(route.consumes(), " or ") + "."));
+        }
+        return essence.equals(MediaType.OCTETS.value()) ? HttpLimits.MAX_BINARY_BYTES : HttpLimits.MAX_CARRIED_BYTES;
     }
 
     private static Bytes unzip(Bytes zipped, int maxBytes) {

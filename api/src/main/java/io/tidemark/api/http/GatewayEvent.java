@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public record GatewayEvent(
         Optional<String> requestId,
-        Optional<String> method,
+        String method,
         Optional<String> routeKey,
         String rawPath,
         String rawQueryString,
@@ -50,11 +50,7 @@ public record GatewayEvent(
     }
 
     private RouteMatch match() {
-        if (method.isEmpty()) {
-            return new RouteMatch.Missing(new HttpError(
-                    40000, "The event has no requestContext.http.method: send API Gateway's payload format 2.0."));
-        }
-        String name = method.get().toUpperCase(Locale.ROOT);
+        String name = method.toUpperCase(Locale.ROOT);
         // If API Gateway matched a route, it has already decoded the path. A second decoding could change the path to
         // that of another route, for which the caller has no permission.
         return routeKey.filter(key -> !key.equals("$default")).isPresent() || isFromLocalStack()

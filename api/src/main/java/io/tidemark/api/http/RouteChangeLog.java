@@ -25,6 +25,7 @@ final class RouteChangeLog {
             // These are the daily work of producers.
             "produceRecords",
             "produceRecordsBatch",
+            "produceValue",
             "produceBatch",
             "initProducer",
             "endTransaction",

@@ -6,15 +6,18 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.produce.ProduceRecordsRequest;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
 import io.tidemark.topic.TopicName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The JSON body of a produce request. It has one of two forms:
+ * The body of a produce request. It is a {@linkplain #ofValue single value}, or JSON in one of two forms:
  *
  * <ul>
  *   <li>A "stream": one JSON object for each record, one after the other, such as {@code {...}{...}}, or an array of them.
@@ -93,6 +96,22 @@ public record ProduceRequestJson(
             records.add(NewRecordJson.read(fields, nowMs, encoder));
         }
         return new ProduceRequestJson(records, ids, IdempotenceAndTransactionFields.read(request, body));
+    }
+
+    /** Takes the whole body as the value of one record. Its key and its timestamp are in the query. */
+    public static ProduceRequestJson ofValue(ApiRequest request, long nowMs) {
+        NewRecord record = new NewRecord(
+                // The sender would not read a warning, so a doubtful time is refused.
+                TimestampParser.unambiguous(request.query(), "timestamp").orElse(nowMs),
+                request.query().formText("key").map(Bytes::utf8),
+                Optional.of(request.body()),
+                List.of());
+        var entry = new ProduceRecordsRequest.RecordWithPartition(Optional.empty(), record);
+        JsonFieldReader noFields = JsonFieldReader.of("The body", StrictJsonMapper.object(), List.of());
+        return new ProduceRequestJson(
+                List.of(new NewRecordJson(entry, Optional.empty(), Optional.empty(), List.of())),
+                List.of(),
+                IdempotenceAndTransactionFields.read(request, noFields));
     }
 
     public ProduceRecordsRequest toRequest(TopicName topic) {

@@ -10,7 +10,9 @@ public enum MediaType {
     /** The text of a Protobuf schema. */
     TEXT("text/plain;charset=UTF-8"),
     /** Server-sent events. Only a server sends them. */
-    EVENTS("text/event-stream");
+    EVENTS("text/event-stream"),
+    /** A request body that is taken as bytes, whatever its type. */
+    ANY("*/*");
 
     private final String value;
 

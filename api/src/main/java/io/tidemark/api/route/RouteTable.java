@@ -6,6 +6,7 @@ import static io.tidemark.api.route.HttpLambdaFunction.LOOKUP;
 import static io.tidemark.api.route.HttpLambdaFunction.PRODUCE;
 import static io.tidemark.api.route.HttpLambdaFunction.QUEUES;
 import static io.tidemark.api.route.HttpLambdaFunction.TRANSACTIONS;
+import static io.tidemark.api.route.MediaType.ANY;
 import static io.tidemark.api.route.MediaType.EVENTS;
 import static io.tidemark.api.route.MediaType.JSON;
 import static io.tidemark.api.route.MediaType.OCTETS;
@@ -96,6 +97,9 @@ public final class RouteTable {
                     .body(JSON),
             onBothHosts("POST", TOPIC + "/records:batch", PRODUCE, "produceRecordsBatch", WRITE_TOPIC)
                     .body(JSON),
+            onBothHosts("POST", TOPIC + "/values", PRODUCE, "produceValue", WRITE_TOPIC)
+                    .query("key", "timestamp")
+                    .body(ANY),
             onBothHosts("POST", PARTITION + "/records", PRODUCE, "produceBatch", WRITE_TOPIC)
                     .query("transactional_id")
                     .body(OCTETS),

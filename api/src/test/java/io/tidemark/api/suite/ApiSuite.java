@@ -71,5 +71,8 @@ public abstract class ApiSuite {
     class Transactions extends TransactionsHandlerTest {}
 
     @Nested
+    class Values extends ValueRouteTest {}
+
+    @Nested
     class Awkward extends AwkwardRecordsTest {}
 }

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Tests which HTTP status a produce request gets if a store fails. */
 abstract class StoreFailureReplyTest {
     private static final String RECORDS = TOPICS + "/orders/records";
+    private static final String VALUES = TOPICS + "/orders/values";
     private static final String BOTH = "{\"partition_id\":0}{\"partition_id\":1}";
 
     private final TopicEnvironment env = TopicEnvironment.inMemory(2);
@@ -95,6 +96,37 @@ abstract class StoreFailureReplyTest {
 
         assertThat(unknown.status()).isEqualTo(504);
         assertThat(unknown.headers()).doesNotContainKey("retry-after");
+    }
+
+    @Test
+    void valueThatCannotBeStoredReturns503() {
+        faults.fail(StoreCall::isWrite);
+
+        HttpAnswer failed = api.post(VALUES, "tea");
+
+        assertThat(failed.status()).isEqualTo(503);
+        assertThat(failed.headers()).containsEntry("retry-after", "1");
+    }
+
+    @Test
+    void valueWithUnknownOutcomeReturns504() {
+        loseReplyToTheFirstAppend();
+
+        assertThat(api.post(VALUES, "tea").status()).isEqualTo(504);
+    }
+
+    @Test
+    void valueWithUnknownOutcomeAndAKeyReturns503AndItsRetryStoresNothing() {
+        Map<String, String> key = Map.of("idempotency-key", "order 9");
+        loseReplyToTheFirstAppend();
+        assertThat(api.send("POST", VALUES, key, "tea").status()).isEqualTo(503);
+        faults.heal();
+
+        HttpAnswer again = api.send("POST", VALUES, key, "tea");
+
+        assertThat(again.status()).isEqualTo(200);
+        assertThat(again.json().path("offset").intValue()).isZero();
+        assertThat(again.json().path("repeated").booleanValue()).isTrue();
     }
 
     /**

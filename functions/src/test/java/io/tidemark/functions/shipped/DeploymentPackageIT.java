@@ -304,10 +304,11 @@ class DeploymentPackageIT {
                             .textValue())
                     .contains("payload format 2.0");
         }
-        assertThat(function("admin")
-                        .invoke("[\"no\", \"object\"]", PackagedFunction.DEFAULT_TIME)
-                        .succeeded())
-                .isFalse();
+        for (String event : List.of("[\"no\", \"object\"]", "{\"awslogs\":{\"data\":\"H4sI\"}}")) {
+            FunctionResponse failed = function("admin").invoke(event, PackagedFunction.DEFAULT_TIME);
+            assertThat(failed.succeeded()).isFalse();
+            assertThat(failed.body()).contains("nothing of this event was stored");
+        }
         call("admin", get("/v3/clusters", JSON), 200);
     }
 

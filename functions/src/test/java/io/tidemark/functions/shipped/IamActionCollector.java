@@ -216,6 +216,7 @@ final class IamActionCollector {
         }
         String entry = "{\"id\":\"1\"," + recordJson(1000).substring(1);
         call("POST", TOPICS + "/kept/records:batch", "{\"entries\":[" + entry + "]}");
+        call("POST", TOPICS + "/kept/values?timestamp=1000", "tea");
         call(TestGatewayEvent.post(TOPICS + "/kept/partitions/0/records", batch()));
         ObjectNode repeatable = TestGatewayEvent.event(
                 "POST", TOPICS + "/kept/records", Map.of("content-type", JSON, "idempotency-key", "order 9"));

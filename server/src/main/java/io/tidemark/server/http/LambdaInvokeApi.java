@@ -15,6 +15,7 @@ import io.tidemark.api.http.GatewayEvent;
 import io.tidemark.api.http.GatewayResponse;
 import io.tidemark.api.http.HttpApi;
 import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.OtherEvents;
 import io.tidemark.api.http.RouteHandler;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.route.HttpLambdaFunction;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Lambda's Invoke API, for clients such as {@code aws lambda invoke}. The body is the event, and the path names the
  * function: a job such as {@code maintenance}, or a function that takes the events of API Gateway.
  *
- * <p>If a job throws an exception, the response has status 200 and the header {@code X-Amz-Function-Error}, as on
+ * <p>If a function throws an exception, the response has status 200 and the header {@code X-Amz-Function-Error}, as on
  * Lambda. Thread-safe.
  */
 final class LambdaInvokeApi {
@@ -109,8 +111,9 @@ final class LambdaInvokeApi {
 
     /** Answers the HTTP request in an event of API Gateway. The request has the caller of the invocation. */
     private ApiReply call(HttpLambdaFunction function, ObjectNode event, FunctionInvocation invocation) {
-        if (event.isEmpty()) {
-            return response(ApiReply.noContent());
+        Optional<String> method = text(event.at("/requestContext/http/method"));
+        if (method.isEmpty()) {
+            return orFailure(function.handlerName(), invocation, () -> response(OtherEvents.answer(function, event)));
         }
         Map<String, String> headers = new HashMap<>();
         event.path("headers")
@@ -118,7 +121,7 @@ final class LambdaInvokeApi {
                 .forEach(header -> text(header.getValue()).ifPresent(value -> headers.put(header.getKey(), value)));
         GatewayEvent fields = new GatewayEvent(
                 text(event.at("/requestContext/requestId")),
-                text(event.at("/requestContext/http/method")),
+                method.get(),
                 text(event.path("routeKey")),
                 text(event.path("rawPath")).orElse(""),
                 text(event.path("rawQueryString")).orElse(""),
@@ -137,13 +140,20 @@ final class LambdaInvokeApi {
     }
 
     private static ApiReply run(Job job, ObjectNode event, FunctionInvocation invocation) {
+        return orFailure(
+                job.name(),
+                invocation,
+                () -> ApiReply.json(
+                        200, MAPPER.<JsonNode>valueToTree(job.run(MAPPER.convertValue(event, FIELDS), invocation))));
+    }
+
+    private static ApiReply orFailure(String function, FunctionInvocation invocation, Supplier<ApiReply> work) {
         try {
-            return ApiReply.json(
-                    200, MAPPER.<JsonNode>valueToTree(job.run(MAPPER.convertValue(event, FIELDS), invocation)));
+            return work.get();
         } catch (RuntimeException e) {
             LOG.error(
                     "function failed function={} request={}",
-                    job.name(),
+                    function,
                     invocation.context().requestId(),
                     e);
             ObjectNode error = MAPPER.createObjectNode()

@@ -67,6 +67,14 @@ class LambdaInvokeApiIT {
     }
 
     @Test
+    void eventOfAnotherServiceFailsAnHttpFunction() {
+        HttpAnswer reply = post("/2015-03-31/functions/produce/invocations", Map.of(), "{\"awslogs\":{}}");
+
+        assertThat(reply.headers()).containsEntry("x-amz-function-error", "Unhandled");
+        assertThat(reply.json().path("errorMessage").asText()).contains("nothing of this event was stored");
+    }
+
+    @Test
     void invokeWithoutBodySendsAnEmptyEvent() {
         assertThat(post(PATH, Map.of(), "").status()).isEqualTo(200);
     }

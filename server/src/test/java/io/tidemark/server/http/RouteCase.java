@@ -62,6 +62,12 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
                     "{'entries':[{'id':'a','partition_id':0," + VALUE + "}]," + SEQUENCE + ",'transactional_id':'$id'}",
                     topic(WRITE),
                     id(WRITE)),
+            of("POST " + T + "/values?key=k&timestamp=2026-01-01", "{'item':'tea'}", topic(WRITE)),
+            of("POST " + T + "/values?key=k", "{'item':'tea'}", topic(WRITE), id(WRITE))
+                    .with("Tidemark-Transactional-Id", "$id")
+                    .with("Tidemark-Producer-Id", "$producer")
+                    .with("Tidemark-Producer-Epoch", "0")
+                    .with("Tidemark-Base-Sequence", "1"),
             of("POST " + T + "/partitions/0/records", "$batch", topic(WRITE)).with("Content-Type", OCTETS),
             of(
                             "POST " + T + "/partitions/0/records?transactional_id=$id",

@@ -119,6 +119,8 @@ final class QuotasIT {
         assertThat(refused.statusCode()).isEqualTo(429);
         assertThat(refused.body()).contains("42901", "producer_byte_rate", "This attempt has changed nothing");
         assertThat(refused.headers().firstValue("Retry-After")).hasValue("5");
+        assertThat(http.send("POST", "topics/" + orders + "/values", "tea").statusCode())
+                .isEqualTo(429);
         assertThat(endOfOrders()).isEqualTo(end);
         assertThat(http.get("topics/" + orders + "/records").statusCode()).isEqualTo(200);
         assertThat(callAs(SecureServer.ADMIN, produce()).throttleTimeMs()).isZero();

@@ -37,6 +37,7 @@ public final class FuzzedHttpApi implements FuzzedParser {
                         + "/records\nIdempotency-Key:k\n\n{'partition_id':0,'timestamp':'2026-03-01T12:00:00+02:00',"
                         + "'headers':[{'name':'h','value':'AA=='}],'key':{'type':'BINARY','data':'AAH/'}," + VALUE
                         + "}",
+                "POST " + TOPIC + "/values?key=a+b&timestamp=2026-03-01T12:00Z\nIdempotency-Key:v\n\ntea",
                 "POST " + TOPIC + "/records:batch\n\n{'entries':[{'id':'a'," + VALUE + "}]}",
                 "GET " + TOPIC
                         + "/partitions/0/records?offset=0&limit=2&max_bytes=900&value_format=string\nAccept:application/json,*/*;q=0.5",

@@ -1,0 +1,223 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.NOW;
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Exhaustive;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Random;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+abstract class ValueRouteTest {
+    private static final String ORDERS = TOPICS + "/orders";
+    private static final String VALUES = ORDERS + "/values";
+    private static final Map<String, String> KEY = Map.of("idempotency-key", "order 9");
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient();
+
+    @BeforeEach
+    void createOrders() {
+        api.post(TOPICS, "{\"topic_name\":\"orders\",\"partitions_count\":3}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "application/json",
+                "application/x-www-form-urlencoded",
+                "multipart/form-data; boundary=x",
+                "text/plain; charset=utf-16",
+                "no type"
+            })
+    void bodyOfAnyTypeIsStoredByteForByte(String type) {
+        byte[] body = randomBytes(1_000);
+
+        HttpAnswer answer = api.sendBinary("POST", VALUES, Map.of("content-type", type, "accept", "text/html"), body);
+
+        assertThat(valueOf(answer)).isEqualTo(body);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "null", "\uFEFF{ \"n\": 1.50, \"n\": \"ä\" }\r\n", "{}{}", "[1,2]", "{\"value\":"})
+    void textIsOneValueAndIsNotParsed(String text) {
+        HttpAnswer answer = send(VALUES, Map.of(), text);
+
+        assertThat(valueOf(answer)).isEqualTo(text.getBytes(UTF_8));
+        assertThat(recordOf(answer).at("/key/data").isNull()).isTrue();
+        assertThat(recordOf(answer).path("timestamp").longValue()).isEqualTo(NOW.toEpochMilli());
+        assertThat(recordCount()).isEqualTo(1);
+    }
+
+    @Test
+    void compressedBodyIsStoredUnpacked() throws IOException {
+        byte[] body = randomBytes(1_000);
+
+        assertThat(valueOf(sendZipped(body))).isEqualTo(body);
+    }
+
+    @Test
+    void keyChoosesThePartitionAndIsFoundByTheSameParameter() {
+        JsonNode asRecord = api.post(ORDERS + "/records", "{\"key\":{\"type\":\"STRING\",\"data\":\"ä b+\"}}")
+                .json();
+
+        JsonNode stored = send(VALUES + "?key=%C3%A4+b%2B&timestamp=2026-05-01T13:00:00+02:00", Map.of(), "tea")
+                .json();
+
+        assertThat(stored.path("partition_id")).isEqualTo(asRecord.path("partition_id"));
+        assertThat(stored.path("offset").intValue()).isEqualTo(1);
+        JsonNode found = api.get(ORDERS + "/records?key=%C3%A4+b%2B").json().at("/data/1");
+        assertThat(found.at("/value/data").asText()).isEqualTo("tea");
+        assertThat(found.path("timestamp").longValue())
+                .isEqualTo(NOW.minusSeconds(3_600).toEpochMilli());
+    }
+
+    @Test
+    void repeatedIdempotencyKeyStoresNothingAndReturnsTheFirstPlace() {
+        JsonNode first = send(VALUES, KEY, "tea").json();
+
+        HttpAnswer again = send(VALUES, KEY, "tea");
+
+        assertThat(again.status()).isEqualTo(200);
+        assertThat(again.json().path("repeated").booleanValue()).isTrue();
+        assertThat(again.json().path("partition_id")).isEqualTo(first.path("partition_id"));
+        assertThat(recordCount()).isEqualTo(1);
+    }
+
+    @Test
+    void idempotencyKeyOfAnotherValueReturns422() {
+        send(VALUES, KEY, "tea");
+
+        HttpAnswer other = send(VALUES, KEY, "milk");
+
+        assertThat(other.status()).isEqualTo(422);
+        assertThat(other.text()).contains("This record was not stored");
+        assertThat(recordCount()).isEqualTo(1);
+    }
+
+    @Test
+    void recordInATransactionIsHiddenUntilItsCommit() {
+        JsonNode producer = api.post("/v3/clusters/test/producers", "{\"transactional_id\":\"pay\"}")
+                .json();
+        Map<String, String> headers = Map.of(
+                "tidemark-transactional-id",
+                "pay",
+                "tidemark-producer-id",
+                producer.path("producer_id").asText(),
+                "tidemark-producer-epoch",
+                producer.path("producer_epoch").asText(),
+                "tidemark-base-sequence",
+                "0");
+
+        assertThat(send(VALUES + "?key=k", headers, "tea").status()).isEqualTo(200);
+
+        assertThat(api.get(ORDERS + "/records?isolation_level=read_committed")
+                        .json()
+                        .path("data"))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/missing/values, 404, missing",
+        "/a%20b/values, 400, INVALID_TOPIC_EXCEPTION",
+        "/orders/values?timestamp=noon, 400, is not a time",
+        "/orders/values?timestamp=, 400, is not a time",
+        "/orders/values?timestamp=1777636800, 400, looks like seconds",
+        "/orders/values?timestamp=1777636800000000, 400, looks like microseconds",
+        "/orders/values?timestamp=2100-01-01, 422, INVALID_TIMESTAMP",
+        "/orders/values?partition=1, 400, 'allowed are key, timestamp'"
+    })
+    void requestThatStoresNothingHasTheStatusOfItsError(String target, int status, String text) {
+        HttpAnswer answer = send(TOPICS + target, Map.of(), "tea");
+
+        assertThat(answer.status()).isEqualTo(status);
+        assertThat(answer.text()).contains(text);
+        assertThat(recordCount()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tidemark.schema.validate, true, names no schema", "cleanup.policy, compact, key"})
+    void recordThatTheTopicRefusesReturns422(String config, String value, String text) {
+        api.post(ORDERS + "/configs:alter", "{\"data\":[{\"name\":\"%s\",\"value\":\"%s\"}]}".formatted(config, value));
+
+        assertRefusedWithAndWithoutKey("{}", 422, text);
+    }
+
+    @Test
+    void valueAboveTheLimitOfTheTopicReturns413() {
+        api.post(ORDERS + "/configs:alter", "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"1000\"}]}");
+
+        assertRefusedWithAndWithoutKey("x".repeat(1_000), 413, "1000");
+    }
+
+    @Exhaustive
+    @Test
+    void largestValueIsStoredAndALargerOneReturns413() throws IOException {
+        api.post(ORDERS + "/configs:alter", "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"9000000\"}]}");
+
+        assertRefusedWithAndWithoutKey("x".repeat(4_400_001), 413, "4400000");
+        assertThat(sendZipped(new byte[HttpLimits.MAX_BINARY_BYTES + 1]).status())
+                .isEqualTo(413);
+        byte[] largest = randomBytes(4_400_000);
+        assertThat(valueOf(api.sendBinary("POST", VALUES, Map.of(), largest))).isEqualTo(largest);
+    }
+
+    private void assertRefusedWithAndWithoutKey(String body, int status, String text) {
+        for (HttpAnswer answer : new HttpAnswer[] {send(VALUES, Map.of(), body), send(VALUES, KEY, body)}) {
+            assertThat(answer.status()).isEqualTo(status);
+            assertThat(answer.text()).contains(text);
+        }
+        assertThat(recordCount()).isZero();
+    }
+
+    private HttpAnswer send(String target, Map<String, String> headers, String body) {
+        return api.send("POST", target, headers, body);
+    }
+
+    private HttpAnswer sendZipped(byte[] body) throws IOException {
+        ByteArrayOutputStream zipped = new ByteArrayOutputStream();
+        try (GZIPOutputStream zip = new GZIPOutputStream(zipped)) {
+            zip.write(body);
+        }
+        return api.sendBinary("POST", VALUES, Map.of("content-encoding", "gzip"), zipped.toByteArray());
+    }
+
+    private byte[] valueOf(HttpAnswer stored) {
+        return Base64.getDecoder().decode(recordOf(stored).at("/value/data").textValue());
+    }
+
+    private JsonNode recordOf(HttpAnswer stored) {
+        assertThat(stored.status()).as(stored.text()).isEqualTo(200);
+        return api.get(ORDERS + "/partitions/" + stored.json().path("partition_id")
+                        + "/records?value_format=binary&offset=" + stored.json().path("offset"))
+                .json()
+                .at("/data/0");
+    }
+
+    private long recordCount() {
+        return api.get(ORDERS + "/partitions").json().findValues("high_watermark").stream()
+                .mapToLong(JsonNode::longValue)
+                .sum();
+    }
+
+    private static byte[] randomBytes(int size) {
+        byte[] bytes = new byte[size];
+        new Random(size).nextBytes(bytes);
+        return bytes;
+    }
+}
