@@ -113,7 +113,12 @@ public final class BatchLoader {
         for (List<BatchByteRange> group : groups) {
             ByteBuffer part = target.slice(position, sizeBytes(group));
             position += part.capacity();
-            read(group.get(0), downloads, part);
+            try {
+                read(group.get(0), downloads, part);
+            } catch (CorruptBatchException e) {
+                // A store on this machine checks its objects itself, but knows no offsets.
+                throw e.at(group.get(0).baseOffset());
+            }
             part.flip();
             for (BatchByteRange range : group) {
                 batches.add(split(range, part));

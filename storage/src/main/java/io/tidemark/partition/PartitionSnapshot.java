@@ -47,7 +47,7 @@ public final class PartitionSnapshot {
         this.loader = loader;
     }
 
-    PartitionId partition() {
+    public PartitionId partition() {
         return partition;
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.partition.AbortedTransactionList;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.StalePartitionHeadException;
+import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import java.util.ArrayList;
@@ -103,6 +104,7 @@ final class LogStretch {
      * @param wanted in the order of {@link #nextRange}
      * @param unread records with other offsets are left out
      * @return false if the visitor has stopped
+     * @throws CorruptBatchException with the partition and the offset in its message
      */
     boolean visit(
             List<BatchByteRange> wanted,
@@ -111,18 +113,29 @@ final class LogStretch {
             int maxRecordBytes,
             RecordVisitor visitor) {
         Offsets visited = unread.within(offsets.from(), offsets.end());
-        return wanted.isEmpty()
-                || snapshot.read(turned(wanted), batches -> {
-                    for (StoredBatch batch : turned(batches)) {
-                        boolean isShown = !batch.isControl()
-                                && visited.overlaps(batch.baseOffset(), batch.lastOffset())
-                                && (isolation == IsolationLevel.READ_UNCOMMITTED || !isAborted(batch));
-                        if (isShown && !visit(batch, visited, maxRecordBytes, visitor)) {
-                            return false;
+        try {
+            return wanted.isEmpty()
+                    || snapshot.read(turned(wanted), batches -> {
+                        for (StoredBatch batch : turned(batches)) {
+                            boolean isShown = !batch.isControl()
+                                    && visited.overlaps(batch.baseOffset(), batch.lastOffset())
+                                    && (isolation == IsolationLevel.READ_UNCOMMITTED || !isAborted(batch));
+                            if (isShown && !visit(batch, visited, maxRecordBytes, visitor)) {
+                                return false;
+                            }
                         }
-                    }
-                    return true;
-                });
+                        return true;
+                    });
+        } catch (CorruptBatchException e) {
+            throw withPlace(e, wanted.get(0));
+        }
+    }
+
+    /** @param range stands for the place of a damage that does not know its offset */
+    CorruptBatchException withPlace(CorruptBatchException damage, BatchByteRange range) {
+        long offset = damage.firstOffset() < 0 ? range.baseOffset() : damage.firstOffset();
+        String place = "Partition " + snapshot.partition().partition() + " cannot be read at offset " + offset + ". ";
+        return new CorruptBatchException(damage.error(), place + damage.getMessage(), damage).at(offset);
     }
 
     private static boolean visit(StoredBatch batch, Offsets visited, int maxRecordBytes, RecordVisitor visitor) {

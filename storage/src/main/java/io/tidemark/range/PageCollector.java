@@ -3,6 +3,7 @@ package io.tidemark.range;
 import io.tidemark.concurrent.CpuBudget;
 import io.tidemark.concurrent.CpuLimit;
 import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.record.CorruptBatchException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +26,7 @@ final class PageCollector {
     private final List<RangeRecord> records = new ArrayList<>();
     private long sizeBytes;
     private Optional<Duration> measuringEnd = Optional.empty();
+    private Optional<CorruptBatchException> damage = Optional.empty();
 
     /** A page that neither has a record nor moves a cursor would be requested again for ever. */
     private boolean hasAdvanced;
@@ -44,11 +46,15 @@ final class PageCollector {
                 });
     }
 
+    /** @throws CorruptBatchException if damage is all that is left for this page */
     List<RangeRecord> collect(List<PartitionScanner> scanners) {
         scanners.forEach(this::enqueue);
-        while (!waiting.isEmpty() && records.size() < limits.maxRecords()) {
+        while (hasMore()) {
             PartitionScanner next = waiting.element();
-            if (next.peek().isEmpty()) {
+            if (next.peek().isEmpty() && next.damage().isPresent()) {
+                waiting.remove();
+                damage = damage.or(next::damage);
+            } else if (next.peek().isEmpty()) {
                 if (hasAdvanced && budget.isSpent(query)) {
                     break;
                 }
@@ -59,7 +65,18 @@ final class PageCollector {
                 break;
             }
         }
+        if (damage.isPresent() && records.isEmpty() && !hasMore()) {
+            throw damage.get();
+        }
         return records;
+    }
+
+    /**
+     * The other partitions go on behind a damaged one, but never fill the page. Else a caller who wants only the first
+     * records, such as the newest one of a key, would take them for the answer and never see the error.
+     */
+    private boolean hasMore() {
+        return !waiting.isEmpty() && records.size() < limits.maxRecords() - (damage.isPresent() ? 1 : 0);
     }
 
     /** A search that has used up the CPU time would be in vain, if its matches did not get a little more. */
@@ -105,7 +122,7 @@ final class PageCollector {
     private static boolean step(PartitionScanner scanner, boolean isAlone) {
         PartitionCursor before = scanner.cursor();
         scanner.step(isAlone);
-        if (!isAlone && !scanner.isFinished()) {
+        if (!isAlone && !scanner.isFinished() && scanner.damage().isEmpty()) {
             scanner.step(false);
         }
         return !scanner.cursor().equals(before);

@@ -8,6 +8,7 @@ import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.range.RecordFilter.Verdict;
+import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.store.StoreUnavailableException;
@@ -51,6 +52,11 @@ final class PartitionScanner {
     private long foundBytes;
     private int staleSnapshots;
     private boolean hasStarted;
+
+    /** Set when a step has met damage. The sound ranges beside it can only be read without it. */
+    private boolean readsSingleRanges;
+
+    private Optional<CorruptBatchException> damage = Optional.empty();
 
     /**
      * A record that belongs on a page.
@@ -122,6 +128,11 @@ final class PartitionScanner {
         return lost;
     }
 
+    /** Returns why the search cannot go on after the matches that it has. The cursor stays before the damage. */
+    Optional<CorruptBatchException> damage() {
+        return damage;
+    }
+
     /** Returns the next match, or empty if {@link #step} must find it first. */
     Optional<Match> peek() {
         return Optional.ofNullable(found.peek());
@@ -158,7 +169,13 @@ final class PartitionScanner {
             } else {
                 read(stretch.orElseThrow(), isFirst);
             }
+        } catch (CorruptBatchException e) {
+            retryOrStopAt(e);
         } catch (StalePartitionHeadException e) {
+            if (e.getCause() instanceof CorruptBatchException loss && !candidates.isEmpty()) {
+                retryOrStopAt(stretch.orElseThrow().withPlace(loss, candidates.get(0)));
+                return;
+            }
             stretch = Optional.empty();
             candidates.clear();
             if (++staleSnapshots == PartitionReader.MAX_ATTEMPTS) {
@@ -167,6 +184,14 @@ final class PartitionScanner {
                         "partition " + partition + " could not be read: " + e.getMessage());
             }
         }
+    }
+
+    /** The second try has a new snapshot, because the damaged data may have been deleted since. */
+    private void retryOrStopAt(CorruptBatchException met) {
+        damage = Optional.of(met).filter(any -> readsSingleRanges);
+        readsSingleRanges = true;
+        stretch = Optional.empty();
+        candidates.clear();
     }
 
     private void open() {
@@ -209,6 +234,7 @@ final class PartitionScanner {
         long missingRecords = stepRecords - Math.min(first.maxRecordCount(), inFirst.end() - inFirst.from());
         stepRecords = Math.min(2 * stepRecords, Integer.MAX_VALUE);
         while (!first.isBlock()
+                && !readsSingleRanges
                 && missingRecords > 0
                 && sizeBytes < LogSegment.BLOCK_SIZE_BYTES
                 && candidates.size() < MAX_RANGES_PER_STEP) {

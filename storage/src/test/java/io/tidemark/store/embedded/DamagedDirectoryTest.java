@@ -7,6 +7,7 @@ import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.log.IsolationLevel;
@@ -187,6 +188,30 @@ class DamagedDirectoryTest {
                     .singleElement()
                     .matches(segment -> segment.key().contains("/1/"));
             assertThat(store.findDamage()).as("the damaged object is kept").hasSize(1);
+        }
+    }
+
+    @Test
+    void fetchGetsTheBatchBeforeADamagedObject() throws IOException {
+        Path data = root.resolve("second");
+        try (EmbeddedStore store = EmbeddedStore.open(data)) {
+            JavaApi api = new JavaApi(log(store));
+            api.createTopic("t", 1, Map.of());
+            for (String letter : List.of("x", "y")) {
+                byte[] batch = RawBatchBuilder.plain(letter.repeat(4_100), clock.millis())
+                        .toByteArray();
+                api.produce(Optional.empty(), "t", 0, batch);
+            }
+        }
+        DirectoryContent.of(data).withFlippedBit(PACKED, 6_000, 0).writeTo(data);
+        try (EmbeddedStore store = EmbeddedStore.open(data)) {
+            FetchRequest request = new FetchRequest(
+                    PARTITION, 0, 1 << 20, IsolationLevel.READ_UNCOMMITTED, Duration.ZERO, Optional.empty());
+
+            assertThat(log(store).fetch(request))
+                    .isInstanceOfSatisfying(
+                            FetchedBatches.class,
+                            fetched -> assertThat(fetched.nextOffset()).isOne());
         }
     }
 

@@ -1,0 +1,105 @@
+package io.tidemark.range;
+
+import static io.tidemark.range.RangeTestTopic.limits;
+import static io.tidemark.range.RangeTestTopic.times;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.ResultOrError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Partition 0 has the times 10, 20, 30 and 40, and partition 1 has 15, 25, 35 and 45. */
+class DamagedRangeTest {
+    private final RangeTestTopic log = new RangeTestTopic(2);
+
+    @BeforeEach
+    void appendOneBatchForEachTime() {
+        for (int time = 10; time <= 45; time += 5) {
+            log.append(time / 5 % 2, 1, time);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TIME,      3, 100, 10 15 20 25 30 35 45",
+        "TIME,      1, 100, 10 15 25 35 45",
+        "TIME,      1,   2, 10 15 25 35 45",
+        "PARTITION, 3, 100, 10 20 30 15 25 35 45",
+        "PARTITION, 0,   3, 15 25 35 45",
+        "NEWEST,    3, 100, 45 35 25 15",
+        "NEWEST,    1, 100, 45 40 35 30 25 15"
+    })
+    void soundRecordsComeFirstAndThenAPageNamesTheDamage(RangeQuery.Order order, int offset, int limit, String sound) {
+        log.damageBatch(log.partition(0), offset);
+
+        assertThat(readUntilDamage(log.query(TimeRange.ALL, order), limit, offset))
+                .isEqualTo(sound);
+    }
+
+    /** The record at 35 is sound, but it is not the newest one before 45. */
+    @Test
+    void recordBehindTheDamageNeverFillsAPage() {
+        log.damageBatch(log.partition(0), 3);
+
+        assertThat(readUntilDamage(log.query(TimeRange.between(0, 45), RangeQuery.Order.NEWEST), 1, 3))
+                .isEmpty();
+        assertThat(times(log.read(log.query(TimeRange.ALL, RangeQuery.Order.NEWEST), Optional.empty(), 2)))
+                .containsExactly(45L);
+    }
+
+    @Test
+    void followingReadFailsAtTheDamageToo() {
+        log.damageBatch(log.partition(0), 3);
+        RangeQuery following = new RangeQuery(log.select(TimeRange.ALL), Optional.empty(), RangeQuery.Order.TIME, true);
+
+        assertThat(readUntilDamage(following, 100, 3)).isEqualTo("10 15 20 25 30 35 45");
+    }
+
+    @Test
+    void damageOutsideTheRangeDoesNoHarm() {
+        log.damageBatch(log.partition(0), 3);
+
+        RangePage page = log.read(log.query(TimeRange.between(0, 40)), Optional.empty(), 100);
+
+        assertThat(times(page)).containsExactly(10L, 15L, 20L, 25L, 30L, 35L);
+        assertThat(page.nextToken()).isEmpty();
+    }
+
+    @Test
+    void histogramThatMustReadTheDamageNamesIt() {
+        log.damageBatch(log.partition(0), 3);
+        RangeQuery search =
+                new RangeQuery(log.select(TimeRange.ALL), Optional.of(Bytes.utf8("x")), RangeQuery.Order.TIME, false);
+
+        assertNamesDamage(log.reader.histogram(search, 1, Optional.empty(), RequestDeadline.NONE), 3);
+    }
+
+    private String readUntilDamage(RangeQuery query, int limit, int offset) {
+        List<Long> read = new ArrayList<>();
+        ResultOrError<RangePage> next = log.reader.readRange(query, Optional.empty(), limits(limit));
+        while (next instanceof ResultOrError.Success<RangePage> page) {
+            assertThat(page.value().records()).isNotEmpty();
+            assertThat(page.value().nextToken()).isPresent();
+            read.addAll(times(page.value()));
+            next = log.reader.readRange(query, page.value().nextToken(), limits(limit));
+        }
+        assertNamesDamage(next, offset);
+        return read.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    private static void assertNamesDamage(ResultOrError<?> result, int offset) {
+        assertThat(result).isInstanceOfSatisfying(ResultOrError.Failure.class, failure -> {
+            assertThat(failure.details().error()).isEqualTo(KafkaError.CORRUPT_MESSAGE);
+            assertThat(failure.details().message()).startsWith("Partition 0 cannot be read at offset " + offset + ".");
+        });
+    }
+}
