@@ -2884,7 +2884,7 @@ components:
       in: query
       description: |
         Only records that show this text, of at most 128 KiB. A key or value with a schema is searched as its decoded
-        JSON, whatever the formats are. In JSON, the text is also found as a string escapes it. Bytes that are not UTF-8
+        JSON, whatever the formats are. In JSON, the text is found however a string escapes it. Bytes that are not UTF-8
         are also found as `base64:` and the beginning of their base64. An answer ends after a search of 128 MiB.
         With a bare `+`, it finds the text with spaces and the one with plus signs. `%2B` is only a plus.
       schema: {type: string}
@@ -2905,7 +2905,8 @@ components:
       in: query
       description: |
         Only records with exactly this key, of at most 16 KiB: its text, its JSON if it has a schema, or `base64:` and its
-        bytes. A JSON string needs no quotes. An empty value means the empty key. A bare `+` is a space.
+        bytes. A JSON string needs no quotes, and its escapes do not count. An empty value means the empty key. A bare `+`
+        is a space.
       schema: {type: string}
     range_filters:
       name: filters
@@ -2913,6 +2914,10 @@ components:
       description: |
         Only records that match one of these patterns, which are the `filters` of a subscription as JSON text. Only JSON
         matches a pattern for JSON here. A bare `+` is a space.
+
+        Only a read has the operator `compare`, as in `{"compare":[">",10]}`. It has one or two pairs of `=`, `!=`, `<`,
+        `<=`, `>` or `>=` and a value. A text counts as the number, boolean or ISO 8601 time that it spells, and `null`
+        meets no comparison. A text that is no time works only with `=` and `!=`.
       schema: {type: string}
       example: '[{"value":{"city":["Oslo"]}}]'
     search_in:
@@ -3984,6 +3989,7 @@ components:
           description: |
             patterns in the syntax of Lambda's event filters, on `key`, `value` and `headers`, with up to 4,096
             characters together. If there are any, a record that matches none is passed over without a call.
+            With a schema, a condition is also met by what the JSON means, such as an `int64` or a `false` of Protobuf.
           type: [array, "null"]
           maxItems: 10
           items: {type: object, additionalProperties: true}

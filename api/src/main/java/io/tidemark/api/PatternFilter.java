@@ -6,11 +6,7 @@ import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.range.RecordFilter;
-import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
-import io.tidemark.schemas.record.Decoded;
-import io.tidemark.schemas.record.RecordDecoder;
-import io.tidemark.schemas.record.RecordPart;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
 import java.util.Optional;
@@ -19,12 +15,10 @@ import java.util.Optional;
 final class PatternFilter implements RecordFilter {
     private final String id;
     private final EventFilter.RecordTest patterns;
-    private final RecordDecoder decoder;
 
     private PatternFilter(List<String> patterns, SchemaLookup schemas) {
         this.id = "FILTERS " + patterns;
-        this.patterns = HttpErrorConverter.valueOf(EventFilter.compileForSearch(patterns));
-        this.decoder = new RecordDecoder(schemas);
+        this.patterns = HttpErrorConverter.valueOf(EventFilter.compileForSearch(patterns, schemas));
     }
 
     /** Returns empty without a pattern. */
@@ -56,8 +50,7 @@ final class PatternFilter implements RecordFilter {
         if (isTooLarge) {
             return Verdict.UNKNOWN;
         }
-        return switch (patterns.test(
-                shown(RecordPart.KEY, record), shown(RecordPart.VALUE, record), record.headers())) {
+        return switch (patterns.test(record)) {
             case MATCHES -> Verdict.YES;
             case PASSED_OVER -> Verdict.NO;
             case TOO_COSTLY -> Verdict.UNKNOWN;
@@ -68,9 +61,5 @@ final class PatternFilter implements RecordFilter {
     @Override
     public boolean isSpent() {
         return false;
-    }
-
-    private Optional<Bytes> shown(RecordPart part, StoredRecord record) {
-        return decoder.decode(part, record).flatMap(Decoded::json).or(() -> part.of(record));
     }
 }

@@ -120,7 +120,7 @@ final class HandlerDependencyFactory {
                 new InvocationRunner(environment.clock(), settings.commitMargin(), observer),
                 settings.maintenanceMargin());
         service.tidemark().queues().onEvents(observer);
-        service.tidemark().useFilters(EventFilter::compile);
+        service.tidemark().useFilters(EventFilter.compiler(service.schemas().lookup()));
         RecordSchemas.connect(service.tidemark(), service.schemas(), environment.clock());
         return service;
     }

@@ -13,6 +13,7 @@ import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.functions.background.SubscriptionDeliveryHandler;
 import io.tidemark.migration.ReleasedSample;
+import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.RuntimeEnvironment;
@@ -66,7 +67,7 @@ class ReleasedQueueTest {
                 store.objects(),
                 store.items(),
                 new RuntimeEnvironment(clock, new Random(5), clock::advance, Runnable::run));
-        log.useFilters(EventFilter::compile);
+        log.useFilters(EventFilter.compiler(new SchemaRegistry(log.registryStore()).lookup()));
         service = new HandlerDependencies(log, "local", clock)
                 .with(new SubscriberInvocationConfig(
                         function -> Optional.empty(),

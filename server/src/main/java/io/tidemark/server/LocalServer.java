@@ -156,7 +156,7 @@ public final class LocalServer implements AutoCloseable {
                 CLUSTER_ID, options.location(), new EnvironmentVariables(System.getenv()), system);
         HandlerDependencies service =
                 new HandlerDependencies(tidemark, CLUSTER_ID, system.clock()).with(delivery.access());
-        tidemark.useFilters(EventFilter::compile);
+        tidemark.useFilters(EventFilter.compiler(service.schemas().lookup()));
         RecordSchemas.connect(tidemark, service.schemas(), system.clock());
         LocalTables maintain = new LocalTables(
                 new MaintenanceJob(service), tidemark, service.schemas().lookup(), options.location(), system.clock());

@@ -22,14 +22,23 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.schemas.record.Decoded;
+import io.tidemark.schemas.record.RecordDecoder;
+import io.tidemark.schemas.record.RecordPart;
+import io.tidemark.schemas.record.ValueType;
+import io.tidemark.schemas.registry.SchemaLookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -38,6 +47,8 @@ import java.util.regex.Pattern;
  *
  * <p>As in Lambda's Kafka trigger, a condition counts as met if the data has another format than the condition expects:
  * JSON instead of text, text instead of JSON, or bytes that are not UTF-8. A search does not follow that rule.
+ *
+ * <p>With a schema, a condition is also met by what the JSON means, which its {@link ValueType} says.
  */
 public final class EventFilter implements RecordFilter {
     static final int MAX_PATTERNS = 10;
@@ -74,14 +85,18 @@ public final class EventFilter implements RecordFilter {
     private final FilterCondition patterns;
     private final List<Field> onParts;
     private final boolean isForSearch;
+    private final RecordDecoder decoder;
     private long stepsOfEarlierRecords;
     private long steps;
 
-    /** Tests the parts of a record, each as its JSON if it has a schema. Thread-safe. */
+    /** Tests a record, each part as its JSON if it has a schema. Thread-safe. */
     @FunctionalInterface
     public interface RecordTest {
-        Verdict test(Optional<Bytes> key, Optional<Bytes> value, List<RecordHeader> headers);
+        Verdict test(StoredRecord record);
     }
+
+    /** @param isShown false if the record does not have this JSON, but means it */
+    private record Input(JsonParser json, String text, boolean isShown) {}
 
     private record Compiled(FilterCondition patterns, int sizeBytes) {}
 
@@ -112,25 +127,32 @@ public final class EventFilter implements RecordFilter {
         }
     }
 
-    private EventFilter(FilterCondition patterns, boolean isForSearch) {
+    private EventFilter(FilterCondition patterns, boolean isForSearch, RecordDecoder decoder) {
         this.patterns = patterns;
+        this.decoder = decoder;
         this.isForSearch = isForSearch;
         this.onParts = patterns.fields().toList();
     }
 
-    /** Returns a filter for the records that match at least one pattern, or INVALID_REQUEST. */
-    public static ResultOrError<RecordFilter> compile(List<String> patterns) {
-        return cached(patterns).map(compiled -> new EventFilter(compiled.patterns(), /* isForSearch= */ false));
+    /** Returns what makes the filters of subscriptions: for the records that match at least one pattern. */
+    public static RecordFilter.Compiler compiler(SchemaLookup schemas) {
+        return patterns -> cached(patterns)
+                .then(compiled -> compiled.patterns().compares()
+                        ? refused("Only a read has the operator compare. A subscription has numeric.")
+                        : ResultOrError.of(compiled))
+                .map(compiled ->
+                        new EventFilter(compiled.patterns(), /* isForSearch= */ false, new RecordDecoder(schemas)));
     }
 
     /**
-     * Works like {@link #compile}, for a user who looks for records. Only JSON meets a condition for JSON. A condition
+     * Works like {@link #compiler}, for a user who looks for records. Only JSON meets a condition for JSON. A condition
      * for text sees JSON as its text, and of other bytes only that they exist.
      */
-    public static ResultOrError<RecordTest> compileForSearch(List<String> patterns) {
+    public static ResultOrError<RecordTest> compileForSearch(List<String> patterns, SchemaLookup schemas) {
+        RecordDecoder decoder = new RecordDecoder(schemas);
         return cached(patterns)
-                .map(compiled -> (key, value, headers) ->
-                        new EventFilter(compiled.patterns(), /* isForSearch= */ true).test(key, value, headers));
+                .map(compiled -> record -> new EventFilter(compiled.patterns(), /* isForSearch= */ true, decoder)
+                        .test(record, part -> decoder.decode(part, record).flatMap(Decoded::json)));
     }
 
     private static ResultOrError<Compiled> cached(List<String> patterns) {
@@ -204,18 +226,25 @@ public final class EventFilter implements RecordFilter {
         stepsOfEarlierRecords += steps;
         steps = STEPS_PER_COMPARISON + delivered.maxJsonBytes();
         return test(
-                jsonOr(delivered.decodedKey(), delivered.record().key()),
-                jsonOr(delivered.decodedValue(), delivered.record().value()),
-                delivered.record().headers());
+                delivered.record(),
+                part -> (part == RecordPart.KEY ? delivered.decodedKey() : delivered.decodedValue())
+                        .map(DeliveredRecord.Json::text));
     }
 
-    private Verdict test(Optional<Bytes> key, Optional<Bytes> value, List<RecordHeader> headers) {
+    private Verdict test(StoredRecord record, Function<RecordPart, Optional<Bytes>> decoded) {
         Findings found = new Findings();
         try {
-            testPart(named(onParts, "key"), key, found);
-            testPart(named(onParts, "value"), value, found);
+            for (RecordPart part : RecordPart.values()) {
+                List<Field> conditions = named(onParts, part == RecordPart.KEY ? "key" : "value");
+                Optional<Bytes> json = conditions.isEmpty() ? Optional.empty() : decoded.apply(part);
+                if (json.isPresent()) {
+                    testPart(conditions, json.get(), decoder.typeOf(part, record), found);
+                } else {
+                    testPart(conditions, part.of(record), found);
+                }
+            }
             for (Field condition : named(onParts, HEADERS)) {
-                found.add(condition, meets((Nested) condition, headers));
+                found.add(condition, meets((Nested) condition, record.headers()));
             }
             return found.meet(patterns) ? Verdict.MATCHES : Verdict.PASSED_OVER;
         } catch (StreamConstraintsException e) {
@@ -230,18 +259,16 @@ public final class EventFilter implements RecordFilter {
         return stepsOfEarlierRecords + steps > MAX_STEPS_PER_RECORD;
     }
 
-    private static Optional<Bytes> jsonOr(Optional<DeliveredRecord.Json> decoded, Optional<Bytes> stored) {
-        return decoded.map(DeliveredRecord.Json::text).or(() -> stored);
-    }
-
     private boolean meets(Nested condition, List<RecordHeader> headers) throws IOException {
         Findings found = new Findings();
         for (RecordHeader header : headers) {
             List<Field> conditions = named(condition.inner(), header.name());
             if (header.value().isPresent()) {
-                testPart(conditions, header.value().get(), found);
+                testPart(conditions, header.value().get(), ValueType.ANY, found);
             } else {
-                compare(conditions, "null", found);
+                for (Field inner : conditions) {
+                    compare(inner, "null", ValueType.ANY, /* isShown= */ true, found);
+                }
             }
         }
         return found.meet(condition.content());
@@ -254,14 +281,14 @@ public final class EventFilter implements RecordFilter {
 
     private void testPart(List<Field> conditions, Optional<Bytes> part, Findings found) throws IOException {
         if (part.isPresent()) {
-            testPart(conditions, part.get(), found);
+            testPart(conditions, part.get(), ValueType.ANY, found);
         } else if (isForSearch) {
             conditions.stream().filter(Nested.class::isInstance).forEach(nested -> found.add(nested, false));
         }
     }
 
     /** Tests a key, a value, or the value of a header. */
-    private void testPart(List<Field> conditions, Bytes part, Findings found) throws IOException {
+    private void testPart(List<Field> conditions, Bytes part, ValueType type, Findings found) throws IOException {
         if (conditions.isEmpty()) {
             return;
         }
@@ -274,14 +301,14 @@ public final class EventFilter implements RecordFilter {
             // What a scan finds counts only if the text is JSON up to its end.
             Findings scanned = new Findings();
             Optional<String> plain =
-                    text.isPresent() ? scanOrReturnText(nested, text.get(), scanned) : Optional.empty();
+                    text.isPresent() ? scanOrReturnText(nested, text.get(), type, scanned) : Optional.empty();
             boolean isJson = text.isPresent() && plain.isEmpty();
             Optional<String> compared = isForSearch ? plain.or(() -> text) : plain;
             for (Field condition : conditions) {
                 if (condition instanceof Leaf leaf && compared.isPresent()) {
                     boolean isNumber =
                             leaf.hasNumber() && NUMBER.matcher(text.get()).matches();
-                    compare(List.of(leaf), isNumber ? text.get() : quoted(compared.get()), found);
+                    compare(leaf, isNumber ? text.get() : quoted(compared.get()), type, /* isShown= */ true, found);
                 } else if (condition instanceof Leaf leaf) {
                     found.add(leaf, isForSearch ? leaf.asksForPresence() : !leaf.allowsOnlyAbsence());
                 } else if (!isJson) {
@@ -305,7 +332,8 @@ public final class EventFilter implements RecordFilter {
     }
 
     /** Returns empty for a JSON object or array, which it scans. Returns any other text, a JSON string without quotes. */
-    private Optional<String> scanOrReturnText(List<Field> conditions, String text, Findings found) throws IOException {
+    private Optional<String> scanOrReturnText(List<Field> conditions, String text, ValueType type, Findings found)
+            throws IOException {
         String start = text.stripLeading();
         if (!start.startsWith("{") && !start.startsWith("[") && !start.startsWith("\"")) {
             return Optional.of(text);
@@ -313,7 +341,9 @@ public final class EventFilter implements RecordFilter {
         try (JsonParser json = JSON.createParser(text)) {
             Optional<String> string =
                     json.nextToken() == JsonToken.VALUE_STRING ? Optional.of(json.getText()) : Optional.empty();
-            scan(json, conditions.stream().map(field -> new Search(field, "")).toList(), found);
+            List<Search> searches =
+                    conditions.stream().map(field -> new Search(field, "")).toList();
+            scan(new Input(json, text, /* isShown= */ true), type, searches, found);
             return json.nextToken() == null ? string : Optional.of(text);
         } catch (JsonParseException e) {
             return Optional.of(text);
@@ -321,27 +351,66 @@ public final class EventFilter implements RecordFilter {
     }
 
     /** Reads the current JSON value to its end. */
-    private void scan(JsonParser json, List<Search> searches, Findings found) throws IOException {
+    private void scan(Input input, ValueType type, List<Search> searches, Findings found) throws IOException {
+        JsonParser json = input.json();
         if (searches.isEmpty()) {
             json.skipChildren();
         } else if (json.currentToken() == JsonToken.START_ARRAY) {
             while (json.nextToken() != JsonToken.END_ARRAY) {
-                scan(json, searches, found);
+                scan(input, type.element(), searches, found);
             }
         } else if (json.currentToken() == JsonToken.START_OBJECT) {
-            scanObject(json, searches, found);
+            int start = (int) json.currentTokenLocation().getCharOffset();
+            scanObject(input, type, searches, found);
+            if (type.isWrapper() || type.isEncoded()) {
+                int end = (int) json.currentTokenLocation().getCharOffset() + 1;
+                scanMeaningOf(input.text().substring(start, end), type, searches, found);
+            }
         } else {
             spend(STEPS_PER_COMPARISON / 10L * searches.size());
             String value = json.currentToken() == JsonToken.VALUE_STRING ? quoted(json.getText()) : json.getText();
             for (Search search : searches) {
-                if (search.rest().isEmpty() && search.condition() instanceof Leaf) {
-                    compare(List.of(search.condition()), value, found);
+                if (search.rest().isEmpty()) {
+                    compare(search.condition(), value, type, input.isShown(), found);
                 }
             }
         }
     }
 
-    private void scanObject(JsonParser json, List<Search> searches, Findings found) throws IOException {
+    /** Tests the value in the wrapper of a union, or the number or time that another object stands for. */
+    private void scanMeaningOf(String object, ValueType type, List<Search> searches, Findings found)
+            throws IOException {
+        if (type.isEncoded()) {
+            scanMeant(type.decode(object), ValueType.ANY, searches, found);
+            return;
+        }
+        try (JsonParser json = JSON.createParser(object)) {
+            json.nextToken();
+            ValueType branch = type.field(json.nextFieldName());
+            json.nextToken();
+            int start = (int) json.currentTokenLocation().getCharOffset();
+            scanMeant(Optional.of(object.substring(start, object.length() - 1)), branch, searches, found);
+        }
+    }
+
+    /** Adds only matches. So {@code exists: false} still finds what the JSON does not show. */
+    private void scanMeant(Optional<String> text, ValueType type, List<Search> searches, Findings found)
+            throws IOException {
+        if (text.isEmpty()) {
+            return;
+        }
+        spend(STEPS_PER_COMPARISON / 10 + text.get().length());
+        Findings meant = new Findings();
+        try (JsonParser json = JSON.createParser(text.get())) {
+            json.nextToken();
+            scan(new Input(json, text.get(), /* isShown= */ false), type, searches, meant);
+        }
+        meant.met.values().removeIf(isMet -> !isMet);
+        found.met.putAll(meant.met);
+    }
+
+    private void scanObject(Input input, ValueType type, List<Search> searches, Findings found) throws IOException {
+        JsonParser json = input.json();
         List<Nested> entered = new ArrayList<>();
         List<Search> inner = new ArrayList<>();
         for (Search search : searches) {
@@ -354,10 +423,23 @@ public final class EventFilter implements RecordFilter {
         }
         spend(STEPS_PER_COMPARISON / 5L * (searches.size() + inner.size()));
         Findings inObject = new Findings();
+        Set<String> seen = new HashSet<>();
         while (json.nextToken() != JsonToken.END_OBJECT) {
-            List<Search> inField = into(inner, json.currentName());
+            String name = json.currentName();
+            List<Search> inField = into(inner, name);
             json.nextToken();
-            scan(json, inField, inObject);
+            if (inField.isEmpty()) {
+                json.skipChildren();
+            } else {
+                seen.add(name);
+                scan(input, type.field(name), inField, inObject);
+            }
+        }
+        for (Search search : inner) {
+            if (!seen.contains(search.rest())) {
+                ValueType leftOut = type.field(search.rest());
+                scanMeant(leftOut.unset(), leftOut, List.of(new Search(search.condition(), "")), inObject);
+            }
         }
         entered.forEach(nested -> found.add(nested, inObject.meet(nested.content())));
         for (Search search : searches) {
@@ -383,13 +465,12 @@ public final class EventFilter implements RecordFilter {
         return next;
     }
 
-    private void compare(List<Field> conditions, String value, Findings found) throws StreamConstraintsException {
-        for (Field condition : conditions) {
-            if (condition instanceof Leaf leaf) {
-                long perChar = 1 + (long) STEPS_PER_CHAR_AND_STATE * leaf.wildcardStates();
-                spend(STEPS_PER_COMPARISON + (long) STEPS_PER_OPERATOR * leaf.operators() + perChar * value.length());
-                found.add(leaf, leaf.matches(value));
-            }
+    private void compare(Field condition, String value, ValueType type, boolean isShown, Findings found)
+            throws StreamConstraintsException {
+        if (condition instanceof Leaf leaf) {
+            long perChar = 1 + (long) STEPS_PER_CHAR_AND_STATE * leaf.wildcardStates();
+            spend(STEPS_PER_COMPARISON + (long) STEPS_PER_OPERATOR * leaf.operators() + perChar * value.length());
+            found.add(leaf, leaf.matches(value, type, isShown));
         }
     }
 

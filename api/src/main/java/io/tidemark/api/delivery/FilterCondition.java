@@ -3,11 +3,13 @@ package io.tidemark.api.delivery;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.http.ErrorTextShortener;
+import io.tidemark.schemas.record.ValueType;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import software.amazon.event.ruler.Machine;
 import software.amazon.event.ruler.MachineComplexityEvaluator;
@@ -21,6 +23,13 @@ sealed interface FilterCondition {
 
     /** Returns the conditions that name a field of the object at which this condition applies. */
     Stream<Field> fields();
+
+    /** Returns whether this condition has the operator {@code compare}, at any depth. */
+    default boolean compares() {
+        return fields().anyMatch(field -> field instanceof Leaf leaf
+                ? !leaf.comparisons().isEmpty()
+                : ((Nested) field).content().compares());
+    }
 
     /** An object of a pattern. */
     record AllOf(List<FilterCondition> parts) implements FilterCondition {
@@ -56,18 +65,46 @@ sealed interface FilterCondition {
      *
      * @param allowed the list, as the pattern has it
      * @param ranges the arguments of its operators {@code numeric}
+     * @param comparisons the pairs of each of its operators {@code compare}
+     * @param machine has the other entries of the list
+     * @param affirming has those without {@code anything-but}
      * @param operators how many entries of the list are operators. They slow each comparison.
      * @param wildcardStates these slow the comparison of each character
      */
     record Leaf(
-            String name, JsonNode allowed, List<JsonNode> ranges, Machine machine, int operators, int wildcardStates)
+            String name,
+            JsonNode allowed,
+            List<JsonNode> ranges,
+            List<List<Comparison>> comparisons,
+            Machine machine,
+            Machine affirming,
+            int operators,
+            int wildcardStates)
             implements Field {
         private static final int MAX_WILDCARD_STATES = 20;
         private static final String FIELD = "v";
 
-        /** @param value a JSON literal, or a string in quotes but without escapes */
-        boolean matches(String value) {
-            return !machine.rulesForEvent(new String[] {FIELD, value}).isEmpty() || isInARange(value);
+        /**
+         * Any spelling of a value can match. But {@code anything-but} must not let a value in by another spelling than
+         * the one that it names. So it tests the one that the JSON shows, or else all.
+         *
+         * @param value a JSON literal, or a string in quotes but without escapes
+         * @param isShown false if the record only means this value
+         */
+        boolean matches(String value, ValueType type, boolean isShown) {
+            if (!isShown && value.equals("null")) {
+                return allowed.valueStream().anyMatch(JsonNode::isNull);
+            }
+            List<String> spellings = type.spellings(value);
+            return (isShown ? matches(machine, value) : spellings.stream().allMatch(each -> matches(machine, each)))
+                    || (spellings.size() > 1 && spellings.stream().anyMatch(each -> matches(affirming, each)))
+                    || comparisons.stream()
+                            .anyMatch(
+                                    pairs -> pairs.stream().allMatch(pair -> pair.holdsFor(spellings, type.isText())));
+        }
+
+        private boolean matches(Machine entries, String value) {
+            return !entries.rulesForEvent(new String[] {FIELD, value}).isEmpty() || isInARange(value);
         }
 
         /** Event Ruler finds a number in no range unless a double holds it exactly, which is rare for 19 digits. */
@@ -155,15 +192,32 @@ sealed interface FilterCondition {
         if (!value.isArray()) {
             throw new IllegalArgumentException("it must be an object, or a list of values such as [\"paid\"]");
         }
-        Machine machine = machine(value);
+        Predicate<JsonNode> isComparison = entry -> entry.has(Comparison.NAME) && entry.size() == 1;
+        Predicate<JsonNode> isNegation = entry -> entry.has("anything-but");
+        Machine machine = machine(value, isComparison);
         return new Leaf(
-                name, value, value.findValues("numeric"), machine, operators(value), wildcardStates(value, machine));
+                name,
+                value,
+                value.findValues("numeric"),
+                value.valueStream()
+                        .filter(isComparison)
+                        .map(entry -> Comparison.allOf(entry.path(Comparison.NAME)))
+                        .toList(),
+                machine,
+                value.valueStream().anyMatch(isNegation) ? machine(value, isComparison.or(isNegation)) : machine,
+                operators(value),
+                wildcardStates(value, machine));
     }
 
-    private static Machine machine(JsonNode allowed) {
+    private static Machine machine(JsonNode allowed, Predicate<JsonNode> isLeftOut) {
+        List<JsonNode> entries =
+                allowed.valueStream().filter(isLeftOut.negate()).toList();
         try {
             Machine machine = Machine.builder().build();
-            machine.addRule(Leaf.FIELD, "{\"" + Leaf.FIELD + "\":" + allowed + "}");
+            // Event Ruler refuses an empty list, and should say so if the user has written one.
+            if (!entries.isEmpty() || allowed.isEmpty()) {
+                machine.addRule(Leaf.FIELD, "{\"" + Leaf.FIELD + "\":" + entries + "}");
+            }
             return machine;
         } catch (IOException | RuntimeException e) {
             String reason = e instanceof JsonProcessingException json

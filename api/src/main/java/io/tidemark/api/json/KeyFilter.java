@@ -1,7 +1,6 @@
 package io.tidemark.api.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.range.RecordFilter;
@@ -23,7 +22,7 @@ public final class KeyFilter implements RecordFilter {
 
     private final String typed;
     private final Bytes text;
-    /** What a writer of JSON stores for this text. */
+    /** What a writer of JSON stores for this text, without its escapes. */
     private final Bytes quoted;
 
     private final Optional<Bytes> binary;
@@ -33,7 +32,7 @@ public final class KeyFilter implements RecordFilter {
     private KeyFilter(String typed, SchemaLookup schemas) {
         this.typed = typed;
         this.text = Bytes.utf8(typed);
-        this.quoted = Bytes.utf8(StrictJsonMapper.text(TextNode.valueOf(typed)));
+        this.quoted = Bytes.utf8('"' + typed + '"');
         this.binary = fromBase64(typed);
         this.json = parse(typed);
         this.decoder = new RecordDecoder(schemas);
@@ -56,8 +55,7 @@ public final class KeyFilter implements RecordFilter {
     @Override
     public boolean matches(StoredRecord record) {
         return record.key().isPresent()
-                && (record.key().get().equals(text)
-                        || record.key().get().equals(quoted)
+                && (isSpelledAsTyped(record.key().get())
                         || record.key().equals(binary)
                         || decoder.decode(RecordPart.KEY, record)
                                 .flatMap(Decoded::json)
@@ -76,6 +74,12 @@ public final class KeyFilter implements RecordFilter {
     @Override
     public boolean isSpent() {
         return false;
+    }
+
+    /** The escapes of JSON do not count, nor the quotes around a string. */
+    private boolean isSpelledAsTyped(Bytes key) {
+        return key.size() <= MAX_JSON_BYTES
+                && JsonEscapes.testWithAndWithout(key, plain -> plain.equals(quoted) || plain.equals(text));
     }
 
     /** Spaces, the order of fields and the spelling of numbers do not count. A string needs no quotes. */

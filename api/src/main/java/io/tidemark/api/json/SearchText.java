@@ -1,6 +1,5 @@
 package io.tidemark.api.json;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.range.CaselessText;
 import io.tidemark.record.Bytes;
@@ -18,7 +17,6 @@ public final class SearchText {
 
     private final boolean isBase64;
     private final Predicate<Bytes> plain;
-    private final Optional<Predicate<Bytes>> escaped;
 
     /** Indented JSON has a space after the name of a field, which the JSON itself may lack. */
     private final Optional<Predicate<Bytes>> unindented;
@@ -26,12 +24,9 @@ public final class SearchText {
     public SearchText(String text, boolean ignoresCase) {
         this.isBase64 = text.startsWith(BASE64);
         this.plain = finder(text, ignoresCase);
-        this.escaped = variant(text, new String(JsonStringEncoder.getInstance().quoteAsString(text)), ignoresCase);
-        this.unindented = variant(text, text.replace("\": ", "\":"), ignoresCase);
-    }
-
-    private static Optional<Predicate<Bytes>> variant(String text, String other, boolean ignoresCase) {
-        return other.equals(text) ? Optional.empty() : Optional.of(finder(other, ignoresCase));
+        this.unindented = Optional.of(text.replace("\": ", "\":"))
+                .filter(other -> !other.equals(text))
+                .map(other -> finder(other, ignoresCase));
     }
 
     private static Predicate<Bytes> finder(String text, boolean ignoresCase) {
@@ -39,9 +34,9 @@ public final class SearchText {
         return ignoresCase ? new CaselessText(bytes)::occursIn : data -> data.contains(bytes);
     }
 
-    /** Returns whether a key or value has the text as it is, or as JSON escapes it. */
+    /** Returns whether a key or value has the text as it is, or in any way in which JSON can escape it. */
     public boolean isIn(Bytes data) {
-        return plain.test(data) || isInJson(escaped, data) || (isBase64 && isInBase64(data));
+        return JsonEscapes.testWithAndWithout(data, plain) || (isBase64 && isInBase64(data));
     }
 
     /** Returns whether a record has the text in any form in which it is shown, headers included. */
@@ -63,7 +58,7 @@ public final class SearchText {
         return spelling.isPresent()
                 && !data.isEmpty()
                 && "{[\"".indexOf(data.at(0)) >= 0
-                && spelling.get().test(data);
+                && JsonEscapes.testWithAndWithout(data, spelling.get());
     }
 
     private boolean isInBase64(Bytes data) {

@@ -13,6 +13,8 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
+import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
@@ -29,6 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.event.ruler.Machine;
 
 final class EventFilterTest {
+    private static final SchemaLookup SCHEMAS =
+            new SchemaRegistry(TopicEnvironment.inMemory(1).process().registryStore()).lookup();
     private static final String PAID = "{'value':{'type':['paid']}}";
     private static final String ABSENT = "{'exists':false}";
     private static final List<String> SCALARS = List.of("1", "2", "2.0", "'x'", "'Xy'", "''", "null", "true");
@@ -279,8 +283,8 @@ final class EventFilterTest {
     }
 
     private static ResultOrError<RecordFilter> compile(String... patterns) {
-        return EventFilter.compile(
-                Stream.of(patterns).map(EventFilterTest::json).toList());
+        return EventFilter.compiler(SCHEMAS)
+                .compile(Stream.of(patterns).map(EventFilterTest::json).toList());
     }
 
     private static DeliveredRecord record(String value) {

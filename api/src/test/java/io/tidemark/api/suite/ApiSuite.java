@@ -65,6 +65,9 @@ public abstract class ApiSuite {
     class TimeRanges extends TimeRangeRoutesTest {}
 
     @Nested
+    class TypedFilters extends TypedFiltersTest {}
+
+    @Nested
     class TypedInput extends TypedInputTest {}
 
     @Nested

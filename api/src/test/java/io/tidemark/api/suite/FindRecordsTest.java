@@ -69,6 +69,33 @@ abstract class FindRecordsTest {
         assertSelects(query, timestamps);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        {"city": "Z\\u00fcrich"}        | search=Zürich                     | 90
+        {"city": "Z\\u00FCrich"}        | search=ZÜRICH&ignore_case=true    | 90
+        {"city":"Z\\u00fcrich"}         | search="city": "Zürich"           | 90
+        {"city": "Z\\u00fcrich"}        | search=Z\\u00fcrich               | 90
+        {"city": "Z\\u00fcrich"}        | contains=Zürich                   | ``
+        {"url": "a\\/b\\u0026c"}        | search=a/b&c                      | 90
+        ["\\ud83d\\ude00\\n\\""]        | search=😀                         | 90
+        INFO {"city": "Z\\u00fcrich"}   | search=Zürich                     | 90
+        Z\\u00fcrich                    | search=Zürich                     | ``
+        ["Z\\\\u00fcrich"]              | search=Zürich                     | ``
+        ["\\u00f \\x \\ud83d \\         | search=Zürich                     | ``
+        "Z\\u00fcrich"                  | key=Zürich                        | 90
+        {"c":"Z\\u00fcrich"}            | key={"c":"Zürich"}                | 90
+        """)
+    void textIsFoundHoweverJsonEscapesIt(String stored, String query, String timestamps) {
+        String part = "{\"type\":\"STRING\",\"data\":" + TextNode.valueOf(stored) + "}";
+        api.post(TOPIC + "/records", "{\"timestamp\":90,\"key\":" + part + ",\"value\":" + part + "}");
+        String[] nameAndText = query.replace("&ignore_case=true", "").split("=", 2);
+
+        assertSelects(
+                nameAndText[0] + "=" + URLEncoder.encode(nameAndText[1], UTF_8) + "&ignore_case="
+                        + query.contains("ignore_case"),
+                timestamps);
+    }
+
     @Test
     void routeOfAPartitionReadsABarePlusInBothWays() {
         assertThat(timestamps(api.get(TOPIC + "/partitions/0/records?offset=0&search=order+paid")))

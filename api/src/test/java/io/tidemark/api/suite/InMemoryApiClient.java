@@ -73,7 +73,7 @@ public final class InMemoryApiClient implements AutoCloseable {
     public InMemoryApiClient(Tidemark tidemark, Clock clock) {
         this.tidemark = tidemark;
         HandlerDependencies service = new HandlerDependencies(tidemark, CLUSTER, clock);
-        tidemark.useFilters(EventFilter::compile);
+        tidemark.useFilters(EventFilter.compiler(service.schemas().lookup()));
         RecordSchemas.connect(tidemark, service.schemas(), clock);
         host.start(service);
     }

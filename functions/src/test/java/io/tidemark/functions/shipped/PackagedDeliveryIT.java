@@ -20,6 +20,7 @@ import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.queue.QueueName;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
+import io.tidemark.schemas.registry.SchemaRegistry;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
@@ -211,7 +212,7 @@ class PackagedDeliveryIT {
     private static Topic subscribedTopicWithOneRecord(AwsSettings settings) {
         try (AwsStores stores = AwsTestEndpoint.open(settings)) {
             Tidemark log = new Tidemark(stores.objects(), stores.items(), ProductionRuntimeEnvironment.create());
-            log.useFilters(EventFilter::compile);
+            log.useFilters(EventFilter.compiler(new SchemaRegistry(log.registryStore()).lookup()));
             Topic topic = HttpErrorConverter.valueOf(
                     log.topics().create(new NewTopic(ORDERS.value(), Optional.of(1), Map.of())));
             HttpErrorConverter.valueOf(log.subscriptions()

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Describes the JSON that {@link ProtobufJsonWriter} writes. */
 final class ProtobufShapes {
@@ -34,8 +35,27 @@ final class ProtobufShapes {
     private Map<String, Shape.Field> fieldsOf(Descriptor type) {
         Map<String, Shape.Field> fields = new LinkedHashMap<>();
         type.getFields()
-                .forEach(field -> fields.put(field.getName(), new Shape.Field(List.of(idOf(field)), ofField(field))));
+                .forEach(field -> fields.put(
+                        field.getName(), new Shape.Field(List.of(idOf(field)), ofField(field), unset(field))));
         return fields;
+    }
+
+    private static Optional<String> unset(FieldDescriptor field) {
+        if (field.isRepeated()) {
+            return Optional.empty();
+        }
+        if (field.hasPresence() || ProtobufTypes.isNullValue(field)) {
+            return Optional.of("null");
+        }
+        return Optional.of(
+                switch (field.getJavaType()) {
+                    case BOOLEAN -> "false";
+                    case INT -> "0";
+                    case FLOAT, DOUBLE -> "0.0";
+                    case LONG -> "\"0\"";
+                    case ENUM -> "\"" + field.getEnumType().getValues().get(0).getName() + "\"";
+                    case STRING, BYTE_STRING, MESSAGE -> "\"\"";
+                });
     }
 
     /** A number that comes back with another wire type is another field: neither can read the bytes of the other. */

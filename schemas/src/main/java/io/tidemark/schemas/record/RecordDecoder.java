@@ -6,8 +6,11 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.RegisteredSchema;
 import io.tidemark.schemas.registry.SchemaLookup;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Decodes the records of one answer, or of one call to a subscriber. The caller ends these when the {@link CpuBudget} is
@@ -22,6 +25,9 @@ public final class RecordDecoder {
 
     private final SchemaFinder schemas;
 
+    /** By schema and message. A type keeps its schema in memory, so Java must be able to free it. */
+    private final Map<String, SoftReference<ValueType>> types = new ConcurrentHashMap<>();
+
     public RecordDecoder(SchemaLookup lookup) {
         this.schemas = new SchemaFinder(lookup);
     }
@@ -32,9 +38,36 @@ public final class RecordDecoder {
      * @throws io.tidemark.store.StoreUnavailableException if the store fails
      */
     public Optional<Decoded> decode(RecordPart part, StoredRecord record) {
-        return part.of(record)
-                .flatMap(bytes -> TaggedBytes.find(part, bytes, record.headers()))
-                .flatMap(data -> schemas.find(data.tag()).map(schema -> decode(schema, data)));
+        return tagged(part, record)
+                .flatMap(data -> schemas.find(data.tag())
+                        .map(schema -> decode(schema, data))
+                        .filter(decoded -> !data.mayBeLongKey(part) || hasContent(decoded)));
+    }
+
+    /** Protobuf passes over unknown fields, so other bytes can seem to be an empty message. */
+    private static boolean hasContent(Decoded decoded) {
+        return decoded.json().filter(json -> !json.utf8().equals("{}")).isPresent();
+    }
+
+    /** Returns the type of a part for which {@link #decode} has given JSON. */
+    public ValueType typeOf(RecordPart part, StoredRecord record) {
+        return tagged(part, record)
+                .flatMap(data -> schemas.find(data.tag()).map(schema -> typeOf(schema, data)))
+                .orElse(ValueType.ANY);
+    }
+
+    private ValueType typeOf(RegisteredSchema schema, TaggedBytes data) {
+        Codec codec = schemas.codecOf(schema);
+        String name = schema.id() + " " + codec.typeNameOf(data);
+        return Optional.ofNullable(types.get(name)).map(SoftReference::get).orElseGet(() -> {
+            ValueType type = new ValueType(codec.shapeOf(data), Optional.empty());
+            types.put(name, new SoftReference<>(type));
+            return type;
+        });
+    }
+
+    private static Optional<TaggedBytes> tagged(RecordPart part, StoredRecord record) {
+        return part.of(record).flatMap(bytes -> TaggedBytes.find(part, bytes, record.headers()));
     }
 
     /** Returns the record with the JSON of each part that can be decoded. */

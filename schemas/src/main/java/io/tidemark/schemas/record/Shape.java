@@ -66,8 +66,15 @@ public sealed interface Shape {
         String branchOf(String json, AtomicLong stepsLeft);
     }
 
-    /** @param ids never empty. Fields of two versions that share one are the same field, whatever their names. */
-    record Field(List<String> ids, Shape shape) {}
+    /**
+     * @param ids never empty. Fields of two versions that share one are the same field, whatever their names.
+     * @param unset the JSON of the value that is meant if the field is left out; empty if none is
+     */
+    record Field(List<String> ids, Shape shape, Optional<String> unset) {
+        public Field(List<String> ids, Shape shape) {
+            this(ids, shape, Optional.empty());
+        }
+    }
 
     /** A shape with other shapes in it. */
     sealed interface Nested extends Shape {

@@ -61,18 +61,12 @@ public final class ShapedDecoder {
         return part.of(record)
                 .flatMap(bytes -> TaggedBytes.find(part, bytes, record.headers()))
                 .flatMap(data -> find(data.tag())
-                        .filter(schema -> part == RecordPart.VALUE || isMeantByKey(schema, data))
+                        .filter(schema -> !data.mayBeLongKey(part) || isRegisteredForKeys(schema))
                         .map(schema -> decode(part, schema, data)));
     }
 
-    /**
-     * Many keys are a long, and one above 16 million begins like the id of a schema. Protobuf would decode many of them
-     * to the same message. So a key of that size needs a schema that is registered for the topic's keys.
-     */
-    private boolean isMeantByKey(RegisteredSchema schema, TaggedBytes data) {
-        if (data.headerRest().isPresent() || data.data().size() != Long.BYTES - TaggedBytes.ID_BYTES) {
-            return true;
-        }
+    /** A table must not take a long for a key with a schema, because different keys could become the same. */
+    private boolean isRegisteredForKeys(RegisteredSchema schema) {
         keyIds = keyIds.or(() -> Optional.of(idsOf(RecordPart.KEY)));
         return keyIds.orElseThrow().contains(schema.id());
     }

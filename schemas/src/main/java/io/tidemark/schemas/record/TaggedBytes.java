@@ -49,6 +49,11 @@ record TaggedBytes(SchemaTag tag, Optional<Bytes> headerRest, Bytes data) {
         return Optional.of(new TaggedBytes(id, Optional.empty(), bytes.part(ID_BYTES, bytes.size())));
     }
 
+    /** Many keys are a long, and one above 16 million begins like the id of a schema. */
+    boolean mayBeLongKey(RecordPart part) {
+        return part == RecordPart.KEY && headerRest.isEmpty() && data.size() == Long.BYTES - ID_BYTES;
+    }
+
     void requireDecodableSize() {
         if (data.size() > RecordLimits.MAX_DECODED_BYTES) {
             throw new MisfitException("data above " + (RecordLimits.MAX_DECODED_BYTES >> 20) + " MiB is not decoded");

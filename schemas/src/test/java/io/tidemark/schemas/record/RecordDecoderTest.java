@@ -36,6 +36,20 @@ final class RecordDecoderTest {
     }
 
     @Test
+    void longKeyThatOnlyBeginsLikeTheIdOfASchemaHasNone() {
+        int message = env.register("a-value", SchemaType.PROTOBUF, "syntax = 'proto3'; message A { int32 a = 1; }");
+
+        assertThat(decoder.decode(RecordPart.KEY, record(tagged(id, "00002a")))).isEmpty();
+        assertThat(decoder.decode(RecordPart.KEY, record(tagged(message, "00102a"))))
+                .isEmpty();
+        assertThat(decoder.decode(RecordPart.KEY, record(tagged(id, "808001"))).flatMap(Decoded::json))
+                .contains(Bytes.utf8("{\"id\":8192}"));
+        assertThat(decoder.decode(RecordPart.VALUE, record(tagged(id, "00002a")))
+                        .flatMap(Decoded::error))
+                .isPresent();
+    }
+
+    @Test
     void guidInTheHeaderCountsMoreThanAZeroByteInTheValue() {
         int numbers = env.register("numbers", SchemaType.AVRO, "{'type':'fixed','name':'F','size':6}");
 

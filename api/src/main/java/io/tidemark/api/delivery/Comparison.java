@@ -1,0 +1,156 @@
+package io.tidemark.api.delivery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One pair of the operator {@code compare}, such as {@code ">", 10}. Only reads have this operator. It compares as SQL
+ * would on a typed column: a text counts as the number, time or boolean that it spells, and null meets nothing.
+ */
+public final class Comparison {
+    public static final String NAME = "compare";
+
+    private static final Set<String> OPERATORS = Set.of("=", "!=", "<", "<=", ">", ">=");
+
+    /** Parsing takes quadratic time, so a longer text is no number. */
+    private static final int MAX_CHARS = 400;
+
+    private static final Pattern NUMBER =
+            Pattern.compile("[-+]?+(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][-+]?+\\d{1,9}+)?+");
+    private static final Pattern LEADING_ZERO = Pattern.compile("0\\d");
+    private static final Pattern DURATION = Pattern.compile("-?\\d++(?:\\.\\d++)?+s");
+    private static final Pattern CLOCK = Pattern.compile("\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?");
+    private static final Pattern MOMENT =
+            Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(?:[T ](" + CLOCK + ") ?(Z|[-+]\\d\\d(?::?\\d\\d)?)?)?");
+
+    private final String operator;
+    private final JsonNode operand;
+    private final Optional<Quantity> bound;
+
+    private enum Kind {
+        NUMBER,
+        BOOLEAN,
+        MOMENT,
+        TIME_OF_DAY,
+        DURATION
+    }
+
+    /** Only quantities of one kind have an order. */
+    private record Quantity(Kind kind, BigDecimal amount) {}
+
+    private Comparison(String operator, JsonNode operand) {
+        this.operator = operator;
+        this.operand = operand;
+        this.bound = operand.isTextual() ? time(operand.asText()) : quantity(operand.asText());
+    }
+
+    /** @throws IllegalArgumentException unless the list has pairs of an operator and a value */
+    static List<Comparison> allOf(JsonNode pairs) {
+        List<Comparison> all = new ArrayList<>();
+        for (int i = 0; i == 0 || i < pairs.size(); i += 2) {
+            String operator = pairs.path(i).asText();
+            JsonNode operand = pairs.path(i + 1);
+            if (!OPERATORS.contains(operator) || !operand.isValueNode() || pairs.size() > 4) {
+                throw new IllegalArgumentException(
+                        NAME + " needs one or two pairs of an operator and a value, such as [\">\",10]");
+            }
+            if (!operator.matches("!?=") && !operand.isNumber() && !isTime(operand.asText())) {
+                throw new IllegalArgumentException(operator + " needs a number or a time");
+            }
+            all.add(new Comparison(operator, operand));
+        }
+        return all;
+    }
+
+    /** Returns whether a text is a date, a timestamp, a time of day, or a duration such as 1.5s. */
+    public static boolean isTime(String text) {
+        return time(text).isPresent();
+    }
+
+    /**
+     * @param spellings of one value: JSON literals, or strings in quotes but without escapes
+     * @param isText whether the schema says that the value is a text
+     */
+    boolean holdsFor(List<String> spellings, boolean isText) {
+        if (spellings.get(0).equals("null")) {
+            return false;
+        }
+        return switch (operator) {
+            case "=" -> spellings.stream().anyMatch(spelling -> isEqual(spelling, isText));
+            case "!=" -> spellings.stream().noneMatch(spelling -> isEqual(spelling, isText));
+            default ->
+                spellings.stream()
+                        .flatMap(spelling -> order(unquoted(spelling)).stream())
+                        .anyMatch(order -> operator.contains(order < 0 ? "<" : order > 0 ? ">" : "="));
+        };
+    }
+
+    /** A code is not equal to its number: neither the postal code 01234, nor what a schema calls a text. */
+    private boolean isEqual(String spelling, boolean isText) {
+        String text = unquoted(spelling);
+        if (text.equals(operand.asText())) {
+            return spelling.startsWith("\"") || !operand.isTextual();
+        }
+        boolean isCode =
+                !operand.isTextual() && (isText || LEADING_ZERO.matcher(text).lookingAt());
+        return !isCode && order(text).equals(Optional.of(0));
+    }
+
+    private Optional<Integer> order(String text) {
+        return bound.flatMap(wanted -> quantity(text)
+                .filter(found -> found.kind() == wanted.kind())
+                .map(found -> found.amount().compareTo(wanted.amount())));
+    }
+
+    private static String unquoted(String spelling) {
+        return spelling.startsWith("\"") ? spelling.substring(1, spelling.length() - 1) : spelling;
+    }
+
+    private static Optional<Quantity> quantity(String text) {
+        if (text.length() <= MAX_CHARS && NUMBER.matcher(text).matches()) {
+            return Optional.of(new Quantity(Kind.NUMBER, new BigDecimal(text)));
+        }
+        if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
+            return Optional.of(
+                    new Quantity(Kind.BOOLEAN, Boolean.parseBoolean(text) ? BigDecimal.ONE : BigDecimal.ZERO));
+        }
+        return time(text);
+    }
+
+    /** A time without a zone is in UTC, and a date is its first moment. */
+    private static Optional<Quantity> time(String text) {
+        if (text.length() <= MAX_CHARS && DURATION.matcher(text).matches()) {
+            return Optional.of(new Quantity(Kind.DURATION, new BigDecimal(text.replace("s", ""))));
+        }
+        try {
+            if (CLOCK.matcher(text).matches()) {
+                return Optional.of(new Quantity(Kind.TIME_OF_DAY, secondsOfDay(text)));
+            }
+            Matcher moment = MOMENT.matcher(text);
+            if (!moment.matches()) {
+                return Optional.empty();
+            }
+            ZoneOffset zone = ZoneOffset.of(Objects.requireNonNullElse(moment.group(3), "Z"));
+            long midnight = LocalDate.parse(moment.group(1)).toEpochSecond(LocalTime.MIDNIGHT, zone);
+            BigDecimal inDay = secondsOfDay(Objects.requireNonNullElse(moment.group(2), "00:00"));
+            return Optional.of(new Quantity(Kind.MOMENT, inDay.add(BigDecimal.valueOf(midnight))));
+        } catch (DateTimeException noSuchTime) {
+            return Optional.empty();
+        }
+    }
+
+    private static BigDecimal secondsOfDay(String clock) {
+        return BigDecimal.valueOf(LocalTime.parse(clock).toNanoOfDay(), 9);
+    }
+}

@@ -1,0 +1,59 @@
+package io.tidemark.api.json;
+
+import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.record.Bytes;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.function.Predicate;
+
+/** Resolves the escapes of JSON. The data need not be JSON as a whole: a line of a log can have some in it. */
+final class JsonEscapes {
+    private static final Bytes BACKSLASH = Bytes.utf8("\\");
+    private static final Bytes QUOTE = Bytes.utf8("\"");
+    private static final String LETTERS = "\"\\/bfnrt";
+    private static final String MEANINGS = "\"\\/\b\f\n\r\t";
+    private static final int CODE_BYTES = 6;
+
+    private JsonEscapes() {}
+
+    /** Tests data as it is, and then with each escape resolved that follows its first quote. */
+    static boolean testWithAndWithout(Bytes data, Predicate<Bytes> test) {
+        if (test.test(data)) {
+            return true;
+        }
+        int quote = data.contains(BACKSLASH) ? data.indexOf(QUOTE) : -1;
+        return quote >= 0 && WorkMemory.PROCESS.call(data.size(), () -> test.test(resolved(data, quote)));
+    }
+
+    private static Bytes resolved(Bytes data, int from) {
+        ByteBuffer plain = ByteBuffer.allocate(data.size());
+        for (int i = 0; i < data.size(); ) {
+            boolean isEscape = i > from && data.at(i) == '\\' && i + 1 < data.size();
+            int letter = isEscape ? LETTERS.indexOf(data.at(i + 1)) : -1;
+            int code = isEscape ? codeAt(data, i) : -1;
+            if (letter >= 0) {
+                plain.put((byte) MEANINGS.charAt(letter));
+                i += 2;
+            } else if (code >= 0) {
+                int low = codeAt(data, i + CODE_BYTES);
+                boolean isPair = low >= 0 && Character.isSurrogatePair((char) code, (char) low);
+                int point = isPair ? Character.toCodePoint((char) code, (char) low) : code;
+                plain.put(Character.toString(point).getBytes(StandardCharsets.UTF_8));
+                i += isPair ? 2 * CODE_BYTES : CODE_BYTES;
+            } else {
+                plain.put(data.at(i++));
+            }
+        }
+        return Bytes.wrap(plain.array()).slice(0, plain.position());
+    }
+
+    /** Returns the number of the escape with four hex digits that begins here, or -1. */
+    private static int codeAt(Bytes data, int at) {
+        if (at + CODE_BYTES > data.size() || data.at(at) != '\\' || data.at(at + 1) != 'u') {
+            return -1;
+        }
+        String digits = data.slice(at + 2, CODE_BYTES - 2).utf8();
+        return digits.chars().allMatch(HexFormat::isHexDigit) ? HexFormat.fromHexDigits(digits) : -1;
+    }
+}
