@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,7 @@ public final class PageRelay implements AutoCloseable {
     private static final int THREADS = 16;
 
     private static final int TOKEN_BYTES = 16;
+    private static final Pattern LOOPBACK_HOST = Pattern.compile("(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d{1,5})?");
 
     private final ApiClient api;
     private final HttpServer server;
@@ -131,11 +133,13 @@ public final class PageRelay implements AutoCloseable {
                         false));
     }
 
-    /** Another host name shows DNS rebinding. Another origin shows the script or form of another site or port. */
-    private void requireOwnSite(Headers headers) {
-        int port = server.getAddress().getPort();
+    /**
+     * Another host name shows DNS rebinding. Another origin shows the script or form of another site or port. The port
+     * of the host can be any, because the user may have forwarded this one.
+     */
+    private static void requireOwnSite(Headers headers) {
         String host = String.valueOf(headers.getFirst("Host"));
-        if (!List.of("127.0.0.1:" + port, "localhost:" + port).contains(host)) {
+        if (!LOOPBACK_HOST.matcher(host).matches()) {
             throw new HttpErrorException(new HttpError(42100, "The host must be 127.0.0.1 or localhost."));
         }
         if (!Optional.ofNullable(headers.getFirst("Origin"))

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class PageRelayIT {
@@ -48,6 +49,14 @@ class PageRelayIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"localhost:9000", "127.0.0.1:9000", "[::1]:9000", "localhost"})
+    void callThroughAForwardedPortIsPassedOn(String host) throws IOException {
+        String headers = "Host: " + host + "|Origin: http://" + host + "|Authorization: Bearer TOKEN";
+
+        assertThat(send("GET " + TOPICS, headers, "")).startsWith("HTTP/1.1 200");
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "403, GET /, Host: 127.0.0.1:PORT",
         "403, GET /?token=1, Host: 127.0.0.1:PORT",
@@ -57,6 +66,7 @@ class PageRelayIT {
         "403, GET " + TOPICS + ", " + OWN + "|Origin: http://127.0.0.1:1",
         "403, GET " + TOPICS + ", " + OWN + "|Origin: null",
         "421, GET " + TOPICS + ", Host: example.org:PORT|Authorization: Bearer TOKEN",
+        "421, GET " + TOPICS + ", Host: localhost.example.org:PORT|Authorization: Bearer TOKEN",
         "421, GET " + TOPICS + ", Authorization: Bearer TOKEN",
         "404, GET /other/route, " + OWN,
         "404, GET /subjects/%2e%2e/%2e%2e/other/versions, " + OWN,
