@@ -1,5 +1,6 @@
 import { get, topicPath } from './api.js';
 import { button, copyButton, extrasButton, h, options } from './dom.js';
+import { whyEmpty } from './empty.js';
 import { exportRecords } from './export.js';
 import { focusOn } from './focus.js';
 import { count, iso } from './format.js';
@@ -33,7 +34,7 @@ export class RecordTable {
     this.topic = topic;
     this.partitions = partitions;
     this.changed = changed;
-    this.search = new SearchBox(() => this.#chooseSearch());
+    this.search = new SearchBox(topic, () => this.#chooseSearch());
     this.search.restore(state);
     this.chosenOrder = Object.keys(ORDERS).find((order) => order === state.get('order'));
     this.order = h('select', { 'aria-label': 'Order', change: () => this.#chooseOrder() }, options(ORDERS));
@@ -148,7 +149,7 @@ export class RecordTable {
     try {
       await read();
     } catch (error) {
-      if (!signal.aborted) {
+      if (!signal.aborted && !this.search.fallsBack(error)) {
         this.status.textContent = error.message;
         this.more.hidden = true;
         if (!this.shown) {
@@ -204,9 +205,21 @@ export class RecordTable {
         this.more.hidden = isLast;
         this.more.textContent = isFull ? 'Show more' : 'Search further';
         this.status.textContent = isLast && !this.shown ? 'No records here.' : found;
+        if (isLast && !this.shown && isSearch(this.filter())) {
+          await this.#sayWhyEmpty(signal);
+        }
         return;
       }
       this.status.textContent = `${found}. Searching…`;
+    }
+  }
+
+  async #sayWhyEmpty(signal) {
+    const { from, to, partition } = this.#query();
+    const reason = await whyEmpty(this.topic, { from, to, partition }, this.search.read().conditions, signal)
+      .catch(() => undefined); // the answer stays right without its reason
+    if (reason && !signal.aborted) {
+      this.status.textContent = `No records here. ${reason}`;
     }
   }
 
@@ -255,7 +268,7 @@ export class RecordTable {
     this.command = follow(this.topic, query, MAX_LIVE_ROWS, signal, {
       arrived: (records) => this.#arrived(records),
       interrupted: () => (this.status.textContent = 'The connection is lost. Connecting again…'),
-      ended: (reason) => this.#stopFollowing(reason),
+      ended: (reason) => this.search.fallsBack(new Error(reason)) || this.#stopFollowing(reason),
     });
   }
 

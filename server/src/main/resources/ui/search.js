@@ -1,12 +1,20 @@
-import { readSearch } from './conditions.js';
+import { dependsOnFields, parameters, readSearch } from './conditions.js';
 import { checkbox, h, redraw } from './dom.js';
+import { sample } from './sample.js';
 
 const TYPING_PAUSE_MS = 250;
+const NO_OR = 'A record must meet all conditions, so there is no "or". This is searched as text.';
+const OLD_API = '. The API is of an older release, so this can miss records: it compares no text as a number or a time, '
+  + 'and does not see the zeros of Protobuf.';
 
 /** The search box of the records, with its switches. A line below it says what it has taken as conditions. */
 export class SearchBox {
+  #compares = true;
+  #open = new AbortController();
+
   /** @param changed called when the search is another one, but not while the user types */
-  constructor(changed) {
+  constructor(topic, changed) {
+    this.topic = topic;
     this.changed = changed;
     this.input = h('input', {
       type: 'search', placeholder: 'Text, key=o-17 or user.age>=18', 'aria-label': 'Search', 'aria-keyshortcuts': '/',
@@ -23,9 +31,25 @@ export class SearchBox {
 
   /** Returns the search as parameters of a range. Without a search, all are undefined. */
   query() {
+    const { conditions, search } = this.read();
+    return { ...parameters(conditions, this.#compares), search, ignore_case: (search && this.ignoreCase.control.checked) || undefined };
+  }
+
+  /** Returns the search as `readSearch` does. */
+  read() {
     const typed = this.input.value;
-    const { key, filters, search } = this.onlyText.control.checked ? { search: typed || undefined } : readSearch(typed);
-    return { key, filters, search, ignore_case: (search && this.ignoreCase.control.checked) || undefined };
+    const reading = readSearch(typed, this.fields);
+    return this.onlyText.control.checked || reading.hasOr ? { conditions: [], search: typed || undefined } : reading;
+  }
+
+  /** Goes on without the operator `compare` if this error says that the API lacks it. Returns whether it does. */
+  fallsBack(error) {
+    if (!this.#compares || !error.message.includes('Unrecognized match type compare')) {
+      return false;
+    }
+    this.#compares = false;
+    this.#change();
+    return true;
   }
 
   /** Returns what the user has entered, as parameters for the address of the page. */
@@ -45,6 +69,14 @@ export class SearchBox {
     this.#explain();
   }
 
+  /** Looks at recent records if they decide what the typed words mean. If that fails, the search shows the error. */
+  async learnFields() {
+    if (dependsOnFields(this.input.value)) {
+      this.fields = (await sample(this.topic, {}, this.#open.signal).catch(() => this)).fields;
+    }
+    this.#explain();
+  }
+
   clear() {
     this.input.value = '';
     this.#explain();
@@ -52,19 +84,23 @@ export class SearchBox {
 
   close() {
     clearTimeout(this.timer);
+    this.#open.abort();
   }
 
-  #change() {
-    this.#explain();
-    this.changed();
+  async #change() {
+    await this.learnFields();
+    if (!this.#open.signal.aborted) {
+      this.changed();
+    }
   }
 
   #explain() {
-    const { conditions, search } = readSearch(this.input.value);
-    this.hint.hidden = !conditions.length;
+    const { conditions, search, hasOr } = readSearch(this.input.value, this.fields);
+    this.hint.hidden = !conditions.length && (search ?? '') === this.input.value;
     this.reading.hidden = this.onlyText.control.checked;
-    redraw(this.reading, 'Records with ', conditions.map((text, i) => [i > 0 && ' and ', h('code', {}, text)]),
-      search !== undefined && [' and the text ', h('code', {}, search)]);
+    redraw(this.reading, hasOr ? NO_OR : ['Records with ', conditions.map(({ text }, i) => [i > 0 && ' and ', h('code', {}, text)]),
+      search !== undefined && [conditions.length ? ' and the text ' : 'the text ', h('code', {}, search)],
+      !this.#compares && OLD_API]);
   }
 }
 

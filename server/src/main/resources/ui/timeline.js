@@ -207,8 +207,8 @@ export class Timeline {
 
   /** Returns the time from the first to the last bar, without parts that lie outside all records. */
   #shownSpan() {
-    const [from, to] = [Math.max(this.times[0], this.whole.from), Math.min(this.times.at(-1), this.whole.to)];
-    return from <= to ? span(from, to) : span(this.times[0], this.times.at(-1));
+    const [from, to] = [Math.max(this.times[0], this.whole.from), Math.min(this.times.at(-1), this.whole.to + 1)];
+    return from < to ? span(from, to) : span(this.times[0], this.times.at(-1));
   }
 
   async choose(selection) {

@@ -30,6 +30,12 @@ export async function showTopic(main, isCurrent, topic, query) {
     remember(topic, timeline.selection, table);
     timeline.count(table.filter());
   });
+  if (mayRead) {
+    await table.search.learnFields();
+    if (!isCurrent()) {
+      return undefined;
+    }
+  }
   const timeline = new Timeline(topic, table.filter(), async (chosen) => {
     remember(topic, chosen, table);
     await table.show(chosen);

@@ -55,12 +55,15 @@ const rate = ({ perMinute }) => {
   return perMinute >= 60 ? `${number(Math.round(perMinute / 60))} per second` : `${number(Math.ceil(perMinute))} per minute`;
 };
 
-/** The rate comes from a histogram, so it needs the permission to read. */
+/**
+ * The rate comes from a histogram, so it needs the permission to read. A damaged batch can fail the rate or the newest
+ * time. They are left out then, so that the sound records are still shown.
+ */
 async function measures(topic, partitions, mayRead) {
   const now = Date.now();
   const [found, recent] = await Promise.all([
-    offsets(partitions.map(({ partition_id: partition }) => ({ topic, partition, timestamp: -3 }))),
-    mayRead ? countBetween(topic, now - RATE_MINUTES * MINUTE, now + MINUTE) : undefined,
+    offsets(partitions.map(({ partition_id: partition }) => ({ topic, partition, timestamp: -3 }))).catch(() => []),
+    mayRead ? countBetween(topic, now - RATE_MINUTES * MINUTE, now + MINUTE).catch(() => undefined) : undefined,
   ]);
   const sum = (value) => partitions.reduce((total, partition) => total + value(partition), 0);
   return {

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
  *
  * @param notes how the file was read, such as its time field, the zone, and the lines that were skipped
  * @param badRows the lines of a report that names and counts the rows which --skip-bad has left out
+ * @param runsBackwards whether its times fall from record to record far more often than they rise
  * @param bytes the size of all keys, values and headers
  * @param largestRecordLine the line of the record with the most bytes
  * @param largestRecordBytes the size of its key, value and headers
@@ -22,6 +23,7 @@ public record InputSummary(
         long records,
         long minTimestampMs,
         long maxTimestampMs,
+        boolean runsBackwards,
         long bytes,
         long largestRecordLine,
         long largestRecordBytes,
@@ -43,11 +45,20 @@ public record InputSummary(
         private long bytes;
         private long largestLine;
         private long largestBytes;
+        private long previousMs;
+        private long rises;
+        private long falls;
 
         @Override
         public void accept(InputRecord input) {
             long recordBytes = input.record().payloadBytes();
-            timestamps.accept(input.record().timestampMs());
+            long timeMs = input.record().timestampMs();
+            if (timestamps.getCount() > 0) {
+                rises += timeMs > previousMs ? 1 : 0;
+                falls += timeMs < previousMs ? 1 : 0;
+            }
+            previousMs = timeMs;
+            timestamps.accept(timeMs);
             bytes += recordBytes;
             if (recordBytes > largestBytes) {
                 largestBytes = recordBytes;
@@ -78,6 +89,7 @@ public record InputSummary(
                     timestamps.getCount(),
                     timestamps.getMin(),
                     timestamps.getMax(),
+                    falls > 2 * rises,
                     bytes,
                     largestLine,
                     largestBytes,

@@ -5,6 +5,7 @@ import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
+import io.tidemark.cli.input.InputFormat;
 import io.tidemark.cli.input.InputSummary;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -48,6 +49,22 @@ record Report(PrintWriter out, PrintWriter err) {
                 + Instant.ofEpochMilli(summary.maxTimestampMs()));
         print("  " + String.join("; ", summary.notes()));
         badRows.forEach(line -> print("  " + line));
+        if (summary.runsBackwards()) {
+            warn(
+                    file.source().path(),
+                    "the file runs backwards: its newest records come first. A topic keeps this order, so read --newest"
+                            + " and compaction take the oldest value of a key for its last. Load the reversed file"
+                            + " into a new topic: " + reversal(summary.format()) + " | tidemark load TOPIC -");
+        }
+    }
+
+    /** awk gives the last line an end, without which tac would join it to another. */
+    private static String reversal(InputFormat format) {
+        return switch (format) {
+            case CSV, TSV -> "(head -n 1 FILE; awk 'NR>1' FILE | tac)";
+            case JSON -> "jq reverse FILE";
+            default -> "awk 1 FILE | tac";
+        };
     }
 
     void written(CheckedFile file, boolean namesFile, String topic, long written) {

@@ -5,9 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.api.delivery.Comparison;
 import io.tidemark.api.http.StrictJsonMapper;
-import java.math.BigDecimal;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -17,58 +18,101 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * A condition of {@code --where}, such as {@code user.id=7}. The web page reads the same ones, in conditions.js.
  *
- * @param patterns in the syntax of the API's filters. A record must match all of them.
+ * @param typed the value as the user has written it, with its quotes
  */
-record Condition(List<ObjectNode> patterns) {
-    private static final Pattern TYPED = Pattern.compile("([^=!<>]+)(==|!=|<=|>=|=|<|>)(.*)", Pattern.DOTALL);
+record Condition(String path, String operator, String typed) {
+    private static final String STRING = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
+    private static final String OPERATOR = "==|!=|<=|>=|=|<|>";
+
+    /** A value can have the word "and" too. Only the last one before the next operator begins a condition. */
+    private static final String NEXT = "(?:" + STRING + "\\s*|(?:(?!\\s(?:and|or)\\s)[^=!<>\"])++)(?:" + OPERATOR + ")";
+
+    private static final Pattern TYPED = Pattern.compile(
+            "\\G\\s*+(" + STRING + "|[^=!<>]++)\\s*(" + OPERATOR + ")(\\s*" + STRING + "|.*?)(?:\\s+(and|or)\\s+(?="
+                    + NEXT + ")|\\s*\\z)",
+            Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
     private static final Pattern PART_AND_FIELD = Pattern.compile("(key|value|headers)\\.(.+)");
     private static final Pattern INDEX = Pattern.compile("\\[(\\d*|\\*)]");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
+    /** The value of one option: conditions with "and" between them. */
+    record All(List<Condition> conditions) {}
+
     /** Reads the value of an option. */
-    static final class Converter implements ITypeConverter<Condition> {
+    static final class Converter implements ITypeConverter<All> {
         @Override
-        public Condition convert(String text) {
-            Matcher typed = TYPED.matcher(text);
-            if (!typed.matches() || typed.group(1).isBlank()) {
-                throw new TypeConversionException(
-                        text + " is not a condition such as city=Oslo, city!=Oslo or \"user.age>=18\"");
+        public All convert(String text) {
+            List<Condition> all =
+                    TYPED.matcher(text).results().map(Condition::of).toList();
+            if (all.isEmpty()) {
+                throw new TypeConversionException(text + " is not a condition such as city=Oslo, city!=Oslo or"
+                        + " \"user.age>=18\". --grep finds a text");
             }
-            if (INDEX.matcher(typed.group(1)).find()) {
-                throw new TypeConversionException(
-                        text + " has an index. Leave it out: any element of an array can match");
-            }
-            return new Condition(allowedValues(typed.group(2), typed.group(3).strip())
-                    .map(allowed -> pattern(typed.group(1).strip(), allowed))
-                    .toList());
+            return new All(all);
         }
+    }
+
+    private static Condition of(MatchResult typed) {
+        String name = typed.group(1).strip();
+        Condition condition = new Condition(
+                textOf(name), typed.group(2).replace("==", "="), typed.group(3).strip());
+        if ("or".equalsIgnoreCase(typed.group(4))) {
+            throw new TypeConversionException("a record must meet all conditions, so there is no \"or\". --filters"
+                    + " takes alternatives, and a value with this word needs double quotes");
+        }
+        if (!name.startsWith("\"") && INDEX.matcher(name).find()) {
+            throw new TypeConversionException(name + " has an index. Leave it out: any element of an array can match");
+        }
+        if (condition.operator().matches("[<>]=?")
+                && !condition.value().isNumber()
+                && !Comparison.isTime(condition.text())) {
+            throw new TypeConversionException(
+                    condition.operator() + " needs a number or a time, not " + condition.typed());
+        }
+        return condition;
+    }
+
+    private static String textOf(String typed) {
+        return typed.startsWith("\"") && StrictJsonMapper.isJson(typed, 0)
+                ? StrictJsonMapper.read(typed).asText()
+                : typed;
+    }
+
+    /** Returns the value without its quotes. */
+    String text() {
+        return textOf(typed);
+    }
+
+    private JsonNode value() {
+        JsonNode json = StrictJsonMapper.isJson(typed, 0) ? StrictJsonMapper.read(typed) : NODES.objectNode();
+        return json.isContainerNode() ? TextNode.valueOf(typed) : json;
     }
 
     /** Without quotes, {@code 7} and {@code true} also stand for their text: logs and tables often have only texts. */
-    private static Stream<ArrayNode> allowedValues(String operator, String typed) {
-        JsonNode json = StrictJsonMapper.isJson(typed, 0) ? StrictJsonMapper.read(typed) : NODES.objectNode();
-        JsonNode text = json.isTextual() ? json : TextNode.valueOf(typed);
-        Stream<JsonNode> meanings =
-                json.isContainerNode() || json.isTextual() ? Stream.of(text) : Stream.of(json, text);
-        if (json.isNumber() && !operator.startsWith("=") && !isExactAsDouble(json)) {
-            throw new TypeConversionException(operator + " cannot compare " + typed
-                    + " exactly. Round it to 15 digits, or put it in double quotes if it is stored as a text");
-        }
-        return switch (operator) {
-            case "=", "==" -> Stream.of(NODES.arrayNode().addAll(meanings.toList()));
-            case "!=" -> meanings.map(Condition::anythingBut);
-            default -> {
-                if (!json.isNumber()) {
-                    throw new TypeConversionException(operator + " needs a number, not " + typed);
-                }
-                yield Stream.of(NODES.arrayNode().add(numeric(operator, json)));
-            }
-        };
+    private List<JsonNode> meanings() {
+        return value().isTextual() ? List.of(value()) : List.of(value(), TextNode.valueOf(typed));
     }
 
-    private static boolean isExactAsDouble(JsonNode number) {
-        return Double.isFinite(number.doubleValue())
-                && BigDecimal.valueOf(number.doubleValue()).compareTo(number.decimalValue()) == 0;
+    private ArrayNode allowed() {
+        JsonNode value = value();
+        boolean hasOneSpelling = value.isNull() || (value.isTextual() && !Comparison.isTime(value.asText()));
+        ArrayNode allowed = NODES.arrayNode();
+        if (operator.equals("=") && hasOneSpelling) {
+            return allowed.addAll(meanings());
+        }
+        ArrayNode pairs = allowed.addObject().putArray(Comparison.NAME);
+        (operator.equals("!=") ? meanings() : List.of(value))
+                .forEach(meaning -> pairs.add(operator).add(meaning));
+        return operator.equals("=") ? allowed.add(text()) : allowed;
+    }
+
+    /** Returns lists that must all be met, for releases up to 0.6.0. These have only the operators of Lambda. */
+    private List<ArrayNode> allowedByLambda() {
+        return switch (operator) {
+            case "=" -> List.of(NODES.arrayNode().addAll(meanings()));
+            case "!=" -> meanings().stream().map(Condition::anythingBut).toList();
+            default -> List.of(NODES.arrayNode().add(numeric(operator, value())));
+        };
     }
 
     /** The operator of the filters takes only a text or a number. For true, false and null, this lists all the rest. */
@@ -90,7 +134,7 @@ record Condition(List<ObjectNode> patterns) {
     }
 
     /** A path leads into the value, unless it begins with another part of the record. */
-    private static ObjectNode pattern(String path, ArrayNode allowed) {
+    static ObjectNode pattern(String path, ArrayNode allowed) {
         if (path.equals("key") || path.equals("value")) {
             return NODES.objectNode().set(path, allowed);
         }
@@ -101,11 +145,11 @@ record Condition(List<ObjectNode> patterns) {
     }
 
     /** Returns filters for the records that meet this condition, and also match one of these filters, if there are any. */
-    ArrayNode and(ArrayNode filters) {
+    ArrayNode and(ArrayNode filters, boolean apiCompares) {
         ArrayNode all = filters;
-        for (ObjectNode pattern : patterns) {
-            all = NODES.arrayNode()
-                    .add(all.isEmpty() ? pattern : pattern.deepCopy().set("$or", all));
+        for (ArrayNode allowed : apiCompares ? List.of(allowed()) : allowedByLambda()) {
+            ObjectNode pattern = pattern(path, allowed);
+            all = NODES.arrayNode().add(all.isEmpty() ? pattern : pattern.set("$or", all));
         }
         return all;
     }

@@ -2,18 +2,28 @@ package io.tidemark.cli.records;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.tidemark.api.delivery.Comparison;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.cli.client.ApiRefusal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** The options that select records by their key and their fields. A command includes them as a mixin. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ConditionOptions {
+    @Spec(Spec.Target.MIXEE)
+    CommandSpec spec;
+
     @Option(
             names = "--key",
             paramLabel = "KEY",
@@ -25,8 +35,8 @@ final class ConditionOptions {
             paramLabel = "CONDITION",
             converter = Condition.Converter.class,
             description = "only records whose JSON meets this, such as city=Oslo, user.id!=7 or 'sum>100'."
-                    + " Repeat it for more conditions")
-    List<Condition> where = new ArrayList<>();
+                    + " Repeat it, or write and, for more conditions")
+    List<Condition.All> where = new ArrayList<>();
 
     @Option(
             names = "--filters",
@@ -35,6 +45,8 @@ final class ConditionOptions {
             description = "only records that match one of these patterns, as in a subscription, such as"
                     + " '[{\"value\":{\"city\":[\"Oslo\"]}}]'")
     Filters filters = new Filters(JsonNodeFactory.instance.arrayNode());
+
+    private volatile boolean apiCompares = true;
 
     /** The value of {@code --filters}. */
     record Filters(ArrayNode patterns) {
@@ -53,22 +65,56 @@ final class ConditionOptions {
     /** Returns the parameters of the API for these options; none if they select all records. */
     Map<String, String> parameters() {
         Map<String, String> parameters = new LinkedHashMap<>();
-        key.ifPresent(wanted -> parameters.put("key", wanted));
-        ArrayNode all = filters.patterns();
-        for (Condition condition : where) {
-            all = condition.and(all);
-        }
+        key().ifPresent(wanted -> parameters.put("key", wanted));
+        ArrayNode all = patterns();
         if (!all.isEmpty()) {
             parameters.put("filters", StrictJsonMapper.text(all));
         }
         return parameters;
     }
 
-    /** Returns what to try if nothing was found. */
-    Optional<String> advice() {
-        if (!where.isEmpty()) {
-            return Optional.of("No records match. --where looks only into JSON; --grep finds any text.");
+    /** As on the web page, the condition {@code key=…} stands for {@code --key}. */
+    Optional<String> key() {
+        return key.or(() -> keyCondition().map(Condition::text));
+    }
+
+    private Optional<Condition> keyCondition() {
+        return conditions()
+                .filter(condition -> key.isEmpty()
+                        && condition.path().equals("key")
+                        && condition.operator().equals("="))
+                .findFirst();
+    }
+
+    private Stream<Condition> conditions() {
+        return where.stream().flatMap(option -> option.conditions().stream());
+    }
+
+    ArrayNode patterns() {
+        List<Condition> others = new ArrayList<>(conditions().toList());
+        keyCondition().ifPresent(others::remove);
+        ArrayNode all = filters.patterns();
+        for (Condition condition : others) {
+            all = condition.and(all, apiCompares);
         }
-        return parameters().isEmpty() ? Optional.empty() : Optional.of("No records match.");
+        return all;
+    }
+
+    /** Makes a request with the {@link #parameters}. Repeats it with others if the API is of 0.6.0. */
+    <T> T call(Function<Map<String, String>, T> request) {
+        try {
+            return request.apply(parameters());
+        } catch (ApiRefusal e) {
+            boolean isUnknown = String.valueOf(e.getMessage()).contains("Unrecognized match type " + Comparison.NAME);
+            if (!isUnknown || !apiCompares || where.isEmpty()) {
+                throw e;
+            }
+            apiCompares = false;
+            spec.commandLine()
+                    .getErr()
+                    .println("tidemark: the API is of an older release, so --where can miss records: it compares no"
+                            + " text as a number or a time, and does not see the zeros of Protobuf");
+            return request.apply(parameters());
+        }
     }
 }

@@ -8,12 +8,12 @@ import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Progress;
+import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -84,6 +84,10 @@ public final class HistogramCommand implements Runnable {
                 .orElse(0);
         if (largest == 0) {
             Output.of(spec).println("No records.");
+            if (isSearch() && Terminal.showsErrors()) {
+                EmptyAnswer empty = new EmptyAnswer(connection.connect(), range.source, range.parameters(times));
+                spec.commandLine().getErr().println(empty.explain(conditions, filter));
+            }
             return;
         }
         boolean needsMillis =
@@ -94,17 +98,22 @@ public final class HistogramCommand implements Runnable {
         listing.print(rows.stream().map(row -> bar(row, largest, time)).toList(), "from", "records", "");
     }
 
+    private boolean isSearch() {
+        return !conditions.parameters().isEmpty() || filter.grep.isPresent();
+    }
+
     private JsonNode count() {
-        Map<String, String> search = new LinkedHashMap<>(conditions.parameters());
-        search.putAll(filter.parameters());
         Map<String, String> query = range.parameters(times);
-        query.putAll(search);
+        query.putAll(filter.parameters());
         query.put("buckets", Integer.toString(buckets));
         ApiClient api = connection.connect();
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
             while (true) {
-                JsonNode histogram = api.json(ApiCall.get(range.source.path() + "/histogram", query));
-                if (!histogram.has("next_page_token") || (search.isEmpty() && !exact)) {
+                JsonNode histogram = conditions.call(selected -> {
+                    query.putAll(selected);
+                    return api.json(ApiCall.get(range.source.path() + "/histogram", query));
+                });
+                if (!histogram.has("next_page_token") || (!isSearch() && !exact)) {
                     return histogram;
                 }
                 query.put("page_token", histogram.path("next_page_token").asText());

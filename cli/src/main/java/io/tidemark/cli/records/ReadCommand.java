@@ -13,6 +13,7 @@ import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import io.tidemark.cli.input.TypedOffset;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,8 @@ public final class ReadCommand implements Runnable {
 
     private Optional<TypedOffset> offset = Optional.empty();
     private long gaps;
+    private Optional<ReadRecord> previous = Optional.empty();
+    private boolean hasRisen;
 
     @Override
     public void run() {
@@ -156,10 +159,12 @@ public final class ReadCommand implements Runnable {
         if (offset.equals(Optional.of(END))) {
             return "No records follow the end. --follow waits for new ones.";
         }
-        return conditions
-                .advice()
-                .or(filter::advice)
-                .orElse("No records. \"tidemark histogram " + range.source.topic + "\" shows when there are some.");
+        return conditions.parameters().isEmpty() && (filter.grep.isEmpty() || offset.isPresent())
+                ? filter.advice()
+                        .orElse("No records. \"tidemark histogram " + range.source.topic
+                                + "\" shows when there are some.")
+                : new EmptyAnswer(connection.connect(), range.source, range.parameters(times))
+                        .explain(conditions, filter);
     }
 
     private long readFrom(TypedOffset first, RecordPrinter printer) {
@@ -188,7 +193,6 @@ public final class ReadCommand implements Runnable {
 
     private long readRange(RecordPrinter printer) {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("order", newest ? "newest" : order);
-        conditions.parameters().forEach(query::put);
         offset.filter(END::equals).ifPresent(end -> query.put("page_token", "latest"));
         range.parameters(times).forEach(query::put);
         RecordPage.FORMATS.forEach(query::put);
@@ -215,12 +219,50 @@ public final class ReadCommand implements Runnable {
                 progress.clear();
                 printer.print(records);
                 reportGaps(page.fields(), records);
+                if (isBackward()) {
+                    records.forEach(this::warnIfTimeRises);
+                }
                 if (!follow) {
                     progress.show(() -> "reading: " + read + " records");
                 }
             }
         }
+        if (isBackward() && limit == 1) {
+            previous.flatMap(answer -> newerBefore(answer, pages, query)).ifPresent(this::warnIfTimeRises);
+        }
         return count;
+    }
+
+    /** One record cannot show that times rise. On sorted data, this looks only at the time that the read has searched. */
+    private Optional<ReadRecord> newerBefore(ReadRecord answer, Function<ApiCall, RecordPage> pages, ObjectNode query) {
+        ObjectNode newer = query.deepCopy()
+                .put("order", "partition")
+                .put("partition", answer.partition())
+                .put(
+                        "from",
+                        Instant.ofEpochMilli(answer.timestampMs()).plusMillis(1).toString())
+                .without("page_token");
+        try {
+            return CommandFailure.await(request(pages, newer, 1, Duration.ZERO)).records().stream()
+                    .findFirst()
+                    .filter(found -> found.offset() < answer.offset());
+        } catch (CommandFailure onlyAWarningIsLost) {
+            return Optional.empty();
+        }
+    }
+
+    private void warnIfTimeRises(ReadRecord record) {
+        if (!hasRisen
+                && previous.filter(last -> last.timestampMs() < record.timestampMs())
+                        .isPresent()) {
+            hasRisen = true;
+            spec.commandLine()
+                    .getErr()
+                    .println("tidemark: partition " + record.partition() + " is not sorted by time: offset "
+                            + record.offset() + " has a later time than a record that --newest puts before it."
+                            + " --newest begins with the record that was written last, whatever its time is.");
+        }
+        previous = Optional.of(record);
     }
 
     private CompletableFuture<RecordPage> request(
@@ -229,8 +271,10 @@ public final class ReadCommand implements Runnable {
             ObjectNode body = query.deepCopy()
                     .put("limit", filter.isInApi() ? Math.min(recordsLeft, PAGE_RECORDS) : PAGE_RECORDS);
             search.forEach(body::put);
-            return pages.apply(ApiCall.json("POST", range.source.path() + "/records:read", body)
-                    .repeatable());
+            return conditions.call(selected -> {
+                selected.forEach(body::put);
+                return pages.apply(range.source.read(body));
+            });
         };
         return CompletableFuture.supplyAsync(
                 () -> filter.read(read), CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS));

@@ -54,22 +54,9 @@ class FindCommandsIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         --key o-1                                               | 1 3
-        --where city=Oslo                                       | 0 2
-        --where city==New_York                                  | 1
-        --where city=a=b+c                                      | 4
-        --where city!=Oslo                                      | 1 4
         --where sum>5 --where sum<=20 --where sum!=20           | 1
-        --where user.id=7                                       | 0 1
-        --where user.id='7'                                     | 1
-        --where user.id!=7                                      | 2 4
-        --where user.id=1234567890123456789                     | 2
-        --where paid=true                                       | 0 4
-        --where paid!=true                                      | 1 2
-        --where paid!=null                                      | 0 1 4
+        --where city!=_and_sum<6                                | 0
         --where headers.trace.id>=3                             | 3 4
-        --where key!=o-0                                        | 1 3
-        --where value.key=1                                     | 4
-        --where value=city=Oslo                                 | 3
         --filters [{'value':{'sum':[5]}},{'key':['o-1']}]       | 0 1 3
         --filters [{'key':['o-0']}] --where sum>5 --grep Oslo   | 2
         """)
@@ -139,8 +126,8 @@ class FindCommandsIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         --where city                    | is not a condition such as city=Oslo
-        --where city>Oslo               | > needs a number, not Oslo
-        --where id!=1234567890123456789 | != cannot compare 1234567890123456789 exactly
+        --where city>Oslo               | > needs a number or a time, not Oslo
+        --where a=1_or_b=2              | there is no "or"
         --where items[0].sku=a          | has an index
         --filters {}                    | is not a list of patterns in JSON
         --newest --follow               | cannot have --follow
@@ -175,10 +162,10 @@ class FindCommandsIT {
         return result.out().lines().toList();
     }
 
-    /** Splits the line at its spaces. {@code New_York} has one in it. */
+    /** Splits the line at its spaces. {@code _or_} and {@code _and_} have two in them. */
     private static CommandResult result(String line) {
         List<String> words = Stream.of((line + " --url=" + SERVER.url()).split(" ", -1))
-                .map(word -> json(word).replace("New_York", "New York"))
+                .map(word -> json(word).replaceAll("_(or|and)_", " $1 "))
                 .toList();
         return CommandResult.of(words.get(0), words.stream().skip(1).toArray(String[]::new));
     }

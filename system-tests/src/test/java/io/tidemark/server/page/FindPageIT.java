@@ -3,15 +3,20 @@ package io.tidemark.server.page;
 import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.cli.records.SearchCases;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests how a user finds records on the page. In JSON, ' stands for ". */
 class FindPageIT extends PageWithLogins {
@@ -19,42 +24,90 @@ class FindPageIT extends PageWithLogins {
     private static final String CAPTION = ".timeline [role=status]";
     private static final Instant DAY = Instant.parse("2026-05-20T00:00:00Z");
 
-    /** The same as in the test of the commands. */
-    private static final List<String> VALUES = List.of(
-            "{'city':'Oslo','sum':5,'paid':true,'user':{'id':7}}",
-            "{'city':'New York','sum':12.5,'paid':false,'user':{'id':'7'}}",
-            "{'city':'Oslo','sum':20,'paid':null,'user':{'id':1234567890123456789}}",
-            "'city=Oslo'",
-            "{'city':'a=b+c','paid':'true','user':{'id':1234567890123456788},'key':1}");
+    @BeforeAll
+    void createTopics() {
+        SearchCases.createTopics((path, body) -> admin.json("POST", path, body));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.tidemark.cli.records.SearchCases#all")
+    void searchBoxGivesTheAnswerOfTheCommands(SearchCases.Case search) {
+        open(ADMIN, "topics/" + search.topic() + "?order=time");
+
+        user.fill("Search", search.typed());
+
+        if (!search.isEmpty()) {
+            int matches = search.answer().split(" ", -1).length;
+            user.sees(STATUS, matches + " matching record");
+            seesOffsets(search.answer());
+            user.sees(CAPTION, matches + " matching record");
+        } else if (search.answer().equals("-")) {
+            user.sees(STATUS, "No records here.");
+            assertThat(reasonFor(search)).isEmpty();
+        } else {
+            user.sees(STATUS, search.answer());
+        }
+    }
+
+    /** The page shows a reason later than the empty table, so a test cannot wait for none. */
+    private String reasonFor(SearchCases.Case search) {
+        return browser.run("""
+            (async (topic, typed) => {
+              const [{ whyEmpty }, { readSearch }, { sample }] =
+                await Promise.all(['empty', 'conditions', 'sample'].map((name) => import(`/ui/${name}.js`)));
+              return await whyEmpty(topic, {}, readSearch(typed, (await sample(topic, {})).fields).conditions) ?? '';
+            })(%s, %s)""".formatted(TextNode.valueOf(search.topic()), TextNode.valueOf(search.typed())))
+                .asText();
+    }
 
     @Test
-    void searchBoxTakesTheConditionsOfTheCommands() {
-        open(ADMIN, "topics/" + topicWithValues());
-        List<List<String>> cases = List.of(
-                List.of("key=o-1", "3 1"),
-                List.of("city = Oslo", "2 0"),
-                List.of("city=\"New York\"", "1"),
-                List.of("city=a=b+c", "4"),
-                List.of("sum>5 sum<=20 sum!=20", "1"),
-                List.of("user.id=7", "1 0"),
-                List.of("user.id!=7", "4 2"),
-                List.of("user.id=1234567890123456789", "2"),
-                List.of("paid!=true", "2 1"),
-                List.of("value.key=1", "4"),
-                List.of("key=o-0 Oslo sum>5", "2"),
-                List.of("\"sum\": 5", "0"));
+    void searchInTheAddressIsReadWithTheNamesOfTheFields() throws IOException {
+        open(ADMIN, "topics/rows?search=Origin+State%3DNew+York");
 
-        for (List<String> each : cases) {
-            user.fill("Search", each.get(0));
+        seesOffsets("1");
+        assertThat(user.texts(".conditions code")).containsExactly("Origin State=New York");
+        user.looksAt("name-with-space");
 
-            seesOffsets(each.get(1));
-            user.sees(CAPTION, each.get(1).split(" ", -1).length + " matching record");
-        }
+        user.fill("Search", "b=1 or b=2");
+        user.sees(".conditions", "there is no \"or\"");
+    }
+
+    @Test
+    void emptyAnswerNamesTheFieldBeforeTheRange() throws IOException {
+        open(ADMIN, "topics/rows?from=2027-01-01T00:00:00Z&to=2027-01-02T00:00:00Z&search=prize%3E1");
+        user.sees(STATUS, "Did you mean price?");
+        user.looksAt("no-such-field");
+
+        user.fill("Search", "price>1");
+        user.sees(STATUS, "The range has no records.");
+    }
+
+    @Test
+    void longKeysAreShownWithoutTheSchemaOfAnotherTopic() throws IOException {
+        open(ADMIN, "topics/longs");
+        seesOffsets("1 0");
+        assertThat(browser.text(".records")).doesNotContain("schema");
+
+        user.fill("Search", "key=42");
+        user.sees(STATUS, "use key=base64:AAAAAAAAACo=");
+        user.looksAt("long-key");
+    }
+
+    @Test
+    void captionEndsWithTheDayOfARecordFromMidnight() {
+        String topic = newTopic("days", 1);
+        write(topic, 0, 0, text("k"), "'a'");
+        write(topic, 0, 48, text("k"), "'b'");
+        open(ADMIN, "topics/" + topic);
+
+        browser.open(URI.create(secure.server().url() + "/#/topics/" + topic), 1366, 860, "UTC");
+
+        assertThat(user.sees(CAPTION, "2 records")).contains("20 May 2026 – 22 May 2026");
     }
 
     @Test
     void switchesForOrderAndPlainTextStayInTheAddress() {
-        open(ADMIN, "topics/" + topicWithValues() + "?search=city%3DOslo");
+        open(ADMIN, "topics/shop?search=city%3DOslo");
         user.sees(STATUS, "2 matching records, newest first");
         assertThat(browser.text(".conditions")).contains("Records with city=Oslo");
 
@@ -118,9 +171,9 @@ class FindPageIT extends PageWithLogins {
         user.sees(CAPTION, ": 1 matching record");
         user.sees(STATUS, "1 matching record");
 
-        user.fill("Search", "sum!=1234567890123456789");
+        user.fill("Search", "sum>2026-13-01");
 
-        user.sees(STATUS, "15 digits");
+        user.sees(STATUS, "needs a number or a time");
         seesOffsets("");
         ConditionWaiter.until(() -> user.texts(".bars button"), List::isEmpty);
     }
@@ -152,14 +205,6 @@ class FindPageIT extends PageWithLogins {
 
     private void seesOffsets(String offsets) {
         ConditionWaiter.until(() -> String.join(" ", user.texts(".records .offset")), offsets::equals);
-    }
-
-    private String topicWithValues() {
-        String topic = newTopic("orders", 1);
-        for (int i = 0; i < VALUES.size(); i++) {
-            write(topic, 0, i, text("o-" + i % 2), VALUES.get(i));
-        }
-        return topic;
     }
 
     private void write(String topic, int partition, int hour, String key, String data) {

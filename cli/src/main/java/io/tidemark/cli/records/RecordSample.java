@@ -1,0 +1,71 @@
+package io.tidemark.cli.records;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The fields of some records, by paths such as {@code key}, {@code value.user.id} and {@code headers.source}. */
+final class RecordSample {
+    /** Each field repeats the names of the objects around it, so deep JSON would need quadratic memory. */
+    private static final int MAX_PATH_CHARS = 200;
+
+    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    private final List<ReadRecord> records;
+    private final Map<String, List<JsonNode>> values = new HashMap<>();
+
+    RecordSample(List<ReadRecord> records) {
+        this.records = records;
+        for (ReadRecord record : records) {
+            record.key().data().ifPresent(any -> add("key", parse(record.key().shown())));
+            record.value()
+                    .data()
+                    .ifPresent(any -> add("value", parse(record.value().shown())));
+            for (JsonNode header : parse(record.headers())) {
+                add(
+                        "headers." + header.path("name").asText(),
+                        parse(header.path("text").asText()));
+            }
+        }
+    }
+
+    private static JsonNode parse(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (JsonProcessingException e) {
+            return TextNode.valueOf(text);
+        }
+    }
+
+    private void add(String path, JsonNode value) {
+        if (path.length() > MAX_PATH_CHARS) {
+            return;
+        }
+        if (value.isArray() && !value.isEmpty()) {
+            value.forEach(element -> add(path, element));
+            return;
+        }
+        values.computeIfAbsent(path, any -> new ArrayList<>()).add(value);
+        value.forEachEntry((name, inner) -> add(path + "." + name, inner));
+    }
+
+    List<ReadRecord> records() {
+        return records;
+    }
+
+    Set<String> paths() {
+        return values.keySet();
+    }
+
+    /** Returns the values of a field in all records, and of an array each element. */
+    List<JsonNode> valuesAt(String path) {
+        return values.getOrDefault(path, List.of());
+    }
+}

@@ -1,0 +1,171 @@
+package io.tidemark.cli.records;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** The searches that the commands and the web page must answer alike. In JSON and in the cases, ' stands for ". */
+public final class SearchCases {
+    private static final Instant DAY = Instant.parse("2026-05-20T00:00:00Z");
+
+    /**
+     * @param typed into the search box, or as the value of {@code --where}
+     * @param answer the offsets, or a part of the reason why there are none
+     * @param options of the command, where they are not just {@code --where}
+     */
+    public record Case(String topic, String typed, String answer, List<String> options) {
+        public boolean isEmpty() {
+            return !Character.isDigit(answer.charAt(0));
+        }
+    }
+
+    private static final String CASES = """
+        shop    | city=Oslo                         | 0 2
+        shop    | city = Oslo                       | 0 2
+        shop    | city==New York                    | 1
+        shop    | city='New York'                   | 1
+        shop    | city=a=b+c                        | 4
+        shop    | city!=Oslo                        | 1 4
+        shop    | city!=New York                    | 0 2 4
+        shop    | sum>5 and sum<=20 AND sum!=20     | 1
+        shop    | user.id=7                         | 0 1
+        shop    | user.id='7'                       | 1
+        shop    | user.id!=7                        | 2 4
+        shop    | user.id=1234567890123456789       | 2
+        shop    | user.id>1234567890123456788       | 2
+        shop    | user.id!=1234567890123456789      | 0 1 4
+        shop    | paid=true                         | 0 4
+        shop    | paid!=true                        | 1
+        shop    | paid=null                         | 2
+        shop    | paid!=null                        | 0 1 4
+        shop    | key=k1                            | 1 3
+        shop    | key!=k0                           | 1 3
+        shop    | value.key=1                       | 4
+        shop    | value=city=Oslo                   | 3
+        shop    | 'sum': 5                          | 0         | --grep='sum': 5 | --grep-in=all
+        shop    | key=k0 Oslo sum>5                 | 2         | --key=k0 | --grep=Oslo | --where=sum>5
+        shop    | Oslo sum>5                        | 2         | --grep=Oslo | --where=sum>5
+        shop    | sum>5 and Oslo                    | 2         | --grep=Oslo | --where=sum>5
+        shop    | 'city=Oslo'                       | 3         | --grep=city=Oslo
+        shop    | user.di=7                         | No recent record has the field user.di. Did you mean user.id?
+        shop    | sum>1 and City=Oslo               | No recent record has the field City. Did you mean city?
+        shop    | city>5                            | The field city is a text, such as 'a=b+c'
+        shop    | city>5 and nothing=1              | No recent record has the field nothing.
+        shop    | sum>1000                          | -
+        rows    | price>10                          | 0 2
+        rows    | price=5                           | 1
+        rows    | price='5'                         | -
+        rows    | price!=5                          | 0 2 3
+        rows    | price>4.5 and b=1                 | 0 1
+        rows    | zip=1234                          | 1
+        rows    | zip=01234                         | 0
+        rows    | sent=true                         | 0 2
+        rows    | Origin State=Texas                | 0 3
+        rows    | 'Origin State'=Texas              | 0 3
+        rows    | Origin State=New York and b=1     | 1
+        rows    | Origin State=Trinidad and Tobago  | 2
+        rows    | b=1 and Origin State=Texas        | 0
+        rows    | Origin State=New Mexico           | -
+        rows    | Cost ($)>=7                       | 2 3
+        rows    | at>2026-05-20 and at<2026-05-21   | 0 1
+        rows    | at>=2026-05-20 12:00+02:00        | 1 2
+        rows    | at=2026-05-20T08:15:00.000Z       | 0
+        rows    | 'order paid'                      | 0         | --grep=order paid
+        rows    | Zürich                            | 1         | --grep=Zürich
+        rows    | Origin Stat=Texas                 | Did you mean Origin State?
+        rows    | at>5                              | The field at is a text, such as 'soon'
+        rows    | price>1000                        | -
+        proto   | cents>100                         | 0
+        proto   | paid=false                        | 1 2
+        proto   | cents=0 and paid=false            | 2
+        proto   | cents!=250                        | 1 2
+        proto   | note=x                            | -
+        proto   | cent>100                          | Did you mean cents?
+        lines   | level=error                       | Their values are not JSON objects.
+        longs   | key=42                            | base64:AAAAAAAAACo=
+        longs   | key=-2                            | base64://////////4=
+        longs   | key=base64:AAAAAAAAACo=           | 0
+        nothing | a=1                               | The range has no records.
+        """;
+
+    private SearchCases() {}
+
+    /** An answer of {@code -} means that nothing is found, and that no reason is true. */
+    public static Stream<Case> all() {
+        return CASES.replace('\'', '"')
+                .lines()
+                .map(line -> List.of(line.split(" *\\| *", -1)))
+                .map(cells -> new Case(
+                        cells.get(0),
+                        cells.get(1),
+                        cells.get(2),
+                        cells.size() > 3 ? cells.subList(3, cells.size()) : List.of("--where=" + cells.get(1))));
+    }
+
+    /** @param post sends a body to a path below the cluster */
+    public static void createTopics(BiConsumer<String, String> post) {
+        create(
+                post,
+                "shop",
+                json("{'city':'Oslo','sum':5,'paid':true,'user':{'id':7}}"),
+                json("{'city':'New York','sum':12.5,'paid':false,'user':{'id':'7'}}"),
+                json("{'city':'Oslo','sum':20,'paid':null,'user':{'id':1234567890123456789}}"),
+                text("city=Oslo"),
+                json("{'city':'a=b+c','paid':'true','user':{'id':1234567890123456788},'key':1}"));
+        String row = "{'Origin State':'%s','price':'%s','b':'%s','zip':'%s','sent':'%s','Cost ($)':'%s','at':'%s',"
+                + "'note':'%s'}";
+        create(
+                post,
+                "rows",
+                Stream.of(
+                                row.formatted(
+                                        "Texas", "19.90", 1, "01234", "TRUE", 5, "2026-05-20T08:15:00Z", "order paid"),
+                                row.formatted(
+                                        "New York", "5.00", 1, 1234, "FALSE", 6, "2026-05-20 10:00", "Z\\\\u00fcrich"),
+                                row.formatted(
+                                        "Trinidad and Tobago", "120.50", 2, "", "true", 7, "2026-05-21", "paid order"),
+                                row.formatted("Texas", "unknown", 2, "", "", 10, "soon", ""))
+                        .map(value -> text(value.replace("'", "\\'")))
+                        .toArray(String[]::new));
+        String payment = "{'type':'PROTOBUF','data':%s,'schema':'syntax = \\'proto3\\';"
+                + " message Payment { int64 cents = 1; bool paid = 2; string note = 3; }'}";
+        create(
+                post,
+                "proto",
+                payment.formatted("{'cents':250,'paid':true}"),
+                payment.formatted("{'cents':50,'paid':false}"),
+                payment.formatted("{}"));
+        create(post, "lines", text("12:00 level=error"));
+        create(post, "nothing");
+        create(post, "longs");
+        // The second key begins like the id of the schema above.
+        for (long key : List.of(42L, 20_000_000L)) {
+            String bytes = Base64.getEncoder()
+                    .encodeToString(ByteBuffer.allocate(Long.BYTES).putLong(key).array());
+            post.accept("topics/longs/records", "{'key':{'type':'BINARY','data':'" + bytes + "'}}");
+        }
+    }
+
+    private static void create(BiConsumer<String, String> post, String topic, String... values) {
+        post.accept(
+                "topics",
+                "{'topic_name':'" + topic + "','partitions_count':1,'configs':[{'name':'retention.ms','value':'-1'}]}");
+        for (int i = 0; i < values.length; i++) {
+            post.accept(
+                    "topics/" + topic + "/records",
+                    "{'timestamp':'%s','key':%s,'value':%s}"
+                            .formatted(DAY.plusSeconds(3_600L * i), text("k" + i % 2), values[i]));
+        }
+    }
+
+    private static String json(String data) {
+        return "{'type':'JSON','data':" + data + "}";
+    }
+
+    private static String text(String data) {
+        return "{'type':'STRING','data':'" + data + "'}";
+    }
+}

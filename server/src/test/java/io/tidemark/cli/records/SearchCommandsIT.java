@@ -1,0 +1,179 @@
+package io.tidemark.cli.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.cli.CommandResult;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.UnreliableProxy;
+import io.tidemark.cli.client.UnreliableProxy.Fate;
+import io.tidemark.testing.TidemarkServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
+
+/** Tests that the commands find what is there, or say why not. */
+class SearchCommandsIT {
+    @AutoClose
+    private static final TidemarkServer SERVER = TidemarkServer.start();
+
+    @BeforeAll
+    static void createTopics() {
+        ApiClient api = CommandLine.populateCommand(new ConnectionOptions(), "--url=" + SERVER.url())
+                .connect();
+        SearchCases.createTopics((path, body) ->
+                api.json(ApiCall.json("POST", "/" + path, StrictJsonMapper.read(body.replace('\'', '"')))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.tidemark.cli.records.SearchCases#all")
+    void readGivesTheAnswerOfThePage(SearchCases.Case search) {
+        CommandResult result = onTerminal(Stream.concat(Stream.of("read", search.topic()), search.options().stream())
+                .toArray(String[]::new));
+
+        assertThat(offsets(result)).isEqualTo(search.isEmpty() ? "" : search.answer());
+        if (search.isEmpty()) {
+            assertThat(result.err()).contains(search.answer().equals("-") ? "No records match." : search.answer());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        read rows --where=prize>1 --from=2030-01-01                     | Did you mean price?
+        read rows --where=note>1 --from=2030-01-01                      | The field note is a text
+        read rows --where=price>1 --from=2030-01-01                     | The range has no records.
+        read rows --grep=Texas --from=2030-01-01                        | The range has no records.
+        read rows --grep=texas                                          | -i ignores case
+        read rows --filters=[{"value":{"b":[{"numeric":[">",0]}]}}]     | The field b is a text, such as "2"
+        read rows --filters=[{"value":{"b":[1]}}]                       | The field b is a text, such as "2"
+        read longs --key=42                                             | use --key base64:AAAAAAAAACo=
+        read shop --key=42                                              | No records match.
+        histogram rows --where=prize>1                                  | Did you mean price?
+        """)
+    void emptyAnswerOnATerminalNamesTheFirstTrueReason(String line, String reason) {
+        assertThat(onTerminal(line.split(" ", -1)).err()).contains(reason);
+    }
+
+    @Test
+    void emptyAnswerInAPipeCostsNoFurtherRequest() throws IOException {
+        try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+            CommandResult.of("read", "rows", "--where=price>1", "--url=" + proxy.url());
+            int requests = proxy.requests();
+
+            assertThat(CommandResult.of("read", "rows", "--where=prize>1", "--url=" + proxy.url()))
+                    .isEqualTo(new CommandResult(0, "", ""));
+            assertThat(proxy.requests()).isEqualTo(2 * requests);
+        }
+    }
+
+    @Test
+    void longKeyIsNotShownWithTheSchemaOfAnotherTopic() {
+        assertThat(run("read", "longs").out()).hasLineCount(2).doesNotContain("decoded_key");
+    }
+
+    @Test
+    void cellsOfTheSampleAreComparedAsNumbers() {
+        run("load", "sample", "../docs/sample/orders.csv");
+
+        assertThat(offsets(run("read", "sample", "--where=price>10"))).isEqualTo("0 2 3");
+    }
+
+    @Test
+    void olderApiGetsTheOperatorsOfLambdaWithAWarning() throws IOException {
+        try (UnreliableProxy old = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+            old.refuse(400, "Unrecognized match type compare", request -> request.contains("compare"));
+
+            CommandResult read = CommandResult.of("read", "shop", "--where=sum>5 and paid!=true", "--url=" + old.url());
+            CommandResult count =
+                    CommandResult.of("histogram", "shop", "--where=sum=5", "--buckets=1", "--url=" + old.url());
+
+            assertThat(offsets(read)).isEqualTo("1 2");
+            assertThat(count.out()).contains("\"at_least\":1,");
+            assertThat(List.of(read.err(), count.err()))
+                    .allSatisfy(err -> assertThat(err).hasLineCount(1).contains("older release"));
+        }
+    }
+
+    @Test
+    void fileThatRunsBackwardsGetsWarningsAndACure(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("states.csv"), """
+            time,id,state
+            2026-05-20T14:00:00Z,4711,sent
+            2026-05-20T11:30:00Z,4711,paid
+            2026-05-20T09:00:00Z,4711,placed""");
+
+        String warning = run("load", "backwards", file.toString(), "--key=id").err();
+
+        assertThat(warning).contains("states.csv: the file runs backwards");
+        assertThat(valueAtNoon("backwards").out()).contains("placed");
+        assertThat(valueAtNoon("backwards").err()).contains("partition 0 is not sorted by time: offset 1");
+        assertThat(run("read", "backwards", "--newest").err()).hasLineCount(1).contains("not sorted by time");
+
+        Path reversed = directory.resolve("reversed.csv");
+        String cure = warning.replaceAll("(?s).*new topic: (.*) \\| tidemark load.*", "$1");
+        assertThat(new ProcessBuilder("sh", "-c", cure.replace("FILE", "states.csv"))
+                        .directory(directory.toFile())
+                        .redirectOutput(reversed.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+        assertThat(run("load", "forwards", reversed.toString(), "--key=id").err())
+                .isEmpty();
+        assertThat(valueAtNoon("forwards").out()).contains("paid");
+        assertThat(valueAtNoon("forwards").err()).isEmpty();
+        assertThat(run("read", "forwards", "--newest").err()).isEmpty();
+    }
+
+    @Test
+    void fileWithALateLineDoesNotRunBackwards(@TempDir Path directory) throws IOException {
+        Path file = Files.write(
+                directory.resolve("late.log"),
+                Stream.of(5, 6, 7, 1)
+                        .map(second -> "2026-05-20T14:00:0" + second + "Z done")
+                        .toList());
+
+        assertThat(run("load", "late", file.toString(), "--dry-run").err()).isEmpty();
+    }
+
+    private static CommandResult valueAtNoon(String topic) {
+        return run("read", topic, "--key=4711", "--to=2026-05-20T12:00Z", "--newest", "-n1");
+    }
+
+    private static String offsets(CommandResult result) {
+        assertThat(result.status()).as(result.err()).isZero();
+        return result.out()
+                .lines()
+                .map(record -> StrictJsonMapper.read(record).path("offset").asText())
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Only a histogram needs its output on the terminal too. */
+    private static CommandResult onTerminal(String... words) {
+        System.setProperty("tidemark.terminal", words[0].equals("histogram") ? "outerr" : "err");
+        try {
+            return run(words);
+        } finally {
+            System.clearProperty("tidemark.terminal");
+        }
+    }
+
+    private static CommandResult run(String... words) {
+        return CommandResult.of(
+                words[0],
+                Stream.concat(Stream.of(words).skip(1), Stream.of("--url=" + SERVER.url()))
+                        .toArray(String[]::new));
+    }
+}
