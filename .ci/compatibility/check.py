@@ -75,6 +75,8 @@ def contract_of(tree: Path) -> Contract:
             client_api.read_python(sources(tree, "python/src/tidemark")),
             client_api.read_typescript(sources(tree, "typescript/src")),
         ]
+    if (tree / "clients/python/src/tidemark/aio").exists():
+        parts.append(client_api.read_python(sources(tree, "python/src/tidemark/aio"), "asyncio"))
     whole = Contract()
     for part in parts:
         if len(part.offers) < 2:

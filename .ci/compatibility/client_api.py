@@ -7,6 +7,8 @@ import re
 
 from contract import Contract
 
+Function = ast.FunctionDef | ast.AsyncFunctionDef
+
 # The format of prettier puts the members of a type two spaces in.
 TYPE = re.compile(r"^(?:export )?(?:class|interface) (\w+)[^\n]*\{\n(.*?)^\}", re.MULTILINE | re.DOTALL)
 MEMBER = re.compile(
@@ -14,7 +16,7 @@ MEMBER = re.compile(
 )
 
 
-def read_python(source: str) -> Contract:
+def read_python(source: str, label: str = "python") -> Contract:
     """Offers each name of __all__, its members, and their parameters with place and default."""
     nodes = ast.parse(source).body
     exported = next(
@@ -25,9 +27,9 @@ def read_python(source: str) -> Contract:
     contract = Contract()
     for node in nodes:
         if isinstance(node, ast.FunctionDef) and node.name in exported:
-            add_function(contract, f"python {node.name}", node)
+            add_function(contract, f"{label} {node.name}", node)
         elif isinstance(node, ast.ClassDef) and node.name in exported:
-            add_class(contract, f"python {node.name}", node)
+            add_class(contract, f"{label} {node.name}", node)
     return contract
 
 
@@ -41,11 +43,11 @@ def add_class(contract: Contract, name: str, node: ast.ClassDef) -> None:
     for method in node.body:
         # Programs construct only the entry point. They get the other objects from it.
         is_entry = isinstance(method, ast.FunctionDef) and (node.name, method.name) == ("Tidemark", "__init__")
-        if isinstance(method, ast.FunctionDef) and (is_entry or not re.match(r"_(?!_e)", method.name)):
+        if isinstance(method, Function) and (is_entry or not re.match(r"_(?!_e)", method.name)):
             add_function(contract, f"{name}.{method.name}", method)
 
 
-def add_function(contract: Contract, name: str, node: ast.FunctionDef) -> None:
+def add_function(contract: Contract, name: str, node: Function) -> None:
     contract.offers.add(name)
     given = node.args
     defaults = [None] * (len(given.args) - len(given.defaults)) + list(given.defaults) + given.kw_defaults

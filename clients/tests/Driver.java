@@ -6,6 +6,7 @@ import io.tidemark.client.Position;
 import io.tidemark.client.Producer;
 import io.tidemark.client.Query;
 import io.tidemark.client.Queue;
+import io.tidemark.client.Records;
 import io.tidemark.client.RecordsLostException;
 import io.tidemark.client.RejectException;
 import io.tidemark.client.Tidemark;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -126,6 +128,9 @@ public class Driver {
                 Queue queue = topic.queue(job.get("group").asText());
                 work(job.has("letters") ? queue.deadLetters() : queue, job);
             }
+            case "make_event" -> {
+                return TopicRecord.event(recordsOf(job).toArray());
+            }
             case "event" -> {
                 List<Object> seen = new ArrayList<>();
                 Object answer = Tidemark.onRecords(record -> {
@@ -168,21 +173,28 @@ public class Driver {
             };
         }
         List<Object> found = new ArrayList<>();
-        (job.get("do").asText().equals("read") ? topic.read(query) : topic.follow(query))
-                .stream()
-                        .limit(job.path("take").asLong(Long.MAX_VALUE))
-                        .forEach(record -> found.add(shown(record, job)));
-        found.addAll(lost);
-        return found;
+        try (Records records = job.get("do").asText().equals("read") ? topic.read(query) : topic.follow(query)) {
+            records.stream()
+                    .limit(job.path("take").asLong(Long.MAX_VALUE))
+                    .forEach(record -> found.add(shown(record, job)));
+            found.addAll(lost);
+            return job.has("with_cursor") ? List.of(found, records.cursor()) : found;
+        }
     }
 
     private static void work(Queue queue, JsonNode job) {
         AtomicInteger calls = new AtomicInteger();
+        if (job.has("handler_timeout_ms")) {
+            queue.handlerTimeout(Duration.ofMillis(job.get("handler_timeout_ms").asLong()));
+        }
         queue.concurrency(job.path("concurrency").asInt(1))
                 .lockTime(Duration.ofMillis(job.path("lock_ms").asLong(30_000)))
                 .maxWait(Duration.ofMillis(job.path("max_wait_ms").asLong()))
                 .work(record -> {
                     note("begin", record, job);
+                    if (record.text().orElseThrow().equals("hang") && record.deliveryCount().orElseThrow() == 1) {
+                        new CompletableFuture<>().join(); // ignores an interrupt
+                    }
                     Thread.sleep(job.path("sleep_ms").asLong());
                     note("end", record, job);
                     if (calls.incrementAndGet() == job.path("stop_after").asInt()) {

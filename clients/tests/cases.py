@@ -12,7 +12,7 @@ import unittest
 from collections import Counter
 
 import rig
-from proxy import CUT_REPLY, GATEWAY_TIMEOUT, HANG, LOSE_REPLY, PASS, unreliable
+from proxy import CUT_REPLY, GATEWAY_TIMEOUT, HANG, LOSE_REPLY, PASS, Tunnel, unreliable
 from rig import COMMANDS, DRIVERS, HOST, LANGUAGES, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
 
 tearDownModule = rig.tearDownModule
@@ -390,7 +390,9 @@ class Reading(Case):
         self.create()
         self.do("write_all", url=URL, count=20, size=900_000)
         token = self.directly(
-            "POST", f"/topics/{self.topic}/records:read", {"limit": 1, "isolation_level": "read_committed"}
+            "POST",
+            f"/topics/{self.topic}/records:read",
+            {"limit": 1, "isolation_level": "read_committed", "follow": True},
         )
         self.proxy.fate = first(
             (200, {"kind": "KafkaRecordPage", "data": [], "next_page_token": token["next_page_token"]}, {})
@@ -428,6 +430,36 @@ class Reading(Case):
         self.assertEqual(self.texts("follow", take=1, query={"cursor": cursor}), ["new"])
         self.fails("damaged", "follow", query={"cursor": cursor[:40]})
         self.fails("is for the topic", "follow", topic="other", query={"cursor": cursor})
+
+    def test_read_catches_up_from_any_cursor_and_stops(self):
+        self.create(partitions=3)
+        self.do("write_all", url=URL, count=300, size=5)
+        found = self.do("follow", language=f"old_{self.language}", take=5)
+        cursor = found[-1]["cursor"]
+        for turn, job in enumerate([{"take": 20}, {"limit": 30}, {"take": 1}, {}, {}, {"take": 2}, {}]):
+            self.do("write_all", url=URL, count=10, size=5)
+            query = {"cursor": cursor, "limit": job.get("limit")} if "limit" in job else {"cursor": cursor}
+            language = LANGUAGES[(LANGUAGES.index(self.language) + turn) % len(LANGUAGES)]
+            records, cursor = self.do("read", language=language, with_cursor=True, take=job.get("take"), query=query)
+            found += records
+            self.assertEqual(len(records) if job else len(found), sum(job.values()) or 310 + 10 * turn)
+
+        self.assertEqual(len({(record["partition"], record["offset"]) for record in found}), 370)
+        self.proxy.requests.clear()
+        self.assertEqual((self.do("read", query={"cursor": cursor}), len(self.proxy.requests)), ([], 1))
+
+    def test_cursor_moves_while_nothing_matches(self):
+        self.create()
+        self.write("match", *"xyz")
+        _, cursor = self.do("read", with_cursor=True, query={"search": "match"})
+        self.write(*"xyz")
+        _, cursor = self.do("read", with_cursor=True, query={"cursor": cursor})
+
+        delete = {"partitions": [{"partition_id": 0, "before_offset": 7}]}
+        self.directly("POST", f"/topics/{self.topic}/records:delete", delete)
+        self.write("x", "match again")
+
+        self.assertEqual(self.texts("follow", take=1, query={"cursor": cursor}), ["match again"])
 
     def test_follow_from_latest_gets_only_new_records_and_pauses_meanwhile(self):
         for wait_ms in 0, 1000:
@@ -580,6 +612,40 @@ class Errors(Case):
         )
 
 
+@only_on("server")
+class Proxies(Case):
+    def write_with(self, url, **variables):
+        """Returns the targets that the proxy has seen. It leads each of them to the server."""
+        self.create()
+        tunnel = Tunnel(URL, base64("ann:s3cret@"))
+        self.addCleanup(tunnel.server_close)
+        proxy = f"http://ann:s3cret%40@127.0.0.1:{tunnel.server_port}"
+        driver = rig.Driver(self.language, {"HTTPS_PROXY": proxy, "HTTP_PROXY": proxy, "NO_PROXY": "", **variables})
+        self.addCleanup(driver.kill)
+        driver.begin({"do": "write", "url": url, "topic": self.topic, "record": {"value": None}})
+        self.assertEqual(driver.answer(), {"result": [0, 0]})
+        return tunnel.targets
+
+    def test_request_goes_through_the_proxy(self):
+        # In Node.js, the manual's line does it. That works only for fetch, which has its own variable for certificates.
+        node = {
+            "NODE_OPTIONS": "--import=./examples/proxy.js",
+            "NODE_EXTRA_CA_CERTS": os.environ["TIDEMARK_CA"],
+            "TIDEMARK_CA": "",
+        }
+
+        targets = self.write_with(
+            "https://tidemark.test/v3/clusters/local", **(node if self.language == "typescript" else {})
+        )
+
+        self.assertEqual(targets, ["tidemark.test:443"])
+
+    def test_loopback_never_goes_through_the_proxy(self):
+        node = {"NODE_OPTIONS": "--import=./examples/proxy.js"} if self.language == "typescript" else {}
+
+        self.assertEqual(self.write_with(self.proxy.url, **node), [])
+
+
 class Queues(Case):
     def test_work_creates_its_queue_and_acknowledges_with_the_next_receive(self):
         self.create()
@@ -633,6 +699,17 @@ class Queues(Case):
 
         worker.process.communicate(timeout=rig.PATIENCE_S)
         self.assertEqual(self.handled(), ["slow"])
+
+    @only_on("server")
+    def test_handler_that_hangs_loses_its_lock_and_the_worker_goes_on(self):
+        self.create()
+        self.write("hang", "next")
+
+        worker = self.start_worker(stop_after=2, lock_ms=2000, handler_timeout_ms=3000)
+
+        self.assertEqual((worker.answer(), sorted(set(self.handled()))), ({"result": None}, ["hang", "next"]))
+        self.assertRegex(worker.logged(), "offset 0 has run for more than 3000 ms")
+        worker.process.communicate(timeout=rig.PATIENCE_S)
 
     def deliveries_of_a_slow_record(self, lock_ms=4000):
         self.create()
@@ -739,8 +816,8 @@ class Events(Case):
     def test_event_of_a_real_subscription_gives_the_records_of_a_read(self):
         self.create()
         records = [
-            {"value": as_json({"big": 2**60 + 1}), "key": binary(b"\xfe"), "headers": HEADERS[:2]},
-            {"value": None},
+            {"value": as_json({"big": 2**60 + 1}), "key": binary(b"\xfe"), "headers": HEADERS[:2], "time": at(0)},
+            {"value": None, "time": at(1)},
         ]
         self.do("write_all", records=records)
         events = []
@@ -762,6 +839,8 @@ class Events(Case):
         self.assertEqual(
             self.do("event", event=events[0]), {"answer": {"batchItemFailures": []}, "seen": self.do("read")}
         )
+        made = json.dumps(self.do("make_event", records=records)).replace('"test', f'"{self.topic}')
+        self.assertEqual(json.loads(made), events[0])
 
 
 @unittest.skipUnless(Case.language == LANGUAGES[-1], "it uses all languages, so it runs once")

@@ -2,7 +2,7 @@
 import { appendFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
-import { onRecords, RecordsLost, Reject, Tidemark, TidemarkError, WriteError } from "tidemark";
+import { onRecords, RecordsLost, Reject, Tidemark, TidemarkError, TopicRecord, WriteError } from "tidemark";
 
 const camel = (options) =>
   Object.fromEntries(
@@ -71,21 +71,23 @@ function work(queue, job) {
   const note = (event, record) => appendFileSync(job.log, `${event} ${record.text} ${record.deliveryCount}\n`);
   const handler = async (record) => {
     note("begin", record);
+    if (record.text === "hang" && record.deliveryCount === 1) await new Promise(() => {});
     await setTimeout(job.sleep_ms ?? 0);
     note("end", record);
     if (++calls === job.stop_after) queue.stop();
     handle(record);
   };
-  return queue.work(handler, { concurrency: job.concurrency, lockMs: job.lock_ms, maxWaitMs: job.max_wait_ms });
+  return queue.work(handler, { concurrency: job.concurrency, lockMs: job.lock_ms, maxWaitMs: job.max_wait_ms, handlerTimeoutMs: job.handler_timeout_ms });
 }
 
 async function read(topic, job) {
   const [found, lost] = [[], []];
   const onLost = job.on_lost ? (e) => lost.push([e.partition, e.fromOffset, e.toOffset]) : undefined;
-  for await (const record of topic[job.do]({ ...camel(job.query ?? {}), onLost })) {
+  const records = topic[job.do]({ ...camel(job.query ?? {}), onLost });
+  for await (const record of records) {
     if (found.push(shown(record, job)) === job.take) break;
   }
-  return found.concat(lost);
+  return job.with_cursor ? [found.concat(lost), records.cursor] : found.concat(lost);
 }
 
 async function run(job) {
@@ -132,6 +134,8 @@ async function run(job) {
       const seen = [];
       return { answer: await onRecords((record) => seen.push(shown(record, job)) && handle(record))(job.event), seen };
     }
+    case "make_event":
+      return TopicRecord.event(...[...recordsOf(job)].map(({ value, ...rest }, offset) => TopicRecord.of(value, { ...rest, offset })));
     case "request":
       return log.request(job.method, job.path, job.body ?? undefined, { root: job.root });
   }

@@ -7,7 +7,7 @@ import time
 from base64 import b64decode, b64encode
 from itertools import islice
 
-from tidemark import NewRecord, RecordsLost, Reject, Tidemark, TidemarkError, WriteError, on_records
+from tidemark import NewRecord, RecordsLost, Reject, Tidemark, TidemarkError, TopicRecord, WriteError, on_records
 
 
 def native(tagged):
@@ -72,6 +72,8 @@ def work(queue, job):
 
     def handler(record):
         note("begin", record)
+        if record.text == "hang" and record.delivery_count == 1:
+            threading.Event().wait()
         time.sleep(job.get("sleep_ms", 0) / 1000)
         note("end", record)
         calls.append(1)
@@ -79,7 +81,10 @@ def work(queue, job):
             queue.stop()
         handle(record)
 
-    queue.work(handler, **{name: job[name] for name in ("concurrency", "lock_ms", "max_wait_ms") if name in job})
+    queue.work(
+        handler,
+        **{name: job[name] for name in ("concurrency", "lock_ms", "max_wait_ms", "handler_timeout_ms") if name in job},
+    )
 
 
 def run(job):
@@ -102,7 +107,8 @@ def run(job):
         case "read" | "follow":
             on_lost = (lambda e: lost.append([e.partition, e.from_offset, e.to_offset])) if job.get("on_lost") else None
             records = getattr(topic, job["do"])(**job.get("query", {}), on_lost=on_lost)
-            return [shown(record, job) for record in islice(records, job.get("take"))] + lost
+            found = [shown(record, job) for record in islice(records, job.get("take"))] + lost
+            return [found, records.cursor] if job.get("with_cursor") else found
         case "copy":
             return log.topic(job["to"]).write_all(topic.read())
         case "ask":
@@ -123,6 +129,11 @@ def run(job):
             seen = []
             answer = on_records(lambda record: (seen.append(shown(record, job)), handle(record)))(job["event"], None)
             return {"answer": answer, "seen": seen}
+        case "make_event":
+            records = [new_record(each) for each in job["records"]]
+            return TopicRecord.event(
+                *(TopicRecord.of(*r[:2], headers=r.headers, time=r.time, offset=n) for n, r in enumerate(records))
+            )
         case "request":
             return log.request(job["method"], job["path"], job.get("body"), root=job.get("root", False))
 

@@ -1,6 +1,7 @@
 """Checks the types of the programs in the manual and the READMEs, and runs them. Run it in a project that has the clients.
 
-usage: examples.py REPOSITORY [--full]     --full also reads a million records
+usage: examples.py REPOSITORY --compile    first, for the languages in CASES_LANGUAGES
+       examples.py REPOSITORY [--full]     --full also reads a million records
 
 A program is a block whose first line names its file, such as ```python worker.py
 """
@@ -19,6 +20,7 @@ from pathlib import Path
 
 PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name in ("python", "typescript", "java"))]
 PAGES += ["docs/sources.md"]
+LANGUAGES = os.environ["CASES_LANGUAGES"].split()
 MAX_LINES = 10
 # This memory cannot hold a million records, so a client whose memory grows with them fails.
 JAVA = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", "examples:lib/*"]
@@ -58,9 +60,13 @@ def check_types():
 
     Path("examples/Invoke.java").write_text(INVOKE_JAVA)
     mypy = ["venv/bin/python", "-m", "mypy", "--strict", "--allow-untyped-defs", "--no-error-summary"]
-    subprocess.run([*mypy, *files("py")], check=True)
-    subprocess.run(["npx", "tsc", "--strict", "--module", "nodenext", "--target", "es2022", *files("ts")], check=True)
-    subprocess.run(["javac", "-J-XX:TieredStopAtLevel=1", "-cp", "lib/*", *files("java")], check=True)
+    checks = {
+        "python": [*mypy, *files("py")],
+        "typescript": ["npx", "tsc", "--strict", "--module", "nodenext", "--target", "es2022", *files("ts")],
+        "java": ["javac", "-J-XX:TieredStopAtLevel=1", "-cp", "lib/*", *files("java")],
+    }
+    for language in LANGUAGES:
+        subprocess.run(checks[language], check=True)
 
 
 def command(language, name, event=None):
@@ -131,6 +137,10 @@ def run_all(language):
     with running(command(language, "follow")) as lines:
         assert re.search("rice|salt", next(lines))
 
+    cursor.unlink()
+    assert len(re.findall("tea|milk|rice|salt", output(command(language, "catch_up")))) == 4
+    assert output(command(language, "catch_up")) == ""
+
     with running(command(language, "worker")) as lines:
         assert {re.search("tea|milk|rice|salt", next(lines))[0] for _ in range(4)} == {"tea", "milk", "rice", "salt"}
     assert call("GET", "/topics/orders/queues/packers")["lag"] == 0
@@ -144,6 +154,10 @@ def run_all(language):
     }
     billed, answer = output(command(language, "billing", {"records": {"orders-0": [record]}})).splitlines()
     assert ("tea" in billed, json.loads(answer)) == (True, {"batchItemFailures": []})
+
+    assert "billing tea" in output(command(language, "try_billing"))
+    if language == "python":
+        assert "coffee" in output(command(language, "with_asyncio"))
 
     output(command(language, "write_many"))
     assert sum(each["high_watermark"] for each in call("GET", "/topics/readings/partitions")["data"]) == 1_000_000
@@ -172,11 +186,14 @@ def run_cloudwatch_logs():
 
 
 if __name__ == "__main__":
-    Path("examples").mkdir()
-    extract(Path(sys.argv[1]))
-    check_types()
-    run_cloudwatch_logs()
-    for each in "python", "typescript", "java":
+    if "--compile" in sys.argv:
+        Path("examples").mkdir()
+        extract(Path(sys.argv[1]))
+        check_types()
+        sys.exit()
+    for each in LANGUAGES:
         run_all(each)
-    assert "tea" in output(["from-git/bin/python", "examples/readme.py"])
-    print("libraries: the README's example works with the client that was installed from git")
+    if "python" in LANGUAGES:
+        run_cloudwatch_logs()
+        assert "tea" in output(["from-git/bin/python", "examples/readme.py"])
+        print("libraries: the README's example works with the client that was installed from git")

@@ -5,6 +5,8 @@ import http.server
 import json
 import os
 import random
+import select
+import socket
 import ssl
 import threading
 from urllib.parse import urlsplit
@@ -97,3 +99,31 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *_):
         pass
+
+
+class Tunnel(http.server.ThreadingHTTPServer):
+    """The proxy of a company, with a login. It leads each CONNECT to the one server of the test."""
+
+    def __init__(self, target, login):
+        super().__init__(("127.0.0.1", 0), TunnelHandler)
+        self.target, self.login, self.targets = urlsplit(target), login, []
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+
+    def server_close(self):
+        self.shutdown()
+        super().server_close()
+
+
+class TunnelHandler(Handler):
+    def do_CONNECT(self):
+        if self.headers["Proxy-Authorization"] != f"Basic {self.server.login}":
+            return self.answer(407, b"", {"Proxy-Authenticate": 'Basic realm="proxy"'})
+        self.server.targets.append(self.path)
+        self.close_connection = True
+        with socket.create_connection((self.server.target.hostname, self.server.target.port)) as upstream:
+            self.send_response(200)
+            self.end_headers()
+            peers = {self.connection: upstream, upstream: self.connection}
+            while data := (source := select.select(peers, [], [])[0][0]).recv(1 << 16):
+                peers[source].sendall(data)
+        return None

@@ -56,10 +56,16 @@ def wait_until(condition, what):
 
 
 class Driver:
-    def __init__(self, language):
+    def __init__(self, language, variables=None):
         self.log = tempfile.TemporaryFile()  # noqa: SIM115
         self.process = subprocess.Popen(
-            COMMANDS[language], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.log, encoding="utf-8"
+            COMMANDS[language],
+            cwd=os.environ["CASES_PROJECT"],
+            env={**{k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")}, **(variables or {})},
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=self.log,
+            encoding="utf-8",
         )
 
     def begin(self, job):

@@ -26,7 +26,12 @@ class Request(NamedTuple):
 
 
 class Api(http.server.ThreadingHTTPServer):
-    """Gives the `answers` in turn: JSON, or a status and JSON. After them, each write succeeds, and all else hangs."""
+    """Gives the `answers` in turn: JSON, a status and JSON, or a function that returns these.
+
+    After them, each write succeeds, and all else hangs.
+    """
+
+    request_queue_size = 128
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), Handler)
@@ -40,6 +45,10 @@ class Api(http.server.ThreadingHTTPServer):
 
     def values(self):
         return [record["value"] and b64decode(record["value"]["data"]) for record in self.written()]
+
+    def acknowledged(self):
+        sent = [each for request in self.requests for each in request.documents[0].get("acknowledgements", ())]
+        return [(each["type"], *each.get("offsets", ())) for each in sent]
 
     def keys(self):
         return [request.headers.get("Idempotency-Key") for request in self.requests]
@@ -62,6 +71,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         stored = [{"error_code": 200, "partition_id": 0, "offset": n} for n in range(len(documents))]
         usual = {"records": stored, "deliveries:acknowledge": deliveries()}.get(self.path.rpartition("/")[2], HANG)
         answer = self.server.answers.pop(0) if self.server.answers else usual
+        answer = answer() if callable(answer) else answer
         if answer is HANG:
             self.server.hanging.set()
             self.rfile.read()

@@ -1,6 +1,10 @@
+import threading
 from itertools import islice
 
-from conftest import fields, page
+import pytest
+from conftest import PATIENCE_S, fields, page
+
+from tidemark import RecordsLost, TidemarkError
 
 
 def tokens(api):
@@ -23,3 +27,60 @@ def test_cursor_inside_a_page_skips_what_was_seen(api, topic):
 
     assert next(topic.follow(cursor=cursor)).offset == 2
     assert (tokens(api), api.requests[-1].documents[0]["search"]) == ([None, "b", "b"], "v")
+
+
+def test_read_ends_when_it_has_caught_up_and_goes_on_from_its_cursor(api, topic):
+    api.answers += [page(fields(0), token="b", caught_up=True), page(token="c", caught_up=True), page(caught_up=True)]
+    cursor, found = None, []
+    for _ in range(3):
+        records = topic.read(cursor=cursor)
+        found += [record.offset for record in records]
+        cursor = records.cursor
+
+    assert (found, tokens(api)) == ([0], [None, "b", "c"])
+
+
+def test_read_from_a_cursor_inside_an_earlier_read_goes_to_the_present_end(api, topic):
+    first = page(fields(0), fields(1), token="b", caught_up=True)
+    api.answers += [first | {"page_token": "a"}, first, page(fields(2), token="c", caught_up=True)]
+    records = topic.read()
+    next(records)
+
+    assert [record.offset for record in topic.read(cursor=records.cursor)] == [1, 2]
+    assert tokens(api) == [None, "a", "b"]
+
+
+def test_cursor_does_not_pass_a_loss_that_has_ended_the_read(api, topic):
+    api.answers.append(page(token="b", lost=[{"partition_id": 0, "from_offset": 0, "to_offset": 5}]))
+    records = topic.read()
+    before = records.cursor
+
+    with pytest.raises(RecordsLost):
+        next(records)
+
+    assert records.cursor == before
+
+
+def test_read_with_an_end_has_no_cursor(topic):
+    with pytest.raises(TidemarkError, match="no end"):
+        _ = topic.read(end="now").cursor
+
+
+def test_third_page_is_fetched_ahead_until_the_reader_is_closed(api, topic):
+    api.answers += [page(fields(0), token="b"), page(fields(1), token="c")]
+    with topic.read() as records:
+        next(records)
+        assert tokens(api) == [None]
+        next(records)
+        assert api.hanging.wait(PATIENCE_S)
+        (ahead,) = (thread for thread in threading.enumerate() if thread.name == "tidemark-reader")
+
+    ahead.join(PATIENCE_S)
+    assert (ahead.is_alive(), tokens(api)) == (False, [None, "b", "c"])
+
+
+def test_page_ahead_is_fetched_once_and_obeys_the_limit(api, topic):
+    api.answers += [page(fields(n), token=f"t{n}") for n in range(4)]
+
+    assert [record.offset for record in topic.read(limit=4)] == [0, 1, 2, 3]
+    assert [request.documents[0]["limit"] for request in api.requests] == [4, 3, 2, 1]

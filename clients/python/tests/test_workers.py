@@ -6,11 +6,11 @@ from functools import partial
 import pytest
 from conftest import PATIENCE_S, deliveries, fields
 
-from tidemark import Reject, on_records
+from tidemark import Reject, TopicRecord, on_records
 
 
 def event(**others):
-    return {"records": {"t-0": [{"topic": "t", "partition": 0, "offset": 7, "timestamp": 0, "value": "", **others}]}}
+    return TopicRecord.event(TopicRecord.of("", topic="t", offset=7, **others))
 
 
 def yields(_):
@@ -61,8 +61,8 @@ def test_reject_needs_its_option():
         raise Reject("no such item")
 
     entry = {"itemIdentifier": {"partition": "t-0", "offset": 7}, "reason": "no such item"}
-    assert on_records(reject)(event(deliveryCount=1))["batchItemFailures"] == [entry]
-    assert on_records(reject, dead_letters=True)(event(deliveryCount=1))["batchItemFailures"] == [
+    assert on_records(reject)(event(delivery_count=1))["batchItemFailures"] == [entry]
+    assert on_records(reject, dead_letters=True)(event(delivery_count=1))["batchItemFailures"] == [
         entry | {"reject": True}
     ]
 

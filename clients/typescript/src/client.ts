@@ -1,13 +1,15 @@
+import { type Cursor, parseCursor } from "./cursor.js";
 import { type Encoding, recordOf } from "./encoder.js";
 import { toBase64 } from "./encoding.js";
 import { TidemarkError } from "./errors.js";
-import { trusting, withFetch } from "./exchange.js";
+import { exchangeFor } from "./exchange.js";
 import { Http, isDenied, segment } from "./http.js";
 import { checkedUrl, chooseLogin, type ConnectOptions, variable } from "./login.js";
 import { checkedOptions } from "./options.js";
+import { Pages } from "./pages.js";
 import { Producer } from "./producer.js";
 import { Queue } from "./queue.js";
-import { type Follower, parseCursor, Reader, type ReaderOptions } from "./read.js";
+import { Reader, type ReaderOptions, type Records } from "./read.js";
 import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord, toStored } from "./records.js";
 import { durationMs, forApi, type Time, timeMs } from "./times.js";
 import { Writer } from "./write.js";
@@ -51,6 +53,8 @@ interface SearchOptions extends ReaderOptions {
 export interface ReadOptions extends SearchOptions {
   /** The first time that is left out. */
   end?: Time;
+  /** Goes on from the `cursor` of an earlier read to the present end, with that read's search. */
+  cursor?: string | undefined;
   newestFirst?: boolean;
   limit?: number;
 }
@@ -65,7 +69,17 @@ export interface FollowOptions extends SearchOptions {
 }
 
 const CONNECT = ["token", "user", "password", "ca", "sign", "credentials", "timeoutMs"] as const;
-const SEARCH = ["start", "search", "key", "filters", "partition", "readCommitted", "onLost", "signal"] as const;
+const SEARCH = [
+  "start",
+  "cursor",
+  "search",
+  "key",
+  "filters",
+  "partition",
+  "readCommitted",
+  "onLost",
+  "signal",
+] as const;
 
 /** A connection to a server or an API Gateway. Make one, and keep it. */
 export class Tidemark {
@@ -79,8 +93,12 @@ export class Tidemark {
     const options = checkedOptions("Tidemark", given, CONNECT);
     const ca = options.ca ?? variable("TIDEMARK_CA");
     const checked = checkedUrl(url?.toString(), Boolean(ca ?? options.user ?? variable("TIDEMARK_USER")));
-    const exchange = ca && checked.startsWith("https:") ? trusting(ca) : withFetch;
-    this.#http = new Http(checked, chooseLogin(checked, options), exchange, options.timeoutMs ?? 60_000);
+    this.#http = new Http(
+      checked,
+      chooseLogin(checked, options),
+      exchangeFor(checked, ca),
+      options.timeoutMs ?? 60_000,
+    );
   }
 
   /** Returns a topic, without a request. `V` is the type of its values. */
@@ -182,23 +200,23 @@ export class Topic<V = unknown> {
   }
 
   /** Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed. */
-  read(given: ReadOptions = {}): AsyncGenerator<TopicRecord<V>, void> {
+  read(given: ReadOptions = {}): Records<V> {
     const options = checkedOptions("read", given, [...SEARCH, "end", "newestFirst", "limit"]);
     if (!((options.limit ?? 0) >= 0)) {
       throw new RangeError("limit must be 0 or more. For all records, leave it out.");
     }
     const query = { ...queryOf(options), to: forApi(options.end), order: options.newestFirst ? "newest" : undefined };
-    return this.#reader(options).read(query, options.limit);
+    if (options.cursor && (query.to !== undefined || query.order)) {
+      throw new RangeError("A read with a cursor has no end, and is not newest first.");
+    }
+    return this.#records(query, null, options, false);
   }
 
   /** Works like `read`, and goes on with new records. With `start: "latest"`, it yields only those; await its `ready`. */
-  follow(given: FollowOptions = {}): Follower<V> {
-    const options = checkedOptions("follow", given, [...SEARCH, "cursor", "maxWaitMs", "keepTrying"]);
-    const token = options.start === "latest" ? "latest" : undefined;
-    const start = options.cursor
-      ? parseCursor(this.name, options.cursor)
-      : { query: queryOf(token ? { ...options, start: undefined } : options), token, seen: {} };
-    return this.#reader(options).follow(start);
+  follow(given: FollowOptions = {}): Records<V> {
+    const options = checkedOptions("follow", given, [...SEARCH, "maxWaitMs", "keepTrying"]);
+    const token = options.start === "latest" ? "latest" : null;
+    return this.#records(queryOf(token ? { ...options, start: undefined } : options), token, options, true);
   }
 
   /** Returns for each partition the first offset at or after the time, or null if it has none. */
@@ -230,8 +248,11 @@ export class Topic<V = unknown> {
     return new Queue({ http: this.#http, topic: this.name, group, form: this.#encoding.form });
   }
 
-  #reader(options: FollowOptions): Reader<V> {
-    return new Reader(this.#http, this.#path, this.name, this.#encoding.form, options);
+  #records(query: Cursor["query"], token: string | null, options: FollowOptions, follows: boolean): Records<V> {
+    const first = { topic: this.name, query, token, seen: {}, caught_up: true };
+    const start = options.cursor ? parseCursor(this.name, options.cursor) : first;
+    const pages = new Pages(this.#http, this.#path, options);
+    return new Reader<V>(pages, start, { ...options, form: this.#encoding.form, follows }).records();
   }
 }
 

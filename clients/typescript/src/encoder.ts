@@ -1,7 +1,7 @@
 /** Turns what a program gives into the lines of a request. */
 
 import { kindOf, toBase64, toJson, utf8 } from "./encoding.js";
-import { type Form, type NewRecord, TopicRecord, toStored } from "./records.js";
+import { encodedHeaders, type Form, type NewRecord, TopicRecord, toStored } from "./records.js";
 import { forApi } from "./times.js";
 
 /** At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change. */
@@ -68,9 +68,7 @@ export function entryOf(number: number, record: NewRecord, { form, subject, keyS
   const [keyJson, keySize] = payload(key ?? null, "auto", keySubject);
   let others = "";
   if (headers !== undefined || time !== undefined || partition !== undefined) {
-    const pairs = headers && Symbol.iterator in headers ? [...headers] : Object.entries(headers ?? {});
-    const encoded = pairs.map(([name, data]) => ({ name, value: data === null ? null : toBase64(toStored(data)) }));
-    others = `,${toJson({ headers: encoded, timestamp: forApi(time), partition_id: partition }).slice(1, -1)}`;
+    others = `,${toJson({ headers: encodedHeaders(headers), timestamp: forApi(time), partition_id: partition }).slice(1, -1)}`;
   }
   const size = RECORD_FRAME_BYTES + valueSize + keySize + (headers ? others.length : 0);
   return {

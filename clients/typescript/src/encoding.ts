@@ -1,15 +1,24 @@
 /** Base64, UTF-8, and JSON that keeps all digits of whole numbers. Node's Buffer is only a faster way. */
 
 const hasBuffer = typeof Buffer !== "undefined";
-const encoder = new TextEncoder();
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+let encoder: InstanceType<typeof TextEncoder> | undefined;
+let decoder: InstanceType<typeof TextDecoder> | undefined;
 
-export const utf8 = (text: string): Uint8Array => encoder.encode(text);
+export const utf8 = (text: string): Uint8Array =>
+  hasBuffer ? new Uint8Array(Buffer.from(text)) : (encoder ??= new TextEncoder()).encode(text);
 
 /** Returns the bytes themselves if they are not UTF-8. */
 export function textOrBytes(stored: string | Uint8Array): string | Uint8Array {
+  if (typeof stored === "string") {
+    return stored;
+  }
+  if (hasBuffer) {
+    // Jest's jsdom has no TextDecoder. Only UTF-8 comes back from a text unchanged.
+    const text = Buffer.from(stored).toString();
+    return !text.includes("\uFFFD") || Buffer.from(text).equals(stored) ? text : stored;
+  }
   try {
-    return typeof stored === "string" ? stored : decoder.decode(stored);
+    return (decoder ??= new TextDecoder("utf-8", { fatal: true, ignoreBOM: true })).decode(stored);
   } catch {
     return stored;
   }
@@ -28,8 +37,11 @@ export function toBase64(data: string | Uint8Array): string {
 export const fromBase64 = (text: string): Uint8Array =>
   hasBuffer ? new Uint8Array(Buffer.from(text, "base64")) : Uint8Array.from(atob(text), (each) => each.charCodeAt(0));
 
+/** `randomUUID` needs HTTPS in a browser. It also has a cache, which the copies that resume from a snapshot would share. */
+export const randomText = (): string => crypto.getRandomValues(new Uint32Array(4)).join("-");
+
 /** Stands before the digits of a bigint while that is a string. No user's text has it. */
-const newMark = (): string => crypto.randomUUID();
+const newMark = (): string => `${randomText()}:`;
 
 export const kindOf = (value: unknown): string => Object.prototype.toString.call(value).slice("[object ".length, -1);
 

@@ -43,7 +43,9 @@ export class Reject extends Error {
 
 export function messageOf(failure: unknown): string {
   try {
-    return String(failure instanceof Error ? failure.message || failure.name : failure);
+    // In Jest, the errors of Node.js are no instances of the test's Error.
+    const { message, name } = Object(failure) as Partial<Error>;
+    return String(message || (failure instanceof Error ? name : failure));
   } catch {
     return "An object without a text was thrown.";
   }

@@ -1,5 +1,9 @@
 /** Sends one request once, and follows no redirect. */
 
+import type * as Files from "node:fs/promises";
+import type * as Https from "node:https";
+import { THIS_MACHINE, variable } from "./login.js";
+
 export interface Outgoing {
   method: string;
   headers: Record<string, string>;
@@ -17,41 +21,62 @@ export type Exchange = (url: string, request: Outgoing) => Promise<Answer>;
 
 /** An answer of Tidemark has at most 6 MB. */
 const MAX_ANSWER_BYTES = 64 << 20;
+/** As long as `fetch` keeps a connection. */
+const IDLE_MS = 4000;
 
-async function textOf(body: AsyncIterable<Uint8Array> | null): Promise<string> {
-  const decoder = new TextDecoder();
-  let text = "";
-  for await (const chunk of body ?? []) {
-    text += decoder.decode(chunk, { stream: true });
-    if (text.length > MAX_ANSWER_BYTES) {
+async function textOf(next: () => Promise<{ done?: boolean; value?: Uint8Array }>): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for (let chunk; (chunk = (await next()).value); chunks.push(chunk)) {
+    if ((size += chunk.length) > MAX_ANSWER_BYTES) {
       throw new RangeError("The answer is too large.");
     }
   }
-  return text + decoder.decode();
+  // One call decodes ten times as fast as a stream.
+  const whole = new Uint8Array(size);
+  chunks.reduce((at, chunk) => (whole.set(chunk, at), at + chunk.length), 0);
+  return new TextDecoder().decode(whole);
 }
 
-export const withFetch: Exchange = async (url, request) => {
+const withFetch: Exchange = async (url, request) => {
   const response = await fetch(url, { ...request, redirect: "manual" });
+  // Safari cannot iterate a body.
+  const reader = response.body?.getReader();
   return {
     status: response.status,
     retryAfter: response.headers.get("retry-after"),
-    text: await textOf(response.body),
+    text: reader ? await textOf(() => reader.read()) : "",
   };
 };
 
-/** Trusts only the certificates in a file. `fetch` has no option for that, so this needs the modules of Node.js. */
-export function trusting(file: string): Exchange {
+/** A bundler for browsers must not see the name. */
+const builtIn = async <T>(name: string): Promise<T> =>
+  (process.getBuiltinModule?.(name) ?? (await import(/* webpackIgnore: true */ /* @vite-ignore */ name))) as T;
+
+/** Does what `fetch` has no option for: it trusts only the certificates in a file, or avoids each proxy. */
+function withNode(caFile: string | undefined, isDirect: boolean): Exchange {
   let ca: Buffer | undefined;
+  let agent: Https.Agent | undefined;
   return async (url, { body, ...options }) => {
-    const [{ request }, { readFile }] = await Promise.all([import("node:https"), import("node:fs/promises")]);
-    ca ??= await readFile(file);
+    const { request, Agent } = await builtIn<typeof Https>(`node:${new URL(url).protocol.slice(0, -1)}`);
+    ca ??= caFile ? await (await builtIn<typeof Files>("node:fs/promises")).readFile(caFile) : undefined;
+    agent ??= isDirect ? new Agent({ keepAlive: true, timeout: IDLE_MS }) : undefined;
     return new Promise((resolve, reject) => {
-      request(url, { ...options, ca }, (response) => {
+      request(url, { ...options, ca, agent }, (response) => {
         const [status, retryAfter] = [response.statusCode ?? 0, response.headers["retry-after"]];
-        textOf(response).then((text) => resolve({ status, retryAfter, text }), reject);
+        const chunks = response[Symbol.asyncIterator]();
+        textOf(() => chunks.next()).then((text) => resolve({ status, retryAfter, text }), reject);
       })
         .on("error", reject)
         .end(body);
     });
   };
+}
+
+export function exchangeFor(url: string, caFile: string | undefined): Exchange {
+  const { protocol, hostname } = new URL(url);
+  const hasProxy = ["HTTP_PROXY", "HTTPS_PROXY"].some((name) => variable(name) ?? variable(name.toLowerCase()));
+  const isDirect = hasProxy && THIS_MACHINE.test(hostname) && Boolean(process.versions?.node);
+  const ca = protocol === "https:" ? caFile : undefined;
+  return ca || isDirect ? withNode(ca, isDirect) : withFetch;
 }

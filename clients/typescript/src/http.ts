@@ -181,6 +181,8 @@ export class Http {
         ? answer.text
         : [this.#refusal(`${method} ${path}`, answer, login), Number(answer.retryAfter) * 1000 || 0];
     } catch (problem) {
+      // This also drops an answer that is too large.
+      late.abort();
       return [this.#unreachable(problem), 0];
     } finally {
       over.abort();
@@ -188,7 +190,7 @@ export class Http {
   }
 
   #unreachable(problem: unknown): TidemarkError {
-    const cause = problem instanceof Error && problem.cause instanceof Error ? problem.cause : problem;
+    const cause = (problem as Error).cause ?? problem;
     const code = String((cause as { code?: unknown }).code ?? messageOf(cause));
     if (NO_TLS.test(code) && !this.#hasAnswered) {
       return new TidemarkError(

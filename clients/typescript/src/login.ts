@@ -36,9 +36,10 @@ export interface Login {
 }
 
 const GATEWAY = /\.execute-api\.([a-z0-9-]+)\.amazonaws\.com(\.cn)?$/;
-const THIS_MACHINE = /^(localhost|127(\.\d{1,3}){3}|\[::1])$/;
+export const THIS_MACHINE = /^(localhost|127(\.\d{1,3}){3}|\[::1])$/;
 
-const environment = (): Record<string, string | undefined> => (typeof process === "undefined" ? {} : process.env);
+const environment = (): Record<string, string | undefined> =>
+  typeof process === "undefined" ? {} : (process.env ?? {});
 export const variable = (name: string): string | undefined => environment()[name]?.trim() || undefined;
 const current = async <T>(value: Renewable<T>): Promise<T> =>
   typeof value === "function" ? (value as () => T | Promise<T>)() : value;

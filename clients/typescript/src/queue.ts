@@ -36,8 +36,11 @@ export class Queue<V = unknown> {
    */
   async work(handler: Handler<V>, options: WorkOptions = {}): Promise<void> {
     checkHandler(handler);
-    const given = checkedOptions("work", options, ["concurrency", "lockMs", "maxWaitMs"]);
-    const { concurrency = 1, lockMs = 30_000, maxWaitMs = 0 } = given;
+    const given = checkedOptions("work", options, ["concurrency", "lockMs", "maxWaitMs", "handlerTimeoutMs"]);
+    const { concurrency = 1, lockMs = 30_000, maxWaitMs = 0, handlerTimeoutMs = Infinity } = given;
+    if (!(handlerTimeoutMs > 0)) {
+      throw new RangeError("handlerTimeoutMs must be above 0. For no limit, leave it out.");
+    }
     if (!Number.isInteger(concurrency) || concurrency < 1) {
       throw new RangeError("concurrency must be a whole number of at least 1.");
     }
@@ -45,7 +48,7 @@ export class Queue<V = unknown> {
       throw new TidemarkError("This queue object is at work already. Raise concurrency, or get another one.");
     }
     const source = { ...this.#address, path: pathOf(this.#address), create: () => createQueue(this.#address) };
-    const worker = (this.#worker = new Worker(source, handler, { concurrency, lockMs, maxWaitMs }));
+    const worker = (this.#worker = new Worker(source, handler, { concurrency, lockMs, maxWaitMs, handlerTimeoutMs }));
     try {
       await stoppingOnSignals(
         () => worker.stop(),

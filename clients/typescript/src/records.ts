@@ -1,8 +1,10 @@
 /** Records, and how their keys and values become bytes and come back. */
 
-import { fromBase64, fromJson, textOrBytes, toBase64, toJson, utf8 } from "./encoding.js";
+import { NO_CURSOR, type PageCursors, textOf } from "./cursor.js";
+import { fromBase64, fromJson, kindOf, textOrBytes, toBase64, toJson, utf8 } from "./encoding.js";
 import { TidemarkError } from "./errors.js";
-import type { Time } from "./times.js";
+import { checkedOptions } from "./options.js";
+import { type Time, timeMs } from "./times.js";
 
 /** Fixes the type of values. With "auto", what is written as the text "42" is read as the number 42. */
 export type Form = "auto" | "json" | "text" | "bytes";
@@ -18,6 +20,13 @@ export interface NewRecord<V = unknown> {
   headers?: Readonly<Record<string, HeaderValue>> | Iterable<readonly [string, HeaderValue]>;
   time?: Time;
   partition?: number;
+}
+
+export interface RecordOptions extends Omit<NewRecord, "value"> {
+  topic?: string;
+  offset?: number;
+  deliveryCount?: number;
+  form?: Form;
 }
 
 /** Where a record is stored. */
@@ -60,16 +69,23 @@ export function toStored(data: unknown, form: Form = "auto"): string | Uint8Arra
   if (typeof data === "string" && (form === "auto" || form === "text")) {
     return data;
   }
-  const isBinary = ArrayBuffer.isView(data) || data instanceof ArrayBuffer;
+  const isBinary = ArrayBuffer.isView(data) || kindOf(data) === "ArrayBuffer";
   if (isBinary && (form === "auto" || form === "bytes")) {
     return ArrayBuffer.isView(data)
       ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
-      : new Uint8Array(data);
+      : new Uint8Array(data as ArrayBuffer);
   }
   if (!isBinary && (form === "auto" || form === "json")) {
     return toJson(data);
   }
   throw new TypeError(`A topic with the form "${form}" takes no ${isBinary ? "bytes" : typeof data}.`);
+}
+
+const base64Of = (data: unknown, form?: Form): string | null => (data === null ? null : toBase64(toStored(data, form)));
+
+export function encodedHeaders(headers: NewRecord["headers"]): Fields["headers"] {
+  const pairs = headers && Symbol.iterator in headers ? [...headers] : Object.entries(headers ?? {});
+  return pairs.map(([name, data]) => ({ name, value: base64Of(data) }));
 }
 
 const storedOf = ({ type, data }: Payload): string | Uint8Array | null =>
@@ -80,7 +96,7 @@ const bytesOf = (stored: string | Uint8Array | null): Uint8Array | null =>
 
 function fingerprint(value: unknown): string {
   try {
-    return value instanceof Uint8Array ? toBase64(value) : JSON.stringify(value);
+    return ArrayBuffer.isView(value) ? toBase64(value as Uint8Array) : JSON.stringify(value);
   } catch {
     return toJson(value); // it has a bigint
   }
@@ -105,20 +121,23 @@ export class TopicRecord<V = unknown> {
   readonly deliveryCount: number | undefined;
   readonly #fields: Fields;
   readonly #form: Form;
-  readonly #cursor: (() => string) | undefined;
+  readonly #cursors: PageCursors | undefined;
+  /** The number of this record in its page, from 1. */
+  readonly #count: number;
   /** The decoded value before the program could change it. Other values can be parsed again. */
   readonly #original: string | undefined;
   #headers: [string, Uint8Array | null][] | undefined;
 
   /** @internal */
-  constructor(topic: string, fields: Fields, form: Form, cursor?: () => string) {
+  constructor(topic: string, fields: Fields, form: Form, cursors?: PageCursors, count = 0) {
     this.topic = topic;
     this.partition = fields.partition_id;
     this.offset = fields.offset;
     this.deliveryCount = fields.delivery_count;
     this.#fields = fields;
     this.#form = form;
-    this.#cursor = cursor;
+    this.#cursors = cursors;
+    this.#count = count;
     this.#original = fields.decoded_value?.data === undefined ? undefined : fingerprint(fields.decoded_value.data);
     const key = storedOf(fields.key);
     this.key = fields.decoded_key?.data !== undefined ? fields.decoded_key.data : key && textOrBytes(key);
@@ -134,11 +153,63 @@ export class TopicRecord<V = unknown> {
     }
   }
 
+  /** Returns the record that a read would give after this write, for the test of a handler. */
+  static of<V>(value: V, options: RecordOptions = {}): TopicRecord<V> {
+    const given = checkedOptions("of", options, [
+      "key",
+      "headers",
+      "time",
+      "topic",
+      "partition",
+      "offset",
+      "deliveryCount",
+      "form",
+    ]);
+    const form = checkedForm(given.form);
+    const fields = {
+      partition_id: given.partition ?? 0,
+      offset: given.offset ?? 0,
+      timestamp: timeMs(given.time ?? "now"),
+      delivery_count: given.deliveryCount,
+      key: { type: "BINARY", data: base64Of(given.key ?? null) },
+      value: { type: "BINARY", data: base64Of(value, form) },
+      headers: encodedHeaders(given.headers),
+    };
+    return new TopicRecord(given.topic ?? "test", fields, form);
+  }
+
+  /** Returns the event of a subscription, for the test of a function. A plain value gets its place as its offset. */
+  static event(...values: unknown[]): {
+    eventSource: string;
+    bootstrapServers: string;
+    records: Record<string, object[]>;
+  } {
+    const records: Record<string, object[]> = {};
+    values.forEach((given, place) => {
+      const record = given instanceof TopicRecord ? given : TopicRecord.of(given, { offset: place });
+      const { topic, partition, offset, deliveryCount } = record;
+      const fields = {
+        topic,
+        partition,
+        offset,
+        timestamp: record.time.getTime(),
+        timestampType: "CREATE_TIME",
+        deliveryCount,
+        key: base64Of(record.keyBytes),
+        value: base64Of(record.bytes),
+        headers: record.headers.map(([name, data]) => ({ [name]: [...Int8Array.from(data ?? [])] })),
+      };
+      const present = Object.entries(fields).filter(([, part]) => part !== null && part !== undefined);
+      (records[`${topic}-${partition}`] ??= []).push(Object.fromEntries(present));
+    });
+    return { eventSource: "SelfManagedKafka", bootstrapServers: "local", records };
+  }
+
   /** The stored value as text. Throws if it is not UTF-8. */
   get text(): string | null {
     const stored = storedOf(this.#fields.value);
     const text = stored && textOrBytes(stored);
-    if (text instanceof Uint8Array) {
+    if (typeof text !== "string" && text !== null) {
       throw this.#isNot("text");
     }
     return text;
@@ -167,12 +238,12 @@ export class TopicRecord<V = unknown> {
     ]));
   }
 
-  /** A text with which `follow` goes on after this record. */
+  /** A text with which `read` or `follow` goes on after this record. */
   get cursor(): string {
-    if (!this.#cursor) {
-      throw new TidemarkError("Only the records of follow have a cursor.");
+    if (!this.#cursors) {
+      throw new TidemarkError(NO_CURSOR);
     }
-    return this.#cursor();
+    return textOf(this.#cursors.after(this.#count));
   }
 
   /** @internal */

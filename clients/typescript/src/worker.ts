@@ -15,6 +15,8 @@ const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 10_000;
 /** After a stop, an answer that is on its way gets this time. Its records would stay locked otherwise. */
 const LAST_ANSWER_MS = 1000;
+/** A promise cannot be ended from outside. With so many handlers that hang, the worker takes no further records. */
+const MAX_HANGING = 100;
 
 export interface WorkOptions {
   /** The most handlers that run at the same time; 1 by default. */
@@ -23,6 +25,8 @@ export interface WorkOptions {
   lockMs?: number;
   /** Lets an idle worker wait in its request. That is free on a server, but not on Lambda. */
   maxWaitMs?: number;
+  /** A handler that takes longer loses its lock, and the worker goes on without it. */
+  handlerTimeoutMs?: number;
 }
 
 interface Acknowledgement {
@@ -50,6 +54,7 @@ export class Worker<V> {
   /** The locks with running handlers. */
   readonly #locks = new Map<string, { running: number; renewAt: number }>();
   #running = 0;
+  #hanging = 0;
   #unsent: Acknowledgement[] = [];
   #receiveAt = 0;
   #slowUntil = 0;
@@ -97,7 +102,10 @@ export class Worker<V> {
   }
 
   #free(): number {
-    const free = this.#isEnding ? 0 : Math.min(MAX_RECORDS, this.#options.concurrency - this.#running);
+    const free =
+      this.#isEnding || this.#hanging >= MAX_HANGING
+        ? 0
+        : Math.min(MAX_RECORDS, this.#options.concurrency - this.#running);
     return this.#slowUntil ? Math.min(free, 1) : free;
   }
 
@@ -180,6 +188,18 @@ export class Worker<V> {
   async #handle(delivery: Delivery): Promise<void> {
     const record = new TopicRecord<V>(this.#source.topic, delivery, this.#source.form);
     const outcome: Acknowledgement = { lock: delivery.lock, offsets: [delivery.offset], type: "ACCEPT" };
+    const limitMs = this.#options.handlerTimeoutMs;
+    let isLate = false;
+    const giveUp = (): void => {
+      isLate = true;
+      this.#letGo(delivery.lock);
+      warn(`The handler for ${record.place} has run for more than ${limitMs} ms. Its lock is no longer renewed.`);
+      if (++this.#hanging === MAX_HANGING) {
+        warn(`${MAX_HANGING} handlers hang. The worker takes no records until one of them ends.`);
+      }
+    };
+    // A longer time would overflow, and end at once.
+    const timer = limitMs < 2 ** 31 ? setTimeout(giveUp, limitMs) : undefined;
     try {
       if (delivery.too_large) {
         throw new Reject("The record is too large for HTTP.");
@@ -189,16 +209,26 @@ export class Worker<V> {
       outcome.type = failure instanceof Reject ? "REJECT" : "RELEASE";
       outcome.reason = report(record, failure);
     }
+    clearTimeout(timer);
+    if (isLate) {
+      this.#hanging--;
+    } else {
+      this.#letGo(delivery.lock);
+    }
     this.#note(outcome);
+  }
+
+  #letGo(lock: string): void {
+    this.#running--;
+    const held = this.#locks.get(lock);
+    if (held && !--held.running) {
+      this.#locks.delete(lock);
+    }
+    this.#wakeUp.abort();
   }
 
   #note(outcome: Acknowledgement): void {
     this.#unsent.push(outcome);
-    this.#running--;
-    const held = this.#locks.get(outcome.lock);
-    if (held && !--held.running) {
-      this.#locks.delete(outcome.lock);
-    }
     // While everything fails, the fault is probably not in the records. Each further try would use up a delivery.
     this.#failures = outcome.type === "RELEASE" ? this.#failures + 1 : 0;
     const excess = this.#failures - Math.max(FAILURES_BEFORE_PAUSE, this.#options.concurrency);

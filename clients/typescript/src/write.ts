@@ -1,6 +1,7 @@
 /** Writes records: in requests that each have an idempotency key, and one request at a time, so that keys keep order. */
 
 import { copyOf, type Encoding, type Entry, entryOf, givenBack, sizeOf } from "./encoder.js";
+import { randomText } from "./encoding.js";
 import { messageOf, TidemarkError, warn } from "./errors.js";
 import { type Http, pauseMs, sleep } from "./http.js";
 import { type NewRecord, type Position, TopicRecord } from "./records.js";
@@ -82,9 +83,6 @@ function isOnlyTooMany([entry, { status, kafkaError, message }]: Failure): boole
   // Releases before 0.7.0 do not say whether each record fits.
   return found !== null && (found[2] !== undefined || entry.size <= Number(found[1]));
 }
-
-/** `randomUUID` takes its bytes from a cache, which the copies of a process that resume from a snapshot would share. */
-const newKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join("-");
 
 /**
  * Sends the requests of one call or producer. Stops for good at the first record that is not stored.
@@ -246,7 +244,7 @@ export class Writer {
 
   /** Returns the records that are not known to be stored. */
   async #send(batch: Entry[], deadline: number): Promise<Failure[]> {
-    const key = this.#ownKey ? `${this.#ownKey}-${++this.#requests}` : newKey();
+    const key = this.#ownKey ? `${this.#ownKey}-${++this.#requests}` : randomText();
     const headers: Record<string, string> = this.#sendsKeys ? { "idempotency-key": key } : {};
     try {
       const body = batch.map((entry) => entry.line).join("");

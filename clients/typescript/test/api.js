@@ -18,7 +18,7 @@ export const fields = (offset, data = "v", others = {}) => ({
   headers: [],
   ...others,
 });
-export const page = (data, token) => ({ kind: "KafkaRecordPage", data, next_page_token: token });
+export const page = (data, token, others) => ({ kind: "KafkaRecordPage", data, next_page_token: token, ...others });
 export const deliveries = (...data) => ({ results: [], data: data.map((each) => ({ ...each, lock: "l" })) });
 export const refusal = (status, content) => ({ status, content });
 
@@ -32,7 +32,7 @@ export async function start(t, ...answers) {
     const usual = { records: stored, "deliveries:acknowledge": deliveries() }[request.url.split("/").at(-1)];
     const answer = answers.shift() ?? usual;
     if (!answer) {
-      return server.emit("hanging");
+      return server.emit("hanging", once(response, "close"));
     }
     response.statusCode = answer.status ?? 200;
     response.end([answer.content ?? answer].flat().reduce((body, line) => `${body}${JSON.stringify(line)}\n`, ""));
@@ -48,6 +48,7 @@ export async function start(t, ...answers) {
     answers,
     requests,
     written,
+    /** Gives a promise of the end of the first request that hangs. */
     hanging: once(server, "hanging"),
     topic: new Tidemark(url).topic("t"),
     warnings: t.mock.method(console, "warn", () => {}).mock,

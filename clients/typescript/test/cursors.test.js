@@ -30,3 +30,68 @@ test("a cursor inside a page skips what was seen", async (t) => {
   assert.equal((await api.topic.follow({ cursor }).next()).value.offset, 2);
   assert.deepEqual([tokens(api), api.requests[2].documents[0].search], [[undefined, "b", "b"], "v"]);
 });
+
+const caught_up = true;
+
+async function offsetsOf(records) {
+  const offsets = [];
+  for await (const record of records) offsets.push(record.offset);
+  return offsets;
+}
+
+test("a read ends when it has caught up, and goes on from its cursor", async (t) => {
+  const api = await start(t, ...[[fields(0)], [], []].map((data, n) => page(data, `t${n}`, { caught_up })));
+  const found = [];
+  for (let run = 0, cursor = null; run < 3; run++) {
+    const records = api.topic.read({ cursor });
+    found.push(...(await offsetsOf(records)));
+    cursor = records.cursor;
+  }
+
+  assert.deepEqual([found, tokens(api)], [[0], [undefined, "t0", "t1"]]);
+});
+
+test("a read from a cursor inside an earlier read goes to the present end", async (t) => {
+  const first = page([fields(0), fields(1)], "b", { caught_up });
+  const api = await start(t, { ...first, page_token: "a" }, first, page([fields(2)], "c", { caught_up }));
+  const records = api.topic.read();
+  await records.next();
+
+  assert.deepEqual(await offsetsOf(api.topic.read({ cursor: records.cursor })), [1, 2]);
+  assert.deepEqual(tokens(api), [undefined, "a", "b"]);
+});
+
+test("a cursor does not pass a loss that has ended the read", async (t) => {
+  const api = await start(t, page([], "b", { lost: [{ partition_id: 0, from_offset: 0, to_offset: 5 }] }));
+  const records = api.topic.read();
+  const before = records.cursor;
+
+  await assert.rejects(records.next(), /were deleted/);
+
+  assert.equal(records.cursor, before);
+  assert.throws(() => api.topic.read({ end: "now" }).cursor, /no end/);
+});
+
+test("the third page is fetched ahead until the reader is closed", async (t) => {
+  const api = await start(t, page([fields(0)], "b"), page([fields(1)], "c"));
+  const records = api.topic.read();
+  await records.next();
+  assert.deepEqual(tokens(api), [undefined]);
+  await records.next();
+  const [ended] = await api.hanging;
+
+  await records.return();
+
+  await ended;
+  assert.deepEqual(tokens(api), [undefined, "b", "c"]);
+});
+
+test("a page ahead is fetched once, and obeys the limit", async (t) => {
+  const api = await start(t, ...[0, 1, 2, 3].map((n) => page([fields(n)], `t${n}`)));
+
+  assert.deepEqual(await offsetsOf(api.topic.read({ limit: 4 })), [0, 1, 2, 3]);
+  assert.deepEqual(
+    api.requests.map(({ documents }) => documents[0].limit),
+    [4, 3, 2, 1],
+  );
+});

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import { onRecords, Reject } from "tidemark";
+import { onRecords, Reject, TopicRecord } from "tidemark";
 import { deliveries, fields, start } from "./api.js";
 
-const event = { records: { "t-0": [{ topic: "t", partition: 0, offset: 7, timestamp: 0, deliveryCount: 1 }] } };
+const event = TopicRecord.event(TopicRecord.of("", { topic: "t", offset: 7, deliveryCount: 1 }));
 const failuresOf = async (handler, options) => (await onRecords(handler, options)(event)).batchItemFailures;
 // Each request that hangs would end after 35 seconds, and be sent again.
 const patience = { timeout: 120_000 };

@@ -5,6 +5,7 @@ from ._errors import RecordsLost, Reject, TidemarkError
 from ._events import on_records
 from ._producer import Producer
 from ._queue import Queue
+from ._read import Records
 from ._records import NewRecord, Position, TopicRecord
 from ._write import WriteError
 
@@ -13,6 +14,7 @@ __all__ = [
     "Position",
     "Producer",
     "Queue",
+    "Records",
     "RecordsLost",
     "Reject",
     "Tidemark",

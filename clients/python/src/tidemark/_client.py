@@ -2,22 +2,27 @@ from __future__ import annotations
 
 import os
 from base64 import b64encode
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import timedelta
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from . import _login, _write
+from ._cursor import Cursor, parse_cursor
 from ._encoder import Encoder, require_many
 from ._errors import TidemarkError
 from ._http import Http, segment
 from ._login import Secret
+from ._pages import Pages
 from ._producer import Producer
 from ._queue import Queue
-from ._read import OnLost, Reader, parse_cursor
-from ._records import Form, Headers, NewRecord, Position, TopicRecord, checked_form, to_bytes
+from ._read import OnLost, Records
+from ._records import Form, Headers, NewRecord, Position, checked_form, to_bytes
 from ._times import Time, duration_ms, for_api, time_ms
 from ._write import Writer
+
+if TYPE_CHECKING:
+    from uuid import UUID
 
 Filters = Sequence[Mapping[str, Any]]
 
@@ -102,7 +107,7 @@ class Topic:
         headers: Headers | None = None,
         time: Time | None = None,
         partition: int | None = None,
-        idempotency_key: str | bool = True,
+        idempotency_key: str | UUID | bool = True,
     ) -> Position:
         """Stores one record, or raises a `WriteError`. Bytes and text stay as they are, None is a tombstone, and all
         else becomes JSON. A `NewRecord` is that record, and a record that was read is copied.
@@ -115,7 +120,7 @@ class Topic:
         return _write.position(self._http, writer)
 
     def write_all(
-        self, records: Iterable[Any], *, idempotency_key: str | bool = True, batch_bytes: int | None = None
+        self, records: Iterable[Any], *, idempotency_key: str | UUID | bool = True, batch_bytes: int | None = None
     ) -> int:
         """Stores any number of values or records, and returns how many. Stops at the first that fails.
 
@@ -135,6 +140,7 @@ class Topic:
         start: Time | None = None,
         end: Time | None = None,
         *,
+        cursor: str | None = None,
         search: str | None = None,
         key: Any = None,
         filters: Filters | None = None,
@@ -143,16 +149,20 @@ class Topic:
         limit: int | None = None,
         read_committed: bool = True,
         on_lost: OnLost | None = None,
-    ) -> Iterator[TopicRecord]:
+    ) -> Records:
         """Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed.
 
         Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
+        With the `cursor` of an earlier read, it goes on from there to the present end, with that read's search.
         """
         if limit is not None and limit < 0:
             raise ValueError("limit must be 0 or more. For all records, leave it out.")
         query = _query(start, search, key, filters, partition, read_committed)
-        query |= {"to": None if end is None else for_api(end), "order": "newest" if newest_first else None}
-        return self._reader(on_lost).read(query, limit)
+        query |= ({} if end is None else {"to": for_api(end)}) | ({"order": "newest"} if newest_first else {})
+        if cursor and (end is not None or newest_first):
+            raise ValueError("A read with a cursor has no end, and is not newest first.")
+        first = parse_cursor(self.name, cursor) if cursor else Cursor(self.name, query, None, {}, True)
+        return Records(Pages(self._http, self._path), first, self._encoder.form, on_lost, False, limit)
 
     def follow(
         self,
@@ -167,7 +177,7 @@ class Topic:
         on_lost: OnLost | None = None,
         max_wait_ms: int = 0,
         keep_trying: bool = False,
-    ) -> Iterator[TopicRecord]:
+    ) -> Records:
         """Works like `read`, and goes on with new records. With `start="latest"`, it yields only those that
         are appended after this call.
 
@@ -175,12 +185,16 @@ class Topic:
         With `max_wait_ms`, each request waits for records: that is free on a server, but not on Lambda.
         With `keep_trying`, an outage of any length only gives warnings.
         """
-        reader = self._reader(on_lost, max_wait_ms, keep_trying)
         if cursor:
-            return reader.follow(*parse_cursor(self.name, cursor))
-        is_latest = start == "latest"
-        query = _query(None if is_latest else start, search, key, filters, partition, read_committed)
-        return reader.follow(query, "latest" if is_latest else None, {})
+            first = parse_cursor(self.name, cursor)
+        else:
+            token = "latest" if start == "latest" else None
+            query = _query(None if token else start, search, key, filters, partition, read_committed)
+            first = Cursor(self.name, query, token, {}, True)
+        pages = Pages(self._http, self._path, max_wait_ms, keep_trying)
+        records = Records(pages, first, self._encoder.form, on_lost, True)
+        records._fix_start()
+        return records
 
     def offsets_at(self, time: Time) -> dict[int, int | None]:
         """Returns for each partition the first offset at or after the time, or None if it has none."""
@@ -204,9 +218,6 @@ class Topic:
     def queue(self, group: str) -> Queue:
         """Returns the queue of a group on this topic, without a request."""
         return Queue(self._http, self.name, group, self._encoder.form)
-
-    def _reader(self, on_lost: OnLost | None, max_wait_ms: int = 0, keep_trying: bool = False) -> Reader:
-        return Reader(self._http, self._path, self.name, self._encoder.form, on_lost, max_wait_ms, keep_trying)
 
     def _is_visible(self) -> bool:
         try:

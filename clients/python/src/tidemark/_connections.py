@@ -6,14 +6,18 @@ import os
 import threading
 import time
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any
+from urllib.parse import unquote, urlsplit
+
+from ._login import proxy_for
 
 if TYPE_CHECKING:
     from socket import socket
 
-    from urllib3 import HTTPConnectionPool
+    from urllib3 import PoolManager
 
 _KEPT_CONNECTIONS = 32
 # A connection can die without a sign while Lambda freezes the process. A request on it would wait until it times out.
@@ -25,8 +29,8 @@ class Cancellation:
 
     def __init__(self) -> None:
         self._event = threading.Event()
-        self._lock = threading.Lock()
-        self._socket: socket | None = None
+        self._lock = threading.RLock()
+        self._shut_down: Callable[[], None] | None = None
 
     @property
     def is_cancelled(self) -> bool:
@@ -40,28 +44,35 @@ class Cancellation:
         self._event.wait(seconds)
 
     def watch(self, waiting: socket | None) -> None:
+        from socket import SHUT_RDWR, socket
+
         with self._lock:
-            self._socket = waiting
+            # The method of a TLS socket would also drop the state that the reading thread uses.
+            self._shut_down = partial(socket.shutdown, waiting, SHUT_RDWR) if waiting else None
         if self.is_cancelled:
             self._end_wait()
 
     def _end_wait(self) -> None:
-        from socket import SHUT_RDWR, socket
-
         with self._lock, suppress(OSError):
-            if self._socket:
-                # The method of a TLS socket would also drop the state that the reading thread uses.
-                socket.shutdown(self._socket, SHUT_RDWR)
+            if self._shut_down:
+                self._shut_down()
 
 
 class _Connection:
     """A pool of urllib3 with one connection, because a larger one cannot tell how long each has been idle."""
 
-    def __init__(self, url: str, ca: str | None) -> None:
+    def __init__(self, url: str, ca: str | None, proxy: str | None) -> None:
         # A function that only handles events never pays for this import.
-        from urllib3 import PoolManager
+        from urllib3 import PoolManager, ProxyManager, make_headers
 
-        self.pool = PoolManager(maxsize=1, ca_certs=ca, retries=False).connection_from_url(url)
+        settings: dict[str, Any] = {"maxsize": 1, "ca_certs": ca, "retries": False}
+        if proxy is None:
+            self.manager = PoolManager(**settings)
+        else:
+            parts = urlsplit(proxy)
+            login = parts.username and f"{unquote(parts.username)}:{unquote(parts.password or '')}"
+            self.manager = ProxyManager(proxy, proxy_headers=make_headers(proxy_basic_auth=login), **settings)
+        self.pool = self.manager.connection_from_url(url)
         self.process = os.getpid()
         # This is the wall clock, because the monotonic one stands still in a snapshot.
         self.used_at = time.time()
@@ -87,15 +98,16 @@ class Connections:
     def __init__(self, url: str, ca: str | None) -> None:
         self._url = url
         self._ca = ca
-        self._idle = deque([_Connection(url, ca)])
+        self._proxy = proxy_for(url)
+        self._idle = deque([_Connection(url, ca, self._proxy)])
 
     @contextmanager
-    def borrow(self, cancellation: Cancellation | None) -> Iterator[HTTPConnectionPool]:
+    def borrow(self, cancellation: Cancellation | None) -> Iterator[PoolManager]:
         connection = self._take()
         connection.cancellation = cancellation
         is_sound = False
         try:
-            yield connection.pool
+            yield connection.manager
             is_sound = len(self._idle) < _KEPT_CONNECTIONS
         finally:
             if cancellation:
@@ -111,4 +123,4 @@ class Connections:
             while not (connection := self._idle.pop()).is_usable():
                 connection.pool.close()
             return connection
-        return _Connection(self._url, self._ca)
+        return _Connection(self._url, self._ca, self._proxy)

@@ -6,7 +6,8 @@ from binascii import b2a_base64
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from ._records import Form, NewRecord, TopicRecord, to_bytes, to_json
+from ._json import to_json
+from ._records import Form, NewRecord, TopicRecord, to_base64, to_bytes
 from ._times import for_api
 
 # At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change.
@@ -58,7 +59,7 @@ class Encoder(NamedTuple):
         if headers or timestamp is not None or partition is not None:
             pairs = headers.items() if isinstance(headers, Mapping) else headers or ()
             others = {
-                "headers": [{"name": name, "value": _base64(data)} for name, data in pairs],
+                "headers": [{"name": name, "value": to_base64(data)} for name, data in pairs],
                 "timestamp": None if timestamp is None else for_api(timestamp),
                 "partition_id": partition,
             }
@@ -66,10 +67,6 @@ class Encoder(NamedTuple):
             line += b"," + part[1:-1]
             size += len(part) if headers else 0
         return Entry(number, record, line + b"}", size + _RECORD_FRAME_BYTES)
-
-
-def _base64(data: object) -> str | None:
-    return None if data is None else b2a_base64(to_bytes(data), newline=False).decode()
 
 
 def _payload(name: bytes, data: object, form: Form, subject: str | None) -> tuple[bytes, int]:

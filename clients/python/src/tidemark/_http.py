@@ -7,10 +7,11 @@ import random
 import re
 import time
 from typing import Any
-from urllib.parse import quote, urlsplit
+from urllib.parse import quote
 
 from ._connections import Cancellation, Connections
 from ._errors import TidemarkError
+from ._json import to_json
 from ._login import Login
 
 OUTAGE_PAUSE_S = 2.0
@@ -72,7 +73,7 @@ class Http:
         deadline: float | None = None,
         cancellation: Cancellation | None = None,
     ) -> Any:
-        sent = b"" if body is None else json.dumps(body, separators=(",", ":"), allow_nan=False).encode()
+        sent = b"" if body is None else to_json(body).encode(errors="backslashreplace")
         answer = self.send(method, path, sent, {}, repeatable, deadline or self.deadline(), root, cancellation)
         return self.parse(answer) if answer else None
 
@@ -160,7 +161,7 @@ class Http:
             with self._connections.borrow(cancellation) as connection:
                 response = connection.urlopen(
                     method,
-                    urlsplit(self._root).path + path,
+                    self._root + path,
                     body=body or None,
                     headers={"Content-Type": "application/json", "User-Agent": "tidemark-python", **headers, **login},
                     timeout=Timeout(total=left_s, connect=_CONNECT_S),
@@ -191,7 +192,13 @@ class Http:
                 f"No secure connection to {self._root} is possible: {problem}. Check that it has TLS, and give the"
                 " certificate of its authority in TIDEMARK_CA."
             )
-        if isinstance(problem, (exceptions.ConnectTimeoutError, exceptions.LocationValueError)):
+        if (
+            isinstance(problem, exceptions.ProxyError)
+            and "Tunnel connection failed" in str(problem)
+            or isinstance(getattr(problem, "original_error", None), exceptions.ConnectTimeoutError)
+        ):
+            error = TidemarkError(f"The proxy gives no connection to {self._root}. Check HTTPS_PROXY and NO_PROXY.")
+        elif isinstance(problem, (exceptions.ConnectTimeoutError, exceptions.LocationValueError)):
             error = TidemarkError(
                 f'No server answers at {self._root}. Start one with "tidemark local", or correct TIDEMARK_URL.'
             )

@@ -38,6 +38,18 @@ def checked_url(given: str | None, expects_tls: bool) -> str:
     return url
 
 
+def proxy_for(url: str) -> str | None:
+    """Follows HTTPS_PROXY, HTTP_PROXY and NO_PROXY as botocore does. Loopback never goes through a proxy."""
+    parts = urlsplit(url)
+    # Most programs have no proxy, and the import would slow their start.
+    if re.fullmatch(_THIS_MACHINE, parts.hostname or "") or f"{parts.scheme}_proxy" not in map(str.lower, os.environ):
+        return None
+    from urllib.request import getproxies, proxy_bypass
+
+    proxy = None if proxy_bypass(parts.netloc) else getproxies().get(parts.scheme)
+    return proxy and (proxy if "://" in proxy else "http://" + proxy)
+
+
 def choose(
     url: str, token: Secret | None, user: str | None, password: Secret | None, sign: bool, credentials: Any
 ) -> Login:

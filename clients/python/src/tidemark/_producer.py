@@ -56,10 +56,8 @@ class Producer:
         given = self._encoder.record(NewRecord(value, key, headers, time, partition))
         _, record, line, size = self._encoder.entry(0, given)
         with self._changed:
-            while self._buffered_bytes >= _BUFFER_BYTES:
-                self._changed.wait()
-            if self._writer.cause:
-                self.flush()
+            if self._must_wait():
+                self._wait_for_room()
             if self._is_closed:
                 raise TidemarkError("The producer is closed.")
             self._waiting.append(Entry(self._taken, record, line, size))
@@ -92,6 +90,15 @@ class Producer:
 
     def __exit__(self, *_: object) -> None:
         self.close()
+
+    def _must_wait(self) -> bool:
+        return self._buffered_bytes >= _BUFFER_BYTES or self._writer.cause is not None
+
+    def _wait_for_room(self) -> None:
+        with self._changed:
+            self._changed.wait_for(lambda: self._buffered_bytes < _BUFFER_BYTES)
+            if self._writer.cause:
+                self.flush()
 
     def _has_full_batch(self) -> bool:
         return self._buffered_bytes >= BATCH_BYTES + MAX_RECORDS * _OBJECT_BYTES

@@ -27,22 +27,33 @@ class Queue:
         self._bell = Bell()
         self._working = threading.Lock()
 
-    def work(self, handler: Handler, *, concurrency: int = 1, lock_ms: int = 30_000, max_wait_ms: int = 0) -> None:
+    def work(
+        self,
+        handler: Handler,
+        *,
+        concurrency: int = 1,
+        lock_ms: int = 30_000,
+        max_wait_ms: int = 0,
+        handler_timeout_ms: int | None = None,
+    ) -> None:
         """Calls the handler for each record, in up to `concurrency` threads, until `stop`, Ctrl-C or SIGTERM.
 
         A handler that returns accepts its record. An exception releases it for another try, and `Reject` gives it up.
         Creates the queue if it is missing. `lock_ms` is how long the records of a crashed worker stay locked.
         With `max_wait_ms`, an idle worker waits in its request: that is free on a server, but not on Lambda.
+        A handler that takes longer than `handler_timeout_ms` loses its lock, and the worker goes on without it.
         """
         checked(handler)
         if concurrency < 1:
             raise ValueError("concurrency must be at least 1.")
+        if handler_timeout_ms is not None and handler_timeout_ms <= 0:
+            raise ValueError("handler_timeout_ms must be above 0. For no limit, leave it out.")
         if not self._working.acquire(blocking=False):
             raise TidemarkError("This queue object is at work already. Raise concurrency, or get another one.")
         try:
             source = Source(self._http, self._path, self._topic, self._form, self._create)
             with stopping_on_signals(self.stop):
-                Worker(source, self._bell, handler, concurrency, lock_ms, max_wait_ms).run()
+                Worker(source, self._bell, handler, concurrency, lock_ms, max_wait_ms, handler_timeout_ms).run()
         finally:
             self._bell.is_stopped = False
             self._working.release()

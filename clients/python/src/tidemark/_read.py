@@ -2,152 +2,157 @@
 
 from __future__ import annotations
 
-import json
-import time
-from base64 import urlsafe_b64decode, urlsafe_b64encode
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from ._cursor import Cursor, PageCursors
 from ._errors import RecordsLost, TidemarkError
-from ._http import OUTAGE_PAUSE_S, Http, is_outage, lacks_field
-from ._log import warn
-from ._records import Form, TopicRecord
+from ._pages import Page, Pages
+from ._records import NO_CURSOR, Form, TopicRecord
 
 OnLost = Callable[[RecordsLost], object]
-
-# Text comes as it is, and all else as base64. So the stored bytes are known, and records with a schema are decoded too.
-FORMATS = {"key_format": "string", "value_format": "string"}
 
 _PAUSE_MS = 1000
 
 
-class Reader:
+class Records(Iterator[TopicRecord]):
+    """The records of `read` or `follow`, for one loop. Other threads may ask for its `cursor`, and `close` it."""
+
     def __init__(
-        self,
-        http: Http,
-        path: str,
-        topic: str,
-        form: Form,
-        on_lost: OnLost | None,
-        max_wait_ms: int,
-        keeps_trying: bool,
+        self, pages: Pages, start: Cursor, form: Form, on_lost: OnLost | None, follows: bool, limit: int | None = None
     ) -> None:
-        self._http = http
-        self._path = path + "/records:read"
-        self._topic = topic
+        self._pages = pages
         self._form = form
         self._on_lost = on_lost
-        self._max_wait_ms = max_wait_ms
-        self._keeps_trying = keeps_trying
+        self._follows = follows
+        # Only the API's own following gives a token at the end.
+        self._can_resume = "to" not in start.query and "order" not in start.query
+        self._left = limit
+        self._is_ended = False
+        self._start = start
+        self._page: Page = {"data": []}
+        self._is_reported = True
+        self._knows_the_end = start.caught_up
+        self._asks_for_limit = True
+        self._pages_with_records = 0
+        # The cursors of the page, and how many of its records are done. Other threads get both in one step.
+        self._place: tuple[PageCursors | None, int] = (None, 0)
 
-    def read(self, query: dict[str, Any], limit: int | None) -> Iterator[TopicRecord]:
-        token = None
-        while limit is None or limit > 0:
-            page = self._page({**query, "page_token": token, "limit": limit})
-            for _, record in self._records(page, {}):
-                yield record
-            token = page.get("next_page_token")
-            limit = None if limit is None else limit - len(page["data"])
-            if token is None:
-                return
+    @property
+    def cursor(self) -> str:
+        """A text with which `read` or `follow` goes on after the last record that this has given.
 
-    def follow(self, query: dict[str, Any], token: str | None, seen: dict[int, int]) -> Iterator[TopicRecord]:
-        """`seen` has the last offset that was returned from each partition. A page that is fetched again has them."""
-        if token == "latest":
-            # The end must be the one at the call, and a generator begins later. This page is always empty.
-            token = self._next_page(query, token)["next_page_token"]
-        return self._follow(query, token, seen)
+        It also moves while no record matches.
+        """
+        if not self._can_resume:
+            raise TidemarkError(NO_CURSOR)
+        return self._position().text()
 
-    def _follow(self, query: dict[str, Any], token: str | None, seen: dict[int, int]) -> Iterator[TopicRecord]:
-        while True:
-            page = self._next_page(query, token)
-            cursors = _Cursors(self._topic, query, token, page, seen)
-            for index, record in self._records(page, seen):
-                record._cursor = (cursors.after, index)
-                yield record
-            seen = cursors.seen_up_to(len(page["data"]) - 1)
-            token = page["next_page_token"]
-            if page.get("caught_up"):
-                time.sleep(page.get("retry_after_ms", _PAUSE_MS) / 1000)
+    def close(self) -> None:
+        """Ends the loop, and a request that is running."""
+        self._is_ended = True
+        self._pages.cancellation.cancel()
 
-    def _next_page(self, query: dict[str, Any], token: str | None) -> dict[str, Any]:
-        while True:
-            # Only a token names a page for good. The first page has none, so it gets no more than its last record.
-            size = {"limit": 1} if token in (None, "latest") else {"max_wait_ms": self._max_wait_ms or None}
-            try:
-                return self._page({**query, "follow": True, "page_token": token, **size})
-            except TidemarkError as error:
-                if self._max_wait_ms and lacks_field(error, "max_wait_ms"):
-                    self._max_wait_ms = 0
-                elif self._keeps_trying and is_outage(error):
-                    warn(f"The follower goes on after this error: {error}")
-                    time.sleep(OUTAGE_PAUSE_S)
-                else:
-                    raise
+    def __next__(self) -> TopicRecord:
+        try:
+            while (record := self._take()) is None:
+                if not self._turn_page():
+                    raise StopIteration
+        except BaseException:
+            self.close()
+            raise
+        return record
 
-    def _page(self, query: dict[str, Any]) -> dict[str, Any]:
-        body = {**FORMATS, **{name: value for name, value in query.items() if value is not None}}
-        page = self._http.json("POST", self._path, body, deadline=self._http.deadline(body.get("max_wait_ms", 0)))
-        if not isinstance(page, dict) or page.get("kind") != "KafkaRecordPage":
-            raise self._http.strange_answer()
-        return page
+    def __enter__(self) -> Records:  # noqa: PYI034 Python 3.10 lacks Self
+        return self
 
-    def _records(self, page: dict[str, Any], seen: dict[int, int]) -> Iterator[tuple[int, TopicRecord]]:
-        for lost in page.get("lost", ()):
-            start = max(lost["from_offset"], seen.get(lost["partition_id"], -1) + 1)
-            self._lose(lost["partition_id"], start, lost["to_offset"], "were deleted before the read reached them")
-        for index, fields in enumerate(page["data"]):
-            record = TopicRecord(self._topic, fields, self._form)
-            if record.offset <= seen.get(record.partition, -1):
-                continue
-            if "too_large" in fields:
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def __del__(self) -> None:
+        self.close()
+
+    def _position(self) -> Cursor:
+        cursors, done = self._place
+        return cursors.after(done) if cursors else self._start
+
+    def _fix_start(self) -> None:
+        """Replaces "latest" by the present end. The page there is always empty."""
+        if self._start.token == "latest" and (page := self._pages.fetch(self._request(self._start, None), False)):
+            self._start = self._start._replace(token=page["next_page_token"])
+
+    def _take(self) -> TopicRecord | None:
+        """Returns the next record of the page. Never waits."""
+        if self._is_ended or self._left == 0:
+            return None
+        if not self._is_reported:
+            self._begin_page()
+        data, seen = self._page["data"], self._start.seen
+        cursors, done = self._place
+        while done < len(data):
+            record = TopicRecord(self._start.topic, data[done], self._form)
+            is_new = record.offset > seen.get(record.partition, -1)
+            is_whole = "too_large" not in data[done]
+            if is_new and not is_whole:
                 reason = "are too large for HTTP, and only a Kafka client can read them"
                 self._lose(record.partition, record.offset, record.offset + 1, reason)
-            else:
-                yield index, record
+            done += 1
+            self._place = (cursors, done)
+            if is_new and is_whole:
+                record._place_in_read = (cursors, done) if cursors and self._can_resume else None
+                self._left = self._left and self._left - 1
+                return record
+            # Small pages would take long to pass what an earlier run has seen.
+            self._asks_for_limit &= is_new
+        return None
+
+    def _begin_page(self) -> None:
+        """The cursor moves into a page only when the program knows what was lost before it."""
+        for lost in self._page.get("lost", ()):
+            start = max(lost["from_offset"], self._start.seen.get(lost["partition_id"], -1) + 1)
+            self._lose(lost["partition_id"], start, lost["to_offset"], "were deleted before the read reached them")
+        self._place = (PageCursors(self._start, self._page), 0)
+        self._is_reported = True
+
+    def _turn_page(self) -> bool:
+        """Waits for the next page. Returns False at the end; an empty page is not the end."""
+        if self._is_ended or self._left == 0:
+            return False
+        if self._place[0]:
+            if self._is_last(self._page):
+                return False
+            if self._follows and self._page.get("caught_up"):
+                self._pages.cancellation.sleep(self._page.get("retry_after_ms", _PAUSE_MS) / 1000)
+        start = self._position()
+        page = self._pages.fetch(self._request(start, self._left), start.token is not None)
+        if page is None:
+            return False
+        self._knows_the_end |= start.caught_up
+        self._start, self._page, self._is_reported = start, page, False
+        self._fetch_ahead(page)
+        return True
+
+    def _is_last(self, page: Page) -> bool:
+        is_at_end = bool(page.get("caught_up")) and self._knows_the_end and not self._follows
+        return is_at_end or "next_page_token" not in page
+
+    def _fetch_ahead(self, page: Page) -> None:
+        """Begins when the program has gone on to a second page, so a small read costs no further request."""
+        # The first page of a follower has only one record.
+        self._pages_with_records += bool(page["data"]) and not (self._follows and self._start.token is None)
+        left = None if self._left is None else self._left - len(page["data"])
+        has_more = "next_page_token" in page and not page.get("caught_up") and (left is None or left > 0)
+        if self._pages_with_records > 1 and page["data"] and has_more:
+            self._pages.fetch_ahead(self._request(self._start._replace(token=page["next_page_token"]), left))
+
+    def _request(self, start: Cursor, left: int | None) -> dict[str, Any]:
+        # Only a token names a page for good. Earlier releases give none for the first page, so it gets one record.
+        limit = 1 if self._follows and start.token is None else left if self._asks_for_limit else None
+        return {**start.query, "follow": self._can_resume, "page_token": start.token, "limit": limit}
 
     def _lose(self, partition: int, start: int, end: int, reason: str) -> None:
         if start < end:
-            lost = RecordsLost(self._topic, partition, start, end, reason)
+            lost = RecordsLost(self._start.topic, partition, start, end, reason)
             if self._on_lost is None:
                 raise lost
             self._on_lost(lost)
-
-
-class _Cursors:
-    """Makes the cursors of one page when they are asked for. It keeps no content, because each record refers to it."""
-
-    def __init__(
-        self, topic: str, query: dict[str, Any], token: str | None, page: dict[str, Any], seen: dict[int, int]
-    ) -> None:
-        self._fixed = {"topic": topic, "query": query}
-        self._tokens = (token, page["next_page_token"])
-        self._places = [(fields["partition_id"], fields["offset"]) for fields in page["data"]]
-        self._before = seen
-        # The last result. In the order of the page, each cursor takes one step from there.
-        self._last = (-1, seen)
-
-    def seen_up_to(self, index: int) -> dict[int, int]:
-        done, known = self._last if self._last[0] <= index else (-1, self._before)
-        seen = dict(known)
-        for partition, offset in self._places[done + 1 : index + 1]:
-            seen[partition] = max(offset, seen.get(partition, -1))
-        self._last = (index, seen)
-        return seen
-
-    def after(self, index: int) -> str:
-        token = self._tokens[index == len(self._places) - 1]
-        cursor = {**self._fixed, "token": token, "seen": self.seen_up_to(index)}
-        return urlsafe_b64encode(json.dumps(cursor, separators=(",", ":")).encode()).decode().rstrip("=")
-
-
-def parse_cursor(topic: str, cursor: str) -> tuple[dict[str, Any], str, dict[int, int]]:
-    try:
-        saved = json.loads(urlsafe_b64decode(cursor.strip() + "=="))
-        owner, seen = saved["topic"], {int(partition): int(offset) for partition, offset in saved["seen"].items()}
-        parts = dict(saved["query"]), str(saved["token"]), seen
-    except (ValueError, LookupError, TypeError, AttributeError):
-        raise TidemarkError("The cursor is damaged. Pass it exactly as a record gave it.") from None
-    if owner != topic:
-        raise TidemarkError(f"The cursor is for the topic {owner}, not for {topic}.")
-    return parts

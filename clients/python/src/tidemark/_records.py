@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import json
-from binascii import a2b_base64
-from collections.abc import Callable, Mapping, Sequence
+from binascii import a2b_base64, b2a_base64
+from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
 from typing import Any, Literal, NamedTuple, NoReturn
 
+from ._cursor import PageCursors
 from ._errors import TidemarkError
-from ._times import EPOCH, Time
+from ._json import to_bare_text, to_json
+from ._times import EPOCH, Time, time_ms
 
 Form = Literal["auto", "json", "text", "bytes"]
 Headers = Mapping[str, str | bytes | None] | Sequence[tuple[str, str | bytes | None]]
@@ -18,7 +20,7 @@ Headers = Mapping[str, str | bytes | None] | Sequence[tuple[str, str | bytes | N
 _Bytes = bytes
 _BINARY = (bytes, bytearray, memoryview)
 
-to_json = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode
+NO_CURSOR = "Only follow has a cursor, and a read that has no end and is not newest first."
 
 
 class NewRecord(NamedTuple):
@@ -50,8 +52,12 @@ def to_bytes(data: Any, form: Form = "auto") -> bytes:
     if isinstance(data, _BINARY) and form in ("auto", "bytes"):
         return bytes(data)
     if form in ("auto", "json"):
-        return to_json(data).encode()
+        return (to_bare_text(data) if form == "auto" else to_json(data)).encode()
     raise TypeError(f"A topic with the form {form!r} takes no {type(data).__name__}.")
+
+
+def to_base64(data: Any, form: Form = "auto") -> str | None:
+    return None if data is None else b2a_base64(to_bytes(data, form), newline=False).decode()
 
 
 def _refuse_constant(name: str) -> NoReturn:
@@ -71,7 +77,17 @@ def _text_or_bytes(stored: str | bytes) -> str | bytes:
 class TopicRecord:
     """A stored record."""
 
-    __slots__ = ("_cursor", "_fields", "_form", "_headers", "_original", "_value", "offset", "partition", "topic")
+    __slots__ = (
+        "_fields",
+        "_form",
+        "_headers",
+        "_original",
+        "_place_in_read",
+        "_value",
+        "offset",
+        "partition",
+        "topic",
+    )
 
     def __init__(self, topic: str, fields: dict[str, Any], form: Form) -> None:
         self.topic = topic
@@ -82,7 +98,42 @@ class TopicRecord:
         self._value: Any = None
         self._original: str | None = None
         self._headers: list[tuple[str, _Bytes | None]] | None = None
-        self._cursor: tuple[Callable[[int], str], int] | None = None
+        self._place_in_read: tuple[PageCursors, int] | None = None
+
+    @staticmethod
+    def of(
+        value: Any,
+        key: Any = None,
+        *,
+        headers: Headers | None = None,
+        time: Time = "now",
+        topic: str = "test",
+        partition: int = 0,
+        offset: int = 0,
+        delivery_count: int | None = None,
+        form: Form = "auto",
+    ) -> TopicRecord:
+        """Returns the record that a read would give after this write, for the test of a handler."""
+        pairs = headers.items() if isinstance(headers, Mapping) else headers or ()
+        fields = {
+            "partition_id": partition,
+            "offset": offset,
+            "timestamp": time_ms(time),
+            "delivery_count": delivery_count,
+            "key": {"type": "BINARY", "data": to_base64(key)},
+            "value": {"type": "BINARY", "data": to_base64(value, checked_form(form))},
+            "headers": [{"name": name, "value": to_base64(data)} for name, data in pairs],
+        }
+        return TopicRecord(topic, fields, form)
+
+    @staticmethod
+    def event(*records: Any) -> dict[str, Any]:
+        """Returns the event of a subscription, for the test of a function. A plain value gets its place as its offset."""
+        sources: dict[str, list[dict[str, Any]]] = {}
+        for offset, given in enumerate(records):
+            record = given if isinstance(given, TopicRecord) else TopicRecord.of(given, offset=offset)
+            sources.setdefault(f"{record.topic}-{record.partition}", []).append(record._as_in_an_event())
+        return {"eventSource": "SelfManagedKafka", "bootstrapServers": "local", "records": sources}
 
     @property
     def value(self) -> Any:
@@ -163,14 +214,28 @@ class TopicRecord:
 
     @property
     def cursor(self) -> str:
-        """A text with which `follow` goes on after this record."""
-        if self._cursor is None:
-            raise TidemarkError("Only the records of follow have a cursor.")
-        after, index = self._cursor
-        return after(index)
+        """A text with which `read` or `follow` goes on after this record."""
+        if self._place_in_read is None:
+            raise TidemarkError(NO_CURSOR)
+        cursors, count = self._place_in_read
+        return cursors.after(count).text()
 
     def __repr__(self) -> str:
         return f"<TopicRecord {self._place()}: key={self.key!r}, value={self._stored('value')!r}>"
+
+    def _as_in_an_event(self) -> dict[str, Any]:
+        fields = {
+            "topic": self.topic,
+            "partition": self.partition,
+            "offset": self.offset,
+            "timestamp": self._fields["timestamp"],
+            "timestampType": "CREATE_TIME",
+            "deliveryCount": self.delivery_count,
+            "key": to_base64(self.key_bytes),
+            "value": to_base64(self.bytes),
+            "headers": [{name: memoryview(data or b"").cast("b").tolist()} for name, data in self.headers],
+        }
+        return {name: value for name, value in fields.items() if value is not None}
 
     def _stored(self, part: str) -> str | _Bytes | None:
         payload = self._fields[part]

@@ -14,31 +14,46 @@ from ._producer import THREAD_NAME as PRODUCER_THREAD
 _USUAL = {signal.SIGINT: signal.default_int_handler, signal.SIGTERM: signal.SIG_DFL}
 _GRACE_S = 2.0
 
+_stops: list[Callable[[], None]] = []
+_taken: list[signal.Signals] = []
+_received: list[int] = []
+_on_main_thread: list[Callable[[], None]] = []
+
 
 @contextmanager
 def stopping_on_signals(stop: Callable[[], None]) -> Iterator[None]:
-    """Takes only signals that the program does not handle itself. A second signal has its usual effect."""
+    """While a worker runs in the main thread, a signal stops all workers, unless the program handles it itself."""
     is_main = threading.current_thread() is threading.main_thread()
-    taken = [number for number in _USUAL if is_main and signal.getsignal(number) == _USUAL[number]]
-    received: list[int] = []
-
-    def restore() -> None:
-        for number in taken:
-            signal.signal(number, _USUAL[number])  # type: ignore[arg-type]
-
-    def on_signal(number: int, _frame: object) -> None:
-        restore()
-        received.append(number)
-        stop()
-
-    for number in taken:
-        signal.signal(number, on_signal)
+    _stops.append(stop)
+    if is_main:
+        _on_main_thread.append(stop)
+        for number in [number for number in _USUAL if signal.getsignal(number) == _USUAL[number]]:
+            _taken.append(number)
+            signal.signal(number, _on_signal)
     try:
         yield
     finally:
-        restore()
-        if received:
-            threading.Thread(target=_pass_on, args=received[:1], name="tidemark-signal", daemon=True).start()
+        _stops.remove(stop)
+        if is_main:
+            _on_main_thread.remove(stop)
+        if is_main and not _on_main_thread:
+            _restore()
+            if _received:
+                threading.Thread(target=_pass_on, args=[_received.pop()], name="tidemark-signal", daemon=True).start()
+
+
+def _on_signal(number: int, _frame: object) -> None:
+    # A second signal has its usual effect.
+    _restore()
+    _received.append(number)
+    for stop in _stops.copy():
+        stop()
+
+
+def _restore() -> None:
+    while _taken:
+        number = _taken.pop()
+        signal.signal(number, _USUAL[number])  # type: ignore[arg-type]
 
 
 def _pass_on(number: int) -> None:
@@ -46,7 +61,7 @@ def _pass_on(number: int) -> None:
     threading.main_thread().join()
     time.sleep(_GRACE_S)
     while others := [thread for thread in threading.enumerate() if thread.is_alive() and not thread.daemon]:
-        if all(thread.name != PRODUCER_THREAD for thread in others):
+        if not _stops and all(thread.name != PRODUCER_THREAD for thread in others):
             os.kill(os.getpid(), number)
             return
         time.sleep(_GRACE_S)

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 import time
-from datetime import datetime, timedelta, timezone
+from datetime import date, datetime, timedelta, timezone
 
-Time = datetime | str | int
+Time = date | str | int
 
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _MS = timedelta(milliseconds=1)
@@ -42,6 +42,8 @@ def time_ms(value: Time) -> int:
     ms = _from_text(value.strip().lower()) if isinstance(value, str) else None
     if isinstance(value, datetime) and value.utcoffset() is not None:
         ms = (value - EPOCH) // _MS
+    elif type(value) is date:
+        ms = (value - EPOCH.date()) // _MS
     elif isinstance(value, int) and value >= _FIRST_CLEAR_MS:
         ms = value
     if ms is None or ms < 0:

@@ -15,7 +15,7 @@ from ._errors import Reject, TidemarkError
 from ._handlers import Handler, call, report
 from ._http import OUTAGE_PAUSE_S, Http, is_outage, lacks_field
 from ._log import warn
-from ._read import FORMATS
+from ._pages import FORMATS
 from ._records import Form, TopicRecord
 
 # The limits of one request.
@@ -28,6 +28,18 @@ _FIRST_PAUSE_S = 0.25
 _LONGEST_PAUSE_S = 10.0
 # After a stop, an answer that is on its way gets this time. Its records would stay locked otherwise.
 _LAST_ANSWER_S = 1.0
+# A thread cannot be ended from outside. With so many that hang, the worker takes no further records.
+_MAX_HANGING = 100
+_NEVER = float("inf")
+
+
+class _Lock:
+    """The records of one lock begin together."""
+
+    def __init__(self, renew_at: float, give_up_at: float) -> None:
+        self.renew_at = renew_at
+        self.give_up_at = give_up_at
+        self.running: dict[int, str] = {}  # the name of each offset whose handler runs
 
 
 class Source(NamedTuple):
@@ -57,7 +69,14 @@ class Worker:
     """One thread makes all requests, and owns all fields. Handlers report to it through `_outcomes`."""
 
     def __init__(
-        self, source: Source, bell: Bell, handler: Handler, concurrency: int, lock_ms: int, max_wait_ms: int
+        self,
+        source: Source,
+        bell: Bell,
+        handler: Handler,
+        concurrency: int,
+        lock_ms: int,
+        max_wait_ms: int,
+        limit_ms: int | None,
     ) -> None:
         self._source = source
         self._bell = bell
@@ -65,11 +84,12 @@ class Worker:
         self._concurrency = concurrency
         self._lock_ms = lock_ms
         self._max_wait_ms = max_wait_ms
+        self._limit_ms = limit_ms
         self._threads: list[threading.Thread] = []
         self._jobs: SimpleQueue[dict[str, Any] | None] = SimpleQueue()
         self._outcomes: deque[dict[str, Any]] = deque()
-        self._running: dict[str, int] = {}  # the number of running handlers for each lock
-        self._renew_at: dict[str, float] = {}
+        self._locks: dict[str, _Lock] = {}
+        self._hanging = 0
         self._unsent: list[dict[str, Any]] = []
         self._receive_at = 0.0
         self._slow_until = 0.0
@@ -81,23 +101,26 @@ class Worker:
 
     def run(self) -> None:
         try:
-            while not self._is_ending() or self._running or self._unsent:
-                self._collect(max(self._outage_until, self._next_request_at()) - time.monotonic())
+            while not self._is_ending() or self._locks or self._unsent:
+                give_up_at = min((lock.give_up_at for lock in self._locks.values()), default=_NEVER)
+                self._collect(min(give_up_at, max(self._outage_until, self._next_request_at())) - time.monotonic())
+                self._give_up_late_handlers()
                 if max(self._outage_until, self._next_request_at()) <= time.monotonic():
                     for fields in self._request():
                         self._begin(fields)
         finally:
             for _ in self._threads:
                 self._jobs.put(None)
-            for thread in self._threads:
+            for thread in () if self._hanging else self._threads:
                 thread.join()
         if self._fatal:
             raise self._fatal
 
     def _begin(self, fields: dict[str, Any]) -> None:
         # A ThreadPoolExecutor takes no work after the main thread has ended.
-        if len(self._threads) < sum(self._running.values()):
+        if len(self._threads) < self._running() + self._hanging:
             thread = threading.Thread(target=self._handle_all, name="tidemark-worker")
+            thread.daemon |= self._limit_ms is not None
             thread.start()
             self._threads.append(thread)
         self._jobs.put(fields)
@@ -106,18 +129,33 @@ class Worker:
         for fields in iter(self._jobs.get, None):
             self._handle(fields)
 
+    def _give_up_late_handlers(self) -> None:
+        for name in [name for name, lock in self._locks.items() if lock.give_up_at <= time.monotonic()]:
+            for place in self._locks.pop(name).running.values():
+                self._hanging += 1
+                warn(
+                    f"The handler for {place} has run for more than {self._limit_ms} ms. Its lock is no longer renewed."
+                )
+                if self._hanging == _MAX_HANGING:
+                    warn(f"{_MAX_HANGING} handlers hang. The worker takes no records until one of them ends.")
+
+    def _running(self) -> int:
+        return sum(len(lock.running) for lock in self._locks.values())
+
     def _is_ending(self) -> bool:
         return self._bell.is_stopped or self._fatal is not None
 
     def _free(self) -> int:
-        free = 0 if self._is_ending() else min(_MAX_RECORDS, self._concurrency - sum(self._running.values()))
+        if self._is_ending() or self._hanging >= _MAX_HANGING:
+            return 0
+        free = min(_MAX_RECORDS, self._concurrency - self._running())
         return min(free, 1) if self._slow_until else free
 
     def _next_request_at(self) -> float:
         if self._unsent:
             return 0
         receive_at = [max(self._receive_at, self._slow_until)] if self._free() else []
-        return min([*self._renew_at.values(), *receive_at], default=float("inf"))
+        return min([*(lock.renew_at for lock in self._locks.values()), *receive_at], default=_NEVER)
 
     def _collect(self, wait_s: float) -> None:
         """Takes the outcomes of handlers. Waits for the first one, or for a stop."""
@@ -127,10 +165,12 @@ class Worker:
 
     def _note(self, outcome: dict[str, Any]) -> None:
         self._unsent.append(outcome)
-        lock = outcome["lock"]
-        self._running[lock] -= 1
-        if not self._running[lock]:
-            del self._running[lock], self._renew_at[lock]
+        if lock := self._locks.get(outcome["lock"]):
+            del lock.running[outcome["offsets"][0]]
+            if not lock.running:
+                del self._locks[outcome["lock"]]
+        else:
+            self._hanging -= 1
         # While everything fails, the fault is probably not in the records. Each further try would use up a delivery.
         self._failures = self._failures + 1 if outcome["type"] == "RELEASE" else 0
         excess = self._failures - max(_FAILURES_BEFORE_PAUSE, self._concurrency)
@@ -140,7 +180,7 @@ class Worker:
     def _request(self) -> list[dict[str, Any]]:
         """Sends what is due, and returns the records that it has received."""
         began = time.monotonic()
-        due = [lock for lock, at in self._renew_at.items() if at <= began + self._lock_ms / 6000]
+        due = [name for name, lock in self._locks.items() if lock.renew_at <= began + self._lock_ms / 6000]
         locks = list(dict.fromkeys(due + [outcome["lock"] for outcome in self._unsent]))[:_MAX_LOCKS]
         renewed = [lock for lock in due if lock in locks]
         sent = [outcome for outcome in self._unsent if outcome["lock"] in locks][: _MAX_RECORDS - _MAX_LOCKS]
@@ -153,10 +193,10 @@ class Worker:
         }
         receives = self._free() > 0 and began >= self._slow_until and bool(sent or began >= self._receive_at)
         if receives:
-            is_idle = not self._running and len(sent) == len(self._unsent)
+            is_idle = not self._locks and len(sent) == len(self._unsent)
             body |= {"limit": self._free(), "max_wait_ms": self._max_wait_ms if is_idle else 0, **FORMATS}
         # While handlers run, a request that hangs must leave time to renew their locks.
-        deadline = began + max(_SHORTEST_TIMEOUT_S, self._lock_ms / 3000) if self._running else None
+        deadline = began + max(_SHORTEST_TIMEOUT_S, self._lock_ms / 3000) if self._locks else None
         try:
             route = "/deliveries:receive" if receives else "/deliveries:acknowledge"
             if body.get("max_wait_ms"):
@@ -174,10 +214,13 @@ class Worker:
         if "LOCK_LOST" in answer["results"][: len(renewed)]:
             warn("A lock has ended while its handler ran, so another worker may handle the same record.")
         records: list[dict[str, Any]] = answer.get("data", [])
+        renew_at = began + self._lock_ms / 3000
+        give_up_at = _NEVER if self._limit_ms is None else time.monotonic() + self._limit_ms / 1000
         for fields in records:
-            self._running[fields["lock"]] = self._running.get(fields["lock"], 0) + 1
-        for lock in renewed + [fields["lock"] for fields in records]:
-            self._renew_at[lock] = began + self._lock_ms / 3000
+            place = TopicRecord(self._source.topic, fields, self._source.form)._place()
+            self._locks.setdefault(fields["lock"], _Lock(renew_at, give_up_at)).running[fields["offset"]] = place
+        for name in renewed:
+            self._locks[name].renew_at = renew_at
         if receives:
             self._receive_at = time.monotonic() + answer["retry_after_ms"] / 1000
         return records
@@ -209,7 +252,7 @@ class Worker:
         return result
 
     def _recover(self, error: TidemarkError, renewed: list[str]) -> None:
-        may_go_on = self._running or not (self._may_create or self._is_ending())
+        may_go_on = self._locks or not (self._may_create or self._is_ending())
         if self._sends_reasons and lacks_field(error, "reason"):
             self._sends_reasons = False
         elif self._may_create and error.kafka_error == "RESOURCE_NOT_FOUND":
@@ -217,12 +260,13 @@ class Worker:
             self._source.create()
         elif is_outage(error) and may_go_on:
             warn(f"The worker goes on after this error: {error}")
-            self._outage_until = time.monotonic() + (_FIRST_PAUSE_S if self._running else OUTAGE_PAUSE_S)
+            self._outage_until = time.monotonic() + (_FIRST_PAUSE_S if self._locks else OUTAGE_PAUSE_S)
         else:
             # The records that cannot be acknowledged come again when their locks end.
             self._fatal = self._fatal or error
             self._unsent = []
-            self._renew_at |= dict.fromkeys(renewed, float("inf"))
+            for name in renewed:
+                self._locks[name].renew_at = _NEVER
 
     def _handle(self, fields: dict[str, Any]) -> None:
         record = TopicRecord(self._source.topic, fields, self._source.form)

@@ -7,13 +7,16 @@ import re
 import time
 from collections import deque
 from collections.abc import Iterable
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._encoder import Encoder, Entry
 from ._errors import TidemarkError
 from ._http import Http, pause_s
 from ._log import warn
 from ._records import NewRecord, Position
+
+if TYPE_CHECKING:
+    from uuid import UUID
 
 MAX_RECORDS = 5000
 # Kafka's default for a batch. A topic that allows less makes the requests smaller.
@@ -63,7 +66,9 @@ class Writer:
     With the caller's key, the key of a request has its number. So a repeated call must send the same requests.
     """
 
-    def __init__(self, http: Http, path: str, idempotency_key: str | bool, batch_bytes: int | None = None) -> None:
+    def __init__(
+        self, http: Http, path: str, idempotency_key: str | UUID | bool, batch_bytes: int | None = None
+    ) -> None:
         self._http = http
         self._path = path + "/records"
         self._sends_keys = idempotency_key is not False
@@ -205,7 +210,10 @@ class Writer:
         self.give_up(waiting, "a record of its request")
 
 
-def _checked_key(key: str) -> str:
+def _checked_key(given: str | UUID) -> str:
+    from uuid import UUID
+
+    key = str(given) if isinstance(given, UUID) else given
     if not (isinstance(key, str) and re.fullmatch("[!-~]{1,200}", key)):
         raise ValueError("An idempotency key has 1 to 200 characters of ASCII, without spaces.")
     return key

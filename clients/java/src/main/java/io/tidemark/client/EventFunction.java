@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Turns a handler of single records into the function of a subscription or a queue. */
 record EventFunction(RecordHandler handler, Form form, boolean rejects)
@@ -51,6 +52,39 @@ record EventFunction(RecordHandler handler, Form form, boolean rejects)
             entry.put("reject", true);
         }
         return entry;
+    }
+
+    static Map<String, Object> eventOf(List<TopicRecord> records) {
+        Map<String, List<Map<String, Object>>> sources = new LinkedHashMap<>();
+        for (TopicRecord record : records) {
+            sources.computeIfAbsent(record.topic() + "-" + record.partition(), any -> new ArrayList<>())
+                    .add(asInAnEvent(record));
+        }
+        return Map.of("eventSource", "SelfManagedKafka", "bootstrapServers", "local", "records", sources);
+    }
+
+    private static Map<String, Object> asInAnEvent(TopicRecord record) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("topic", record.topic());
+        fields.put("partition", record.partition());
+        fields.put("offset", record.offset());
+        fields.put("timestamp", record.time().toEpochMilli());
+        fields.put("timestampType", "CREATE_TIME");
+        record.deliveryCount().ifPresent(count -> fields.put("deliveryCount", count));
+        record.keyBytes().ifPresent(key -> fields.put("key", Base64.getEncoder().encodeToString(key)));
+        record.bytes()
+                .ifPresent(value -> fields.put("value", Base64.getEncoder().encodeToString(value)));
+        fields.put(
+                "headers",
+                record.headers().stream()
+                        .map(header -> Map.of(
+                                header.getKey(), numbers(header.getValue().orElse(new byte[0]))))
+                        .toList());
+        return fields;
+    }
+
+    private static List<Integer> numbers(byte[] bytes) {
+        return IntStream.range(0, bytes.length).mapToObj(i -> (int) bytes[i]).toList();
     }
 
     private static JsonNode asInTheApi(JsonNode fields) {

@@ -38,6 +38,14 @@ final class Json {
         return request.put("key_format", "string").put("value_format", "string");
     }
 
+    static JsonNode parse(String json) {
+        try {
+            return MAPPER.readTree(json);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(e.getOriginalMessage(), e);
+        }
+    }
+
     static String text(Object data) {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = new FiniteNumbers(MAPPER.createGenerator(text))) {
@@ -52,11 +60,7 @@ final class Json {
     /** Returns the JSON of the data, but the bare text if that is a string, as for a UUID. */
     static String bareText(Object data) {
         String json = text(data);
-        try {
-            return json.startsWith("\"") ? MAPPER.readValue(json, String.class) : json;
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(e.getOriginalMessage(), e);
-        }
+        return json.startsWith("\"") ? parse(json).asText() : json;
     }
 
     /** Converts with Jackson, but refuses a fraction for a whole number. Jackson either cuts 19.99, or refuses 20.0 too. */

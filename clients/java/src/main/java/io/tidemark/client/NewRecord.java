@@ -23,7 +23,9 @@ public final class NewRecord {
     private final ObjectNode others;
 
     /** How a topic stores keys and values. */
-    record Encoding(Form form, Optional<String> subject, Optional<String> keySubject) {}
+    record Encoding(Form form, Optional<String> subject, Optional<String> keySubject) {
+        static final Encoding PLAIN = new Encoding(Form.AUTO, Optional.empty(), Optional.empty());
+    }
 
     /** @param size about what the record needs in a batch */
     record Encoded(String line, int size) {}
@@ -97,6 +99,22 @@ public final class NewRecord {
         String json = others.toString();
         size += others.has("headers") ? Values.utf8(json).length : 0;
         return new Encoded(line.append(',').append(json, 1, json.length()).toString(), size);
+    }
+
+    /** Returns the fields that a read would give for this record. */
+    JsonNode asRead(long offset, int deliveryCount) {
+        ObjectNode fields = Json.object().put("partition_id", 0).put("offset", offset);
+        fields.set("key", Json.object().putNull("data"));
+        fields.set("value", fields.get("key"));
+        Json.parse(encode(Encoding.PLAIN).line())
+                .forEachEntry((name, part) -> fields.set(name, part.isNull() ? fields.get(name) : part));
+        JsonNode time = fields.path("timestamp");
+        fields.put(
+                "timestamp",
+                time.isTextual()
+                        ? Instant.parse(time.asText()).toEpochMilli()
+                        : time.asLong(System.currentTimeMillis()));
+        return deliveryCount > 0 ? fields.put("delivery_count", deliveryCount) : fields;
     }
 
     /** Returns the size of the data. */

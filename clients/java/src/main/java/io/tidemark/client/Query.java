@@ -110,7 +110,7 @@ public final class Query {
         return with(copy -> copy.onLost = listener);
     }
 
-    /** Lets {@code follow} go on after the record that gave the cursor, with the start and the search of the first call. */
+    /** Goes on after the record or the read that gave the cursor, with the start and the search of the first call. */
     public Query cursor(@Nullable String saved) {
         return with(copy -> copy.cursor = Optional.ofNullable(saved).filter(text -> !text.isEmpty()));
     }
@@ -130,8 +130,11 @@ public final class Query {
     }
 
     void requireRead() {
-        if (cursor.isPresent() || startsAtLatest) {
-            throw new IllegalArgumentException("Only follow takes a cursor, or the start \"latest\".");
+        if (startsAtLatest) {
+            throw new IllegalArgumentException("Only follow takes the start \"latest\".");
+        }
+        if (cursor.isPresent() && (selection.has("to") || selection.has("order"))) {
+            throw new IllegalArgumentException("A read with a cursor has no end, and is not newest first.");
         }
     }
 

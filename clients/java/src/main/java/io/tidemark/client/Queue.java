@@ -26,6 +26,7 @@ public final class Queue {
     private int concurrency = 1;
     private Duration lockTime = Duration.ofSeconds(30);
     private Duration maxWait = Duration.ZERO;
+    private Optional<Duration> handlerTimeout = Optional.empty();
 
     Queue(Api api, String topic, String group, Form form) {
         this.api = api;
@@ -56,6 +57,15 @@ public final class Queue {
         return this;
     }
 
+    /** A handler that takes longer is interrupted and loses its lock, and the worker goes on without it. */
+    public Queue handlerTimeout(Duration time) {
+        if (time.toMillis() <= 0) {
+            throw new IllegalArgumentException("The timeout must be above 0. For no limit, leave it out.");
+        }
+        handlerTimeout = Optional.of(time);
+        return this;
+    }
+
     /**
      * Calls the handler for each record, until {@link #stop}, an interrupt, Ctrl-C or SIGTERM. Creates the queue if it is
      * missing.
@@ -64,7 +74,7 @@ public final class Queue {
      * gives it up.
      */
     public void work(RecordHandler handler) {
-        Worker own = new Worker(this, Handlers.checked(handler), concurrency, lockTime, maxWait);
+        Worker own = new Worker(this, Handlers.checked(handler), concurrency, lockTime, maxWait, handlerTimeout);
         if (worker.getAndUpdate(other -> other.or(() -> Optional.of(own))).isPresent()) {
             throw new TidemarkException(
                     "This queue object is at work already. Raise its concurrency, or get another one.");

@@ -2,164 +2,172 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** Reads a time range page by page, or follows a topic. Used by one thread. */
+/** Reads a time range page by page, or follows a topic. Other threads may only close it, or ask for its position. */
 final class Reader implements Iterator<TopicRecord> {
     private static final long PAUSE_MS = 1000;
 
-    private final Api api;
+    private final Pages pages;
     private final Form form;
     private final Query query;
     private final boolean follows;
-    private Cursor cursor;
-    private long left;
-    private long maxWaitMs;
-    private Optional<JsonNode> page = Optional.empty();
-    private int index;
-    private Optional<TopicRecord> next = Optional.empty();
+    private final boolean canResume;
+    private volatile Supplier<Cursor> position;
+    private Optional<Page> page = Optional.empty();
+    /** How many records of the page are done. */
+    private int done;
 
-    Reader(Api api, Cursor start, Form form, Query query, boolean follows) {
-        this.api = api;
+    private long left;
+    private boolean knowsTheEnd;
+    private boolean asksForLimit = true;
+    private int pagesWithRecords;
+
+    private record Page(Cursor start, JsonNode json, JsonNode data, PageCursors cursors) {}
+
+    Reader(Pages pages, Cursor start, Form form, Query query, boolean follows) {
+        this.pages = pages;
         this.form = form;
         this.query = query;
         this.follows = follows;
-        this.cursor = start;
+        this.canResume = follows || start.canResume();
+        this.position = () -> start;
         this.left = query.maxRecords();
-        this.maxWaitMs = query.maxWaitMs();
     }
 
-    /** Returns the start, with "latest" replaced by the present end. The page at the end is always empty. */
+    /** Gives the cursor after the last record that {@link #next} has given. */
+    Optional<Supplier<Cursor>> resumable() {
+        return canResume ? Optional.of(position) : Optional.empty();
+    }
+
+    /** Returns the start, with "latest" replaced by the present end. The page there is always empty. */
     Cursor fixedStart() {
-        boolean isLatest = cursor.token().isPresent() && !cursor.isLasting();
-        return isLatest
-                ? fetchUnlessInterrupted().map(end -> cursor.at(tokenIn(end))).orElse(cursor)
-                : cursor;
+        Cursor start = position.get();
+        return start.isLatest()
+                ? pages.fetch(request(start, Long.MAX_VALUE), false)
+                        .map(end -> start.at(Pages.nextTokenIn(end), true))
+                        .orElse(start)
+                : start;
+    }
+
+    void close() {
+        pages.close();
     }
 
     @Override
     public boolean hasNext() {
-        while (next.isEmpty() && left > 0) {
-            if (page.isPresent() && index < page.get().path("data").size()) {
-                next = take(page.get());
-            } else if (!turnPage()) {
-                return false;
+        while (left > 0 && !pages.isClosed()) {
+            if (page.isPresent() && skipToNewRecord(page.get())) {
+                return true;
+            }
+            if (!turnPage()) {
+                break;
             }
         }
-        return next.isPresent();
+        pages.close();
+        return false;
     }
 
     @Override
     public TopicRecord next() {
-        if (!hasNext()) {
+        // A close from another thread must not take back what hasNext has promised.
+        if (!(left > 0 && page.isPresent() && skipToNewRecord(page.get())) && !hasNext()) {
             throw new NoSuchElementException();
         }
-        TopicRecord record = next.orElseThrow();
-        next = Optional.empty();
+        Page current = page.orElseThrow();
+        JsonNode fields = current.data().get(done);
+        moveTo(current.cursors(), done + 1);
         left--;
-        return record;
+        return new TopicRecord(current.start().topic(), fields, form, resumable());
+    }
+
+    private void moveTo(PageCursors cursors, int count) {
+        done = count;
+        position = () -> cursors.after(count);
+    }
+
+    /** Returns false at the end of the page. */
+    private boolean skipToNewRecord(Page current) {
+        for (; done < current.data().size(); moveTo(current.cursors(), done + 1)) {
+            JsonNode fields = current.data().get(done);
+            int partition = fields.path("partition_id").asInt();
+            long offset = fields.path("offset").asLong();
+            if (offset <= current.start().lastSeen(partition)) {
+                // Small pages would take long to pass what an earlier run has seen.
+                asksForLimit = false;
+            } else if (fields.has("too_large")) {
+                lose(
+                        current.start(),
+                        partition,
+                        offset,
+                        offset + 1,
+                        "are too large for HTTP, and only a Kafka client can read them");
+            } else {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns false at the end. An empty page is not the end. */
     private boolean turnPage() {
+        Cursor start = position.get();
         if (page.isPresent()) {
-            JsonNode last = page.get();
-            if (tokenIn(last).isEmpty()) {
+            if (start.token().isEmpty() || (start.isCaughtUp() && knowsTheEnd && !follows)) {
                 return false;
             }
-            cursor = cursor.at(tokenIn(last));
-            if (last.path("caught_up").asBoolean()) {
-                Api.sleep(Duration.ofMillis(last.path("retry_after_ms").asLong(PAUSE_MS)));
+            if (start.isCaughtUp() && follows) {
+                pages.pause(Duration.ofMillis(
+                        page.get().json().path("retry_after_ms").asLong(PAUSE_MS)));
             }
         }
-        Optional<JsonNode> fetched = fetchUnlessInterrupted();
-        if (fetched.isEmpty()) {
-            return false;
-        }
-        for (JsonNode lost : fetched.get().path("lost")) {
+        knowsTheEnd |= start.isCaughtUp();
+        Optional<JsonNode> fetched =
+                pages.fetch(request(start, left), start.token().isPresent() && !start.isLatest());
+        fetched.ifPresent(json -> begin(start, json));
+        return fetched.isPresent();
+    }
+
+    /** The cursor moves into a page only when the program knows what was lost before it. */
+    private void begin(Cursor start, JsonNode json) {
+        for (JsonNode lost : json.path("lost")) {
             int partition = lost.path("partition_id").asInt();
-            long from = Math.max(lost.path("from_offset").asLong(), cursor.lastSeen(partition) + 1);
-            lose(partition, from, lost.path("to_offset").asLong(), "were deleted before the read reached them");
+            long from = Math.max(lost.path("from_offset").asLong(), start.lastSeen(partition) + 1);
+            lose(start, partition, from, lost.path("to_offset").asLong(), "were deleted before the read reached them");
         }
-        page = fetched;
-        index = 0;
-        return true;
+        Page fetched = new Page(start, json, json.path("data"), new PageCursors(start, json));
+        page = Optional.of(fetched);
+        moveTo(fetched.cursors(), 0);
+        // It begins when the program has gone on to a second page, so a small read costs no further request.
+        int size = fetched.data().size();
+        Optional<String> next = Pages.nextTokenIn(json);
+        if (size > 0
+                && !(follows && start.token().isEmpty())
+                && ++pagesWithRecords > 1
+                && next.isPresent()
+                && !json.path("caught_up").asBoolean()
+                && left > size) {
+            pages.fetchAhead(request(start.at(next, false), left - size));
+        }
     }
 
-    private Optional<JsonNode> fetchUnlessInterrupted() {
-        while (!isInterrupted()) {
-            try {
-                return Optional.of(fetch());
-            } catch (TidemarkException e) {
-                if (maxWaitMs > 0 && e.lacksField("max_wait_ms")) {
-                    maxWaitMs = 0;
-                } else if (e.isOutage() && isInterrupted()) {
-                    break;
-                } else if (e.isOutage() && follows && query.keepsTrying()) {
-                    Api.LOG.log(Level.WARNING, "The follower goes on after this error: " + e.reason());
-                    Api.sleep(Api.OUTAGE_PAUSE);
-                } else {
-                    throw e;
-                }
-            }
+    private ObjectNode request(Cursor start, long wanted) {
+        ObjectNode request = start.query().deepCopy().put("follow", canResume);
+        start.token().ifPresent(token -> request.put("page_token", token));
+        // Only a token names a page for good. Earlier releases give none for the first page, so it gets one record.
+        if (follows && start.token().isEmpty()) {
+            return request.put("limit", 1);
         }
-        return Optional.empty();
+        return asksForLimit && wanted <= Integer.MAX_VALUE ? request.put("limit", wanted) : request;
     }
 
-    /** A read that ended at an interrupt would look complete. */
-    private boolean isInterrupted() {
-        return follows && Thread.currentThread().isInterrupted();
-    }
-
-    private JsonNode fetch() {
-        ObjectNode request = Json.withFormats(cursor.query().deepCopy()).put("follow", follows);
-        cursor.token().ifPresent(token -> request.put("page_token", token));
-        // Only a token names a page for good. The first page has none, so it gets no more than its last record.
-        boolean isFirst = follows && !cursor.isLasting();
-        if (isFirst || left <= Integer.MAX_VALUE) {
-            request.put("limit", isFirst ? 1 : left);
-        }
-        String path = "/topics/" + Api.segment(cursor.topic()) + "/records:read";
-        JsonNode fetched = follows && !isFirst && maxWaitMs > 0
-                ? api.poll(
-                        path, request.put("max_wait_ms", maxWaitMs), maxWaitMs, Thread.currentThread()::isInterrupted)
-                : api.json("POST", path, request);
-        if (!fetched.path("kind").asText().equals("KafkaRecordPage")) {
-            throw api.strangeAnswer();
-        }
-        return fetched;
-    }
-
-    private Optional<TopicRecord> take(JsonNode current) {
-        JsonNode fields = current.path("data").path(index++);
-        int partition = fields.path("partition_id").asInt();
-        long offset = fields.path("offset").asLong();
-        if (offset <= cursor.lastSeen(partition)) {
-            return Optional.empty();
-        }
-        if (fields.has("too_large")) {
-            lose(partition, offset, offset + 1, "are too large for HTTP, and only a Kafka client can read them");
-            return Optional.empty();
-        }
-        if (!follows) {
-            return Optional.of(new TopicRecord(cursor.topic(), fields, form, Optional.empty()));
-        }
-        cursor = cursor.after(partition, offset);
-        Cursor after = index == current.path("data").size() ? cursor.at(tokenIn(current)) : cursor;
-        return Optional.of(new TopicRecord(cursor.topic(), fields, form, Optional.of(after::text)));
-    }
-
-    private static Optional<String> tokenIn(JsonNode page) {
-        return Optional.ofNullable(page.path("next_page_token").textValue());
-    }
-
-    private void lose(int partition, long from, long to, String reason) {
+    private void lose(Cursor start, int partition, long from, long to, String reason) {
         if (from < to) {
-            query.report(new RecordsLostException(cursor.topic(), partition, from, to, reason));
+            query.report(new RecordsLostException(start.topic(), partition, from, to, reason));
         }
     }
 }

@@ -7,20 +7,48 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The records of a read. Each loop or stream reads them anew, page by page. */
-public final class Records implements Iterable<TopicRecord> {
+/**
+ * The records of a read. Each loop or stream reads them anew, page by page.
+ *
+ * <p>A long read fetches one page ahead. If you leave its loop early, that request ends by itself, or with {@link #close}.
+ */
+public final class Records implements Iterable<TopicRecord>, AutoCloseable {
     private final Supplier<Reader> readers;
+    private volatile Reader latest;
 
     Records(Supplier<Reader> readers) {
         this.readers = readers;
+        this.latest = readers.get();
     }
 
     @Override
     public Iterator<TopicRecord> iterator() {
-        return readers.get();
+        return newReader();
     }
 
     public Stream<TopicRecord> stream() {
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(iterator(), Spliterator.ORDERED), false);
+        Reader reader = newReader();
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(reader, Spliterator.ORDERED), false)
+                .onClose(reader::close);
+    }
+
+    /**
+     * Returns a text with which {@code read} or {@code follow} goes on after the last record of the latest loop. It also
+     * moves while no record matches.
+     */
+    public String cursor() {
+        return Cursor.textOf(latest.resumable());
+    }
+
+    /** Ends the latest loop, and its request. Any thread may call it. */
+    @Override
+    public void close() {
+        latest.close();
+    }
+
+    private Reader newReader() {
+        Reader reader = readers.get();
+        latest = reader;
+        return reader;
     }
 }

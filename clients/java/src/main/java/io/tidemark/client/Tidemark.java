@@ -5,6 +5,7 @@ import io.tidemark.client.transport.AwsSignature;
 import io.tidemark.client.transport.Credentials;
 import io.tidemark.client.transport.Endpoints;
 import io.tidemark.client.transport.HttpTransport;
+import io.tidemark.client.transport.Proxies;
 import io.tidemark.client.transport.Retrier;
 import io.tidemark.client.transport.Trust;
 import java.io.IOException;
@@ -165,7 +166,7 @@ public final class Tidemark implements AutoCloseable {
                     .orElseThrow(() -> new TidemarkException(
                             "The URL must look like " + Endpoints.LOCAL_URL + ", without a user or a query."));
             Login login = chooseLogin(base);
-            HttpTransport transport = new HttpTransport(ca.map(Builder::trusting));
+            HttpTransport transport = new HttpTransport(ca.map(Builder::trusting), Proxies.forUrl(base, environment));
             Retrier retrier = new Retrier(transport, login.credentials(), PATIENCE);
             return new Tidemark(transport, new Api(retrier, base, login.advice(), timeout));
         }

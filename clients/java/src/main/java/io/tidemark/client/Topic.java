@@ -28,11 +28,7 @@ public final class Topic {
     private final Requests requests;
 
     Topic(Api api, String name) {
-        this(
-                api,
-                name,
-                new Encoding(Form.AUTO, Optional.empty(), Optional.empty()),
-                new Requests(true, Optional.empty(), OptionalInt.empty()));
+        this(api, name, Encoding.PLAIN, new Requests(true, Optional.empty(), OptionalInt.empty()));
     }
 
     private Topic(Api api, String name, Encoding encoding, Requests requests) {
@@ -170,16 +166,21 @@ public final class Topic {
         return new Writer(api, path, requests);
     }
 
-    /** Returns each record of the query once. Fetches pages as they are needed. */
+    /** Returns each record of the query once, up to the present end. Fetches pages as they are needed. */
     public Records read(Query query) {
         query.requireRead();
-        return new Records(() -> new Reader(api, query.firstCursor(name), encoding.form(), query, false));
+        Cursor start = query.firstCursor(name);
+        return new Records(() -> newReader(start, query, false));
     }
 
-    /** Works like {@link #read}, and goes on with new records until the thread is interrupted. */
+    /** Works like {@link #read}, and goes on with new records until the thread is interrupted, or the records are closed. */
     public Records follow(Query query) {
-        Cursor start = new Reader(api, query.firstCursor(name), encoding.form(), query, true).fixedStart();
-        return new Records(() -> new Reader(api, start, encoding.form(), query, true));
+        Cursor start = newReader(query.firstCursor(name), query, true).fixedStart();
+        return new Records(() -> newReader(start, query, true));
+    }
+
+    private Reader newReader(Cursor start, Query query, boolean follows) {
+        return new Reader(new Pages(api, path, query, follows), start, encoding.form(), query, follows);
     }
 
     /** Returns for each partition the first offset at or after the time, or empty if it has none. */

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A stored record. */
@@ -22,15 +23,32 @@ public final class TopicRecord {
     private final String topic;
     private final JsonNode fields;
     private final Form form;
-    private final Optional<Supplier<String>> cursor;
+    private final Optional<Supplier<Cursor>> cursor;
     /** The program may change this node, and must get it again. */
     private volatile @Nullable JsonNode value;
 
-    TopicRecord(String topic, JsonNode fields, Form form, Optional<Supplier<String>> cursor) {
+    TopicRecord(String topic, JsonNode fields, Form form, Optional<Supplier<Cursor>> cursor) {
         this.topic = topic;
         this.fields = fields;
         this.form = form;
         this.cursor = cursor;
+    }
+
+    /** Returns the record that a read would give after a write of this value or {@link NewRecord}, for the test of a handler. */
+    public static TopicRecord of(@Nullable Object value) {
+        return of(value, 0, 0);
+    }
+
+    /** @param deliveryCount 0 outside of queues */
+    public static TopicRecord of(@Nullable Object value, long offset, int deliveryCount) {
+        return new TopicRecord("test", NewRecord.of(value).asRead(offset, deliveryCount), Form.AUTO, Optional.empty());
+    }
+
+    /** Returns the event of a subscription, for the test of a function. A plain value gets its place as its offset. */
+    public static Map<String, Object> event(@Nullable Object... records) {
+        return EventFunction.eventOf(IntStream.range(0, records.length)
+                .mapToObj(i -> records[i] instanceof TopicRecord record ? record : of(records[i], i, 0))
+                .toList());
     }
 
     public String topic() {
@@ -140,10 +158,9 @@ public final class TopicRecord {
         return count.isNumber() ? OptionalInt.of(count.asInt()) : OptionalInt.empty();
     }
 
-    /** Returns a text with which {@link Topic#follow} goes on after this record. */
+    /** Returns a text with which {@code read} or {@code follow} goes on after this record. */
     public String cursor() {
-        return cursor.orElseThrow(() -> new TidemarkException("Only the records of follow have a cursor."))
-                .get();
+        return Cursor.textOf(cursor);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +31,9 @@ final class Worker {
     private static final int FAILURES_BEFORE_PAUSE = 3;
     private static final long FIRST_PAUSE_MS = 250;
     private static final long LONGEST_PAUSE_MS = 10_000;
+    /** A handler can ignore its interrupt. With so many that hang, the worker takes no further records. */
+    private static final int MAX_HANGING = 100;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Queue queue;
@@ -37,11 +41,14 @@ final class Worker {
     private final int concurrency;
     private final long lockMs;
     private final long maxWaitMs;
+    private final Optional<Long> limitMs;
     private final long startNanos = System.nanoTime();
     /** An empty entry only wakes the thread. */
     private final BlockingQueue<Optional<Outcome>> outcomes = new LinkedBlockingQueue<>();
-    /** The lock of each running handler. */
-    private final List<String> running = new ArrayList<>();
+
+    private final ExecutorService threads = Executors.newCachedThreadPool(this::newThread);
+    /** The oldest comes first. */
+    private final List<Call> running = new ArrayList<>();
 
     private final Map<String, Long> renewAtMs = new HashMap<>();
     private final List<Outcome> unsent = new ArrayList<>();
@@ -49,19 +56,34 @@ final class Worker {
     private long slowUntilMs;
     private long outageUntilMs;
     private int failures;
+    private int hanging;
     private boolean mayCreate = true;
     private boolean sendsReasons = true;
     private boolean wasInterrupted;
     private Optional<TidemarkException> fatal = Optional.empty();
 
-    private record Outcome(String lock, long offset, String type, Optional<String> reason) {}
+    /** @param thread empty before and after the handler runs */
+    private record Call(String lock, TopicRecord record, long giveUpAtMs, AtomicReference<Optional<Thread>> thread) {}
 
-    Worker(Queue queue, RecordHandler handler, int concurrency, Duration lockTime, Duration maxWait) {
+    private record Outcome(Call call, String type, Optional<String> reason) {
+        String lock() {
+            return call.lock();
+        }
+    }
+
+    Worker(
+            Queue queue,
+            RecordHandler handler,
+            int concurrency,
+            Duration lockTime,
+            Duration maxWait,
+            Optional<Duration> limit) {
         this.queue = queue;
         this.handler = handler;
         this.concurrency = concurrency;
         this.lockMs = lockTime.toMillis();
         this.maxWaitMs = maxWait.toMillis();
+        this.limitMs = limit.map(Duration::toMillis);
     }
 
     void wakeUp() {
@@ -69,13 +91,15 @@ final class Worker {
     }
 
     void run() {
-        ExecutorService threads =
-                Executors.newFixedThreadPool(concurrency, task -> new Thread(task, "tidemark-worker"));
         try {
             while (!isEnding() || !running.isEmpty() || !unsent.isEmpty()) {
-                collect(nextRequestAtMs() - nowMs());
+                collect(Math.min(
+                                nextRequestAtMs(),
+                                running.isEmpty() ? NEVER : running.get(0).giveUpAtMs())
+                        - nowMs());
+                giveUpLateHandlers();
                 if (nextRequestAtMs() <= nowMs()) {
-                    request().forEach(delivery -> threads.execute(() -> outcomes.add(Optional.of(handle(delivery)))));
+                    request();
                 }
             }
         } finally {
@@ -89,6 +113,41 @@ final class Worker {
         });
     }
 
+    private Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "tidemark-worker");
+        // One that hangs must not keep the process.
+        thread.setDaemon(thread.isDaemon() || limitMs.isPresent());
+        return thread;
+    }
+
+    private void giveUpLateHandlers() {
+        while (!running.isEmpty() && running.get(0).giveUpAtMs() <= nowMs()) {
+            Call late = running.get(0);
+            letGo(late);
+            Api.LOG.log(
+                    Level.WARNING,
+                    "The handler for " + late.record().place() + " has run for more than " + limitMs.orElseThrow()
+                            + " ms. Its lock is no longer renewed.");
+            synchronized (late.thread()) {
+                late.thread().get().ifPresent(Thread::interrupt);
+            }
+            if (++hanging == MAX_HANGING) {
+                Api.LOG.log(
+                        Level.WARNING,
+                        MAX_HANGING + " handlers hang. The worker takes no records until one of them ends.");
+            }
+        }
+    }
+
+    /** Returns false if the worker has let go of the call before. */
+    private boolean letGo(Call call) {
+        boolean wasRunning = running.remove(call);
+        if (running.stream().noneMatch(other -> other.lock().equals(call.lock()))) {
+            renewAtMs.remove(call.lock());
+        }
+        return wasRunning;
+    }
+
     private long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     }
@@ -98,7 +157,7 @@ final class Worker {
     }
 
     private int free() {
-        int free = isEnding() ? 0 : Math.min(MAX_RECORDS, concurrency - running.size());
+        int free = isEnding() || hanging >= MAX_HANGING ? 0 : Math.min(MAX_RECORDS, concurrency - running.size());
         return slowUntilMs > 0 ? Math.min(free, 1) : free;
     }
 
@@ -124,9 +183,8 @@ final class Worker {
 
     private void note(Outcome outcome) {
         unsent.add(outcome);
-        running.remove(outcome.lock());
-        if (!running.contains(outcome.lock())) {
-            renewAtMs.remove(outcome.lock());
+        if (!letGo(outcome.call())) {
+            hanging--;
         }
         // While everything fails, the fault is probably not in the records. Each further try would use up a delivery.
         failures = outcome.type().equals("RELEASE") ? failures + 1 : 0;
@@ -134,8 +192,8 @@ final class Worker {
         slowUntilMs = excess < 0 ? 0 : nowMs() + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS << Math.min(excess, 10));
     }
 
-    /** Sends what is due, and returns the records that it has received. */
-    private List<JsonNode> request() {
+    /** Sends what is due, and begins to handle the records that it has received. */
+    private void request() {
         long beganMs = nowMs();
         List<String> renewed = renewAtMs.entrySet().stream()
                 .filter(lock -> lock.getValue() <= beganMs + lockMs / 6)
@@ -171,7 +229,7 @@ final class Worker {
             if (!(waitMs > 0 && e.isOutage() && isEnding())) {
                 recover(e, renewed);
             }
-            return List.of();
+            return;
         }
         mayCreate = false;
         unsent.removeAll(sent);
@@ -183,16 +241,21 @@ final class Worker {
                     Level.WARNING,
                     "A lock has ended while its handler ran, so another worker may handle the same record.");
         }
-        List<JsonNode> deliveries = answer.path("data").valueStream().toList();
-        List<String> received = deliveries.stream()
-                .map(delivery -> delivery.path("lock").asText())
-                .toList();
-        running.addAll(received);
-        Stream.concat(renewed.stream(), received.stream()).forEach(lock -> renewAtMs.put(lock, beganMs + lockMs / 3));
+        renewed.forEach(lock -> renewAtMs.put(lock, beganMs + lockMs / 3));
+        long giveUpAtMs = limitMs.map(ms -> nowMs() + ms).orElse(NEVER);
+        for (JsonNode delivery : answer.path("data")) {
+            Call call = new Call(
+                    delivery.path("lock").asText(),
+                    queue.record(delivery),
+                    giveUpAtMs,
+                    new AtomicReference<>(Optional.empty()));
+            running.add(call);
+            renewAtMs.put(call.lock(), beganMs + lockMs / 3);
+            threads.execute(() -> outcomes.add(Optional.of(handle(call, delivery.has("too_large")))));
+        }
         if (receives) {
             receiveAtMs = nowMs() + answer.path("retry_after_ms").asLong();
         }
-        return deliveries;
     }
 
     private ObjectNode acknowledgements(List<String> renewed, List<Outcome> finished) {
@@ -201,7 +264,7 @@ final class Worker {
         renewed.forEach(lock -> all.addObject().put("lock", lock).put("type", "RENEW"));
         for (Outcome outcome : finished) {
             ObjectNode entry = all.addObject().put("lock", outcome.lock()).put("type", outcome.type());
-            entry.putArray("offsets").add(outcome.offset());
+            entry.putArray("offsets").add(outcome.call().record().offset());
             outcome.reason().filter(any -> sendsReasons).ifPresent(reason -> entry.put("reason", reason));
         }
         return request;
@@ -225,19 +288,23 @@ final class Worker {
         }
     }
 
-    private Outcome handle(JsonNode delivery) {
-        TopicRecord record = queue.record(delivery);
-        String lock = delivery.path("lock").asText();
+    private Outcome handle(Call call, boolean isTooLarge) {
+        call.thread().set(Optional.of(Thread.currentThread()));
         try {
-            if (delivery.has("too_large")) {
+            if (isTooLarge) {
                 throw new RejectException("The record is too large for HTTP.");
             }
-            handler.handle(record);
-            return new Outcome(lock, record.offset(), "ACCEPT", Optional.empty());
+            handler.handle(call.record());
+            return new Outcome(call, "ACCEPT", Optional.empty());
         } catch (Throwable failure) {
             // Also after an Error: without an outcome, the lock would be renewed for ever.
             String type = failure instanceof RejectException ? "REJECT" : "RELEASE";
-            return new Outcome(lock, record.offset(), type, Optional.of(Handlers.report(record, failure)));
+            return new Outcome(call, type, Optional.of(Handlers.report(call.record(), failure)));
+        } finally {
+            // An interrupt for this call must not reach the thread's next one.
+            synchronized (call.thread()) {
+                call.thread().set(Optional.empty());
+            }
         }
     }
 }

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 @SuppressWarnings("FutureReturnValueIgnored") // the mistake that is tested
 final class HandlersTest {
-    private static final Map<String, Object> EVENT = Map.of(
-            "records", Map.of("t-0", List.of(Map.of("topic", "t", "partition", 0, "offset", 7, "deliveryCount", 1))));
+    private static final Map<String, Object> EVENT = TopicRecord.event(TopicRecord.of("", 7, 1));
 
     @AutoClose
     private final ScriptedApi api = new ScriptedApi();

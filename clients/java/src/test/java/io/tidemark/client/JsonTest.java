@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +25,32 @@ final class JsonTest {
 
         assertThat(Json.text(event)).isEqualTo("{\"at\":\"2026-05-20T16:00:00Z\",\"note\":\"late\"}");
         assertThat(Json.MAPPER.readValue(Json.text(event), Event.class)).isEqualTo(event);
+    }
+
+    /** The Python client writes the same texts for its types. */
+    @Test
+    void timesAndNumbersHaveTheFormsThatPythonCopies() {
+        List<Object> values = List.of(
+                OffsetDateTime.parse("2026-05-20T16:00Z"),
+                OffsetDateTime.parse("2026-05-20T00:30:00.250+02:00"),
+                LocalDateTime.parse("2026-05-20T16:00:10.000100"),
+                LocalTime.of(16, 30),
+                Duration.ofMillis(86_461_500),
+                Duration.ofSeconds(-90),
+                new BigDecimal("5.00"),
+                Form.TEXT);
+
+        assertThat(values)
+                .map(Json::bareText)
+                .containsExactly(
+                        "2026-05-20T16:00:00Z",
+                        "2026-05-20T00:30:00.25+02:00",
+                        "2026-05-20T16:00:10.0001",
+                        "16:30:00",
+                        "PT24H1M1.5S",
+                        "PT-1M-30S",
+                        "5.00",
+                        "TEXT");
     }
 
     @Test

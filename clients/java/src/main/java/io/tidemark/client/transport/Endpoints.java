@@ -55,8 +55,11 @@ public final class Endpoints {
     }
 
     public static boolean isSafeForPassword(URI url) {
-        return url.getScheme().equals("https")
-                || THIS_MACHINE.matcher(url.getHost()).matches();
+        return url.getScheme().equals("https") || isThisMachine(url);
+    }
+
+    static boolean isThisMachine(URI url) {
+        return THIS_MACHINE.matcher(url.getHost()).matches();
     }
 
     public static Optional<String> variable(Map<String, String> environment, String name) {

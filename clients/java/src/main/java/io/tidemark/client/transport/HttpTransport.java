@@ -11,19 +11,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import org.apache.hc.client5.http.auth.CredentialsProvider;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
 import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.auth.CredentialsProviderBuilder;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.client5.http.impl.routing.DefaultProxyRoutePlanner;
 import org.apache.hc.client5.http.impl.routing.SystemDefaultRoutePlanner;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
+import org.apache.hc.client5.http.routing.HttpRoutePlanner;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
 import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.HttpResponse;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.io.CloseMode;
@@ -64,6 +69,17 @@ public final class HttpTransport implements AutoCloseable {
 
     /** @param trust absent for the authorities that Java trusts */
     public HttpTransport(Optional<SSLContext> trust) {
+        this(trust, Optional.empty());
+    }
+
+    /** @param proxy absent for the one of Java's system properties, if there is any */
+    public HttpTransport(Optional<SSLContext> trust, Optional<URI> proxy) {
+        Optional<HttpHost> through = proxy.map(url -> new HttpHost(url.getScheme(), url.getHost(), url.getPort()));
+        Optional<CredentialsProvider> proxyLogin = proxy.map(URI::getUserInfo)
+                .map(login -> login.split(":", 2))
+                .map(login -> CredentialsProviderBuilder.create()
+                        .add(through.orElseThrow(), login[0], (login.length > 1 ? login[1] : "").toCharArray())
+                        .build());
         this.client = HttpClients.custom()
                 .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
                         .setTlsSocketStrategy(tls(trust))
@@ -76,9 +92,11 @@ public final class HttpTransport implements AutoCloseable {
                                 .build())
                         .build())
                 .setKeepAliveStrategy((response, context) -> TimeValue.ofSeconds(MAX_IDLE_SECONDS))
-                .setRoutePlanner(new SystemDefaultRoutePlanner(null))
+                .setRoutePlanner(through.<HttpRoutePlanner>map(DefaultProxyRoutePlanner::new)
+                        .orElseGet(() -> new SystemDefaultRoutePlanner(null)))
+                .setDefaultCredentialsProvider(proxyLogin.orElse(null))
                 .setDefaultRequestConfig(RequestConfig.custom()
-                        .setAuthenticationEnabled(false)
+                        .setAuthenticationEnabled(proxyLogin.isPresent())
                         .setProtocolUpgradeEnabled(false)
                         .build())
                 .setUserAgent("tidemark")

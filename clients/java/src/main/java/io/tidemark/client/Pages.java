@@ -1,0 +1,110 @@
+package io.tidemark.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Fetches the pages of a read. One thread fetches at a time. Any thread may close it. */
+final class Pages {
+    private final Api api;
+    private final String path;
+    private final boolean follows;
+    private final boolean keepsTrying;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private long maxWaitMs;
+    private volatile Optional<Ahead> ahead = Optional.empty();
+
+    private record Ahead(ObjectNode request, Thread thread, CompletableFuture<Optional<JsonNode>> page) {}
+
+    Pages(Api api, String topicPath, Query query, boolean follows) {
+        this.api = api;
+        this.path = topicPath + "/records:read";
+        this.follows = follows;
+        this.keepsTrying = follows && query.keepsTrying();
+        this.maxWaitMs = follows ? query.maxWaitMs() : 0;
+    }
+
+    static Optional<String> nextTokenIn(JsonNode page) {
+        return Optional.ofNullable(page.path("next_page_token").textValue());
+    }
+
+    /** Returns empty after {@link #close}, and after the interrupt of a follower. */
+    Optional<JsonNode> fetch(ObjectNode request, boolean mayWait) {
+        Optional<JsonNode> found = ahead.filter(asked -> asked.request().equals(request))
+                .flatMap(asked -> asked.page().join());
+        ahead = Optional.empty();
+        Thread caller = Thread.currentThread();
+        while (!isEnded(caller)) {
+            try {
+                return found.or(() -> Optional.of(request(request, mayWait ? maxWaitMs : 0, caller)));
+            } catch (TidemarkException e) {
+                if (maxWaitMs > 0 && e.lacksField("max_wait_ms")) {
+                    maxWaitMs = 0;
+                } else if (!e.isOutage() || !(keepsTrying || isEnded(caller))) {
+                    throw e;
+                } else if (!isEnded(caller)) {
+                    Api.LOG.log(Level.WARNING, "The follower goes on after this error: " + e.reason());
+                    pause(Api.OUTAGE_PAUSE);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** If this fails, {@link #fetch} makes the request itself, and so reports the error. */
+    void fetchAhead(ObjectNode request) {
+        CompletableFuture<Optional<JsonNode>> page = new CompletableFuture<>();
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        page.complete(Optional.of(request(request, 0, Thread.currentThread())));
+                    } catch (TidemarkException e) {
+                        Api.LOG.log(Level.DEBUG, "The page ahead has failed.", e);
+                    } finally {
+                        page.complete(Optional.empty());
+                    }
+                },
+                "tidemark-reader");
+        thread.setDaemon(true);
+        ahead = Optional.of(new Ahead(request, thread, page));
+        thread.start();
+    }
+
+    void pause(Duration time) {
+        try {
+            boolean unused = closed.await(time.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A request that is running ends within a second. */
+    void close() {
+        closed.countDown();
+        ahead.ifPresent(asked -> asked.thread().interrupt());
+    }
+
+    boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    /** An interrupt ends only a follower. A read would look complete. */
+    private boolean isEnded(Thread reading) {
+        return isClosed() || (follows && reading.isInterrupted());
+    }
+
+    private JsonNode request(ObjectNode request, long waitMs, Thread reading) {
+        ObjectNode body = Json.withFormats(request.deepCopy());
+        JsonNode page =
+                api.poll(path, waitMs > 0 ? body.put("max_wait_ms", waitMs) : body, waitMs, () -> isEnded(reading));
+        if (!page.path("kind").asText().equals("KafkaRecordPage")) {
+            throw api.strangeAnswer();
+        }
+        return page;
+    }
+}

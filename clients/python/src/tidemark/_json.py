@@ -1,0 +1,72 @@
+"""Writes JSON. Python's own types get the form that the Java client gives to theirs."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from datetime import date, datetime, time, timedelta
+from enum import Enum
+from typing import Any
+
+# Stands before the digits of a Decimal while that is a string. No user's text has it.
+_MARK = os.urandom(16).hex()
+_NO_NUMBER = "JSON has no NaN, NaT or infinity. Give None; in pandas, df.astype(object).where(df.notna(), None) does."
+
+
+def to_json(data: Any) -> str:
+    try:
+        text = _encode(data)
+    except ValueError as problem:
+        if str(problem).startswith("Out of range float"):
+            raise ValueError(_NO_NUMBER) from None
+        raise
+    return re.sub(f'"{_MARK}([^"]*)"', r"\1", text) if _MARK in text else text
+
+
+def to_bare_text(data: Any) -> str:
+    """Returns the JSON, but the bare text if that is a string, as for a UUID."""
+    text = to_json(data)
+    return json.loads(text) if text[0] == '"' else text
+
+
+def _plain(data: Any) -> Any:
+    # Most programs never get here, and the imports would slow their start.
+    from dataclasses import fields, is_dataclass
+    from decimal import Decimal
+    from uuid import UUID
+
+    if isinstance(data, (Decimal, datetime, timedelta)) and not _is_finite(data):
+        raise ValueError(_NO_NUMBER)
+    if isinstance(data, Decimal):
+        return _MARK + str(data)
+    if isinstance(data, (date, time)):
+        return re.sub(r"(\.\d*[1-9])0+\b|\.0+\b", r"\1", data.isoformat()).replace("+00:00", "Z")
+    if isinstance(data, timedelta):
+        return _duration(data)
+    if isinstance(data, UUID):
+        return str(data)
+    if isinstance(data, Enum):
+        return data.name
+    if is_dataclass(data) and not isinstance(data, type):
+        return {field.name: getattr(data, field.name) for field in fields(data)}
+    # NumPy's numbers and arrays. Its times would become bare numbers.
+    if getattr(getattr(data, "dtype", None), "kind", "M") not in "Mm" and type(data).__module__ == "numpy":
+        return data.tolist()
+    raise TypeError(f"JSON has no {type(data).__name__}.")
+
+
+def _is_finite(data: Any) -> bool:
+    """The NaT of pandas is a datetime that differs from itself."""
+    return bool(data.is_finite() if hasattr(data, "is_finite") else data == data)  # noqa: PLR0124
+
+
+def _duration(length: timedelta) -> str:
+    sign = "-" if length < timedelta() else ""
+    minutes, micros = divmod(abs(length) // timedelta(microseconds=1), 60_000_000)
+    seconds = f"{micros // 1_000_000}.{micros % 1_000_000:06}".rstrip("0").rstrip(".")
+    parts = zip((str(minutes // 60), str(minutes % 60), seconds), "HMS")
+    return "PT" + ("".join(sign + count + unit for count, unit in parts if count != "0") or "0S")
+
+
+_encode = json.JSONEncoder(separators=(",", ":"), ensure_ascii=False, allow_nan=False, default=_plain).encode

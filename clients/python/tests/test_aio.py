@@ -1,0 +1,151 @@
+import asyncio
+import threading
+
+import pytest
+from conftest import PATIENCE_S, deliveries, fields, page
+
+from tidemark import TopicRecord, WriteError
+from tidemark.aio import Tidemark, on_records
+
+
+def run(coroutine):
+    return asyncio.run(asyncio.wait_for(coroutine, PATIENCE_S))
+
+
+async def until(condition):
+    while not condition():
+        await asyncio.sleep(0.01)
+
+
+@pytest.fixture
+def topic(api):
+    return Tidemark(api.url).topic("t")
+
+
+def test_records_are_written_in_each_way(api, topic):
+    async def later():
+        for value in "cd":
+            await asyncio.sleep(0)
+            yield value
+
+    async def main():
+        await topic.write("a", key="k")
+        counts = await topic.write_all(["b"]), await topic.write_all(later())
+        async with topic.producer() as producer:
+            await asyncio.gather(*map(producer.send, "efg"))
+        return counts
+
+    assert run(main()) == (1, 2)
+    assert b"".join(api.values()) == b"abcdefg"
+
+
+def test_loop_goes_on_while_the_credentials_are_fetched(api):
+    async def main():
+        loop, fetched = asyncio.get_running_loop(), threading.Event()
+
+        def token():
+            loop.call_soon_threadsafe(fetched.set)
+            return "t" if fetched.wait(PATIENCE_S) else ""
+
+        return await Tidemark(api.url, token=token).topic("t").write("a")
+
+    assert run(main()).offset == 0
+
+
+def test_idle_followers_do_not_starve_a_write_and_end_when_they_are_closed(api, topic):
+    async def main():
+        followers = [topic.follow(max_wait_ms=20_000) for _ in range(50)]
+        waits = [asyncio.ensure_future(anext(follower, None)) for follower in followers]
+        await until(lambda: len(api.requests) >= 50)
+        await topic.write("a")
+        for follower in followers:
+            await follower.aclose()
+        return await asyncio.gather(*waits)
+
+    assert run(main()) == [None] * 50
+
+
+def test_cancelled_wait_loses_no_record(api, topic):
+    answered = threading.Event()
+    api.answers.append(lambda: answered.wait(PATIENCE_S) and page(fields(0), fields(1), token="b", caught_up=True))
+
+    async def main():
+        async with topic.read() as records:
+            with pytest.raises(asyncio.TimeoutError):
+                await asyncio.wait_for(anext(records), 0.05)
+            answered.set()
+            return [record.offset async for record in records]
+
+    assert (run(main()), len(api.requests)) == ([0, 1], 1)
+
+
+def test_cancelled_write_all_sends_no_request_that_is_cut_short(api, topic):
+    async def main():
+        stalled = asyncio.Event()
+
+        async def records():
+            yield "a"
+            stalled.set()
+            await asyncio.Event().wait()
+
+        writing = asyncio.ensure_future(topic.write_all(records(), idempotency_key="job"))
+        await stalled.wait()
+        writing.cancel()
+        await until(lambda: all(thread.name != "tidemark-aio" for thread in threading.enumerate()))
+
+    run(main())
+
+    assert api.requests == []
+
+
+def test_stopped_producer_raises_from_send(api, topic):
+    api.answers.append((403, {"error_code": 40301}))
+
+    async def main():
+        producer = topic.producer(linger_ms=0)
+        while True:
+            await producer.send("a")
+            await asyncio.sleep(0.01)
+
+    with pytest.raises(WriteError):
+        run(main())
+
+
+def test_cancelled_worker_waits_for_its_handler(api, topic):
+    api.answers.append(deliveries(fields(0)))
+
+    async def main():
+        async def handle(_):
+            working.cancel()
+            await asyncio.sleep(0.1)
+
+        working = asyncio.ensure_future(topic.queue("q").work(handle))
+        with pytest.raises(asyncio.CancelledError):
+            await working
+
+    run(main())
+
+    assert api.acknowledged() == [("ACCEPT", 0)]
+
+
+def test_late_handler_is_cancelled(api, topic):
+    api.answers += [deliveries(fields(0))] + [deliveries() | {"retry_after_ms": 1000}] * PATIENCE_S
+    queue = topic.queue("q")
+
+    async def handle(_):
+        try:
+            await asyncio.Event().wait()
+        finally:
+            queue.stop()
+
+    run(queue.work(handle, handler_timeout_ms=50))
+
+
+def test_function_awaits_its_handler():
+    async def handle(record):
+        await asyncio.sleep(0)
+        assert record.value == "fine", "bad"
+
+    (failure,) = on_records(handle)(TopicRecord.event("fine", "other"))["batchItemFailures"]
+
+    assert failure["itemIdentifier"]["offset"] == 1

@@ -1,0 +1,82 @@
+/** Fetches the pages of a read. */
+
+import type { Progress, Query } from "./cursor.js";
+import { toJson } from "./encoding.js";
+import { messageOf, warn } from "./errors.js";
+import { type Http, isOutage, lacksField, OUTAGE_PAUSE_MS, sleep } from "./http.js";
+import { type Fields, FORMATS } from "./records.js";
+
+export interface Page extends Progress {
+  kind?: string;
+  data: Fields[];
+  retry_after_ms?: number;
+  lost?: { partition_id: number; from_offset: number; to_offset: number }[];
+}
+
+export interface PageSettings {
+  maxWaitMs?: number;
+  keepTrying?: boolean;
+  signal?: AbortSignal;
+}
+
+export class Pages {
+  readonly #http: Http;
+  readonly #path: string;
+  readonly #settings: PageSettings;
+  #maxWaitMs: number;
+  #ahead: { request: string; page: Promise<Page | undefined>; end: () => void } | undefined;
+
+  constructor(http: Http, topicPath: string, settings: PageSettings) {
+    this.#http = http;
+    this.#path = `${topicPath}/records:read`;
+    this.#settings = settings;
+    this.#maxWaitMs = settings.maxWaitMs ?? 0;
+  }
+
+  async fetch(request: Query, mayWait: boolean): Promise<Page> {
+    const found = this.#ahead?.request === toJson(request) ? await this.#ahead.page : undefined;
+    this.close();
+    if (found) {
+      return found;
+    }
+    for (;;) {
+      try {
+        return await this.#request(request, mayWait ? this.#maxWaitMs : 0, this.#settings.signal);
+      } catch (error) {
+        if (this.#maxWaitMs && lacksField(error, "max_wait_ms")) {
+          this.#maxWaitMs = 0;
+        } else if (this.#settings.keepTrying && isOutage(error)) {
+          warn(`The follower goes on after this error: ${messageOf(error)}`);
+          await sleep(OUTAGE_PAUSE_MS, this.#settings.signal);
+        } else {
+          throw error;
+        }
+      }
+    }
+  }
+
+  /** If this fails, `fetch` makes the request itself, and so reports the error. */
+  fetchAhead(request: Query): void {
+    const over = new AbortController();
+    const end = (): void => over.abort();
+    this.#settings.signal?.addEventListener("abort", end, { signal: over.signal });
+    const page = this.#request(request, 0, over.signal).catch(() => undefined);
+    this.#ahead = { request: toJson(request), page, end };
+  }
+
+  /** Ends the request for the page ahead. */
+  close(): void {
+    this.#ahead?.end();
+    this.#ahead = undefined;
+  }
+
+  async #request(request: Query, waitMs: number, signal: AbortSignal | undefined): Promise<Page> {
+    const body = { ...FORMATS, ...request, max_wait_ms: waitMs || undefined };
+    const deadline = this.#http.deadline(waitMs);
+    const page = await this.#http.json<Page | undefined>("POST", this.#path, body, { signal, deadline });
+    if (page?.kind !== "KafkaRecordPage") {
+      throw this.#http.strangeAnswer();
+    }
+    return page;
+  }
+}
