@@ -5,6 +5,7 @@ set -euo pipefail
 mkdir loading
 cd loading
 echo '{}' >package.json
+# shellcheck disable=SC2016 # It is JavaScript.
 work='async function work({ Tidemark }, url) {
   const topic = new Tidemark(url).topic("loading");
   await topic.create();

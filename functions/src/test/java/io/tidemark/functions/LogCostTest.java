@@ -64,6 +64,7 @@ class LogCostTest {
     private static final double WITHOUT_LOGS = 3.84;
 
     private static final double TRACES = 4.20;
+    private static final double IDEMPOTENCY_KEYS = 1.50;
 
     /** What API Gateway fills in. Any other variable is "-" if the request succeeds. */
     private static final Map<String, String> CONTEXT = Map.ofEntries(
@@ -207,7 +208,7 @@ class LogCostTest {
     }
 
     private static String total(double dollars) {
-        return String.format(Locale.ROOT, "| **$%.2f** |", dollars);
+        return String.format(Locale.ROOT, "| **$%.2f** |", dollars + IDEMPOTENCY_KEYS);
     }
 
     private static String post(ProduceHandler handler, String path, String body) {
