@@ -79,11 +79,11 @@ final class Api {
     }
 
     /** Sends a request below the cluster that asks the server to wait. That wait comes on top of the timeout. */
-    JsonNode poll(String path, JsonNode body, long waitMs, BooleanSupplier isAbandoned) {
+    byte[] poll(String path, JsonNode body, long waitMs, BooleanSupplier isAbandoned) {
         URI uri = URI.create(root + cluster() + path);
         byte[] sent = Json.text(body).getBytes(StandardCharsets.UTF_8);
-        return parse(send(
-                new Request("POST", uri, JSON_BODY, sent, true, Optional.of(isAbandoned)), timeout.plusMillis(waitMs)));
+        return send(
+                new Request("POST", uri, JSON_BODY, sent, true, Optional.of(isAbandoned)), timeout.plusMillis(waitMs));
     }
 
     JsonNode parse(byte[] json) {

@@ -29,8 +29,8 @@ record EventFunction(RecordHandler handler, Form form, boolean rejects)
         List<Object> failures = new ArrayList<>();
         for (Map.Entry<String, JsonNode> source : sources.properties()) {
             for (JsonNode fields : source.getValue()) {
-                TopicRecord record =
-                        new TopicRecord(fields.path("topic").asText(), asInTheApi(fields), form, Optional.empty());
+                TopicRecord record = new TopicRecord(
+                        fields.path("topic").asText(), Fields.of(asInTheApi(fields)), form, Optional.empty());
                 try {
                     handler.handle(record);
                 } catch (Exception failure) {

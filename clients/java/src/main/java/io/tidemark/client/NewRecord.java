@@ -104,10 +104,7 @@ public final class NewRecord {
     /** Returns the fields that a read would give for this record. */
     JsonNode asRead(long offset, int deliveryCount) {
         ObjectNode fields = Json.object().put("partition_id", 0).put("offset", offset);
-        fields.set("key", Json.object().putNull("data"));
-        fields.set("value", fields.get("key"));
-        Json.parse(encode(Encoding.PLAIN).line())
-                .forEachEntry((name, part) -> fields.set(name, part.isNull() ? fields.get(name) : part));
+        fields.setAll((ObjectNode) Json.parse(encode(Encoding.PLAIN).line()));
         JsonNode time = fields.path("timestamp");
         fields.put(
                 "timestamp",

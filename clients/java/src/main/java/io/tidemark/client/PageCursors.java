@@ -1,9 +1,7 @@
 package io.tidemark.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /** Makes the cursors of one page when they are asked for. It keeps no content, because each record refers to it. */
 final class PageCursors {
@@ -17,18 +15,12 @@ final class PageCursors {
 
     private int seenCount;
 
-    PageCursors(Cursor asked, JsonNode page) {
+    PageCursors(Cursor asked, Page page) {
         // With its own token, a first page can be fetched again, and then reports what was deleted meanwhile.
-        Optional<String> own = Optional.ofNullable(page.path("page_token").textValue());
-        this.start = own.isPresent() ? asked.at(own, false) : asked;
-        this.end = asked.at(Pages.nextTokenIn(page), page.path("caught_up").asBoolean());
-        JsonNode data = page.path("data");
-        this.partitions = new int[data.size()];
-        this.offsets = new long[data.size()];
-        for (int i = 0; i < offsets.length; i++) {
-            partitions[i] = data.get(i).path("partition_id").asInt();
-            offsets[i] = data.get(i).path("offset").asLong();
-        }
+        this.start = page.token().isPresent() ? asked.at(page.token(), false) : asked;
+        this.end = asked.at(page.nextToken(), page.isCaughtUp());
+        this.partitions = page.records().stream().mapToInt(Fields::partition).toArray();
+        this.offsets = page.records().stream().mapToLong(Fields::offset).toArray();
         this.seen = new HashMap<>(asked.seen());
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -19,7 +18,7 @@ final class Pages {
     private long maxWaitMs;
     private volatile Optional<Ahead> ahead = Optional.empty();
 
-    private record Ahead(ObjectNode request, Thread thread, CompletableFuture<Optional<JsonNode>> page) {}
+    private record Ahead(ObjectNode request, Thread thread, CompletableFuture<Optional<Page>> page) {}
 
     Pages(Api api, String topicPath, Query query, boolean follows) {
         this.api = api;
@@ -29,13 +28,9 @@ final class Pages {
         this.maxWaitMs = follows ? query.maxWaitMs() : 0;
     }
 
-    static Optional<String> nextTokenIn(JsonNode page) {
-        return Optional.ofNullable(page.path("next_page_token").textValue());
-    }
-
     /** Returns empty after {@link #close}, and after the interrupt of a follower. */
-    Optional<JsonNode> fetch(ObjectNode request, boolean mayWait) {
-        Optional<JsonNode> found = ahead.filter(asked -> asked.request().equals(request))
+    Optional<Page> fetch(ObjectNode request, boolean mayWait) {
+        Optional<Page> found = ahead.filter(asked -> asked.request().equals(request))
                 .flatMap(asked -> asked.page().join());
         ahead = Optional.empty();
         Thread caller = Thread.currentThread();
@@ -58,7 +53,7 @@ final class Pages {
 
     /** If this fails, {@link #fetch} makes the request itself, and so reports the error. */
     void fetchAhead(ObjectNode request) {
-        CompletableFuture<Optional<JsonNode>> page = new CompletableFuture<>();
+        CompletableFuture<Optional<Page>> page = new CompletableFuture<>();
         Thread thread = new Thread(
                 () -> {
                     try {
@@ -98,13 +93,10 @@ final class Pages {
         return isClosed() || (follows && reading.isInterrupted());
     }
 
-    private JsonNode request(ObjectNode request, long waitMs, Thread reading) {
+    private Page request(ObjectNode request, long waitMs, Thread reading) {
         ObjectNode body = Json.withFormats(request.deepCopy());
-        JsonNode page =
+        byte[] answer =
                 api.poll(path, waitMs > 0 ? body.put("max_wait_ms", waitMs) : body, waitMs, () -> isEnded(reading));
-        if (!page.path("kind").asText().equals("KafkaRecordPage")) {
-            throw api.strangeAnswer();
-        }
-        return page;
+        return Page.parse(answer).orElseThrow(api::strangeAnswer);
     }
 }

@@ -144,11 +144,12 @@ public final class Queue {
     /** Waits for records, until a stop or an interrupt. */
     JsonNode poll(ObjectNode request, long waitMs) {
         Thread caller = Thread.currentThread();
-        return api.poll(path + "/deliveries:receive", request, waitMs, () -> isStopped || caller.isInterrupted());
+        return api.parse(
+                api.poll(path + "/deliveries:receive", request, waitMs, () -> isStopped || caller.isInterrupted()));
     }
 
     TopicRecord record(JsonNode delivery) {
-        return new TopicRecord(topic, delivery, form, Optional.empty());
+        return new TopicRecord(topic, Fields.of(delivery), form, Optional.empty());
     }
 
     void create() {

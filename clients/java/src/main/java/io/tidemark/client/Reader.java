@@ -18,7 +18,7 @@ final class Reader implements Iterator<TopicRecord> {
     private final boolean follows;
     private final boolean canResume;
     private volatile Supplier<Cursor> position;
-    private Optional<Page> page = Optional.empty();
+    private Optional<Current> page = Optional.empty();
     /** How many records of the page are done. */
     private int done;
 
@@ -27,7 +27,7 @@ final class Reader implements Iterator<TopicRecord> {
     private boolean asksForLimit = true;
     private int pagesWithRecords;
 
-    private record Page(Cursor start, JsonNode json, JsonNode data, PageCursors cursors) {}
+    private record Current(Cursor start, Page page, PageCursors cursors) {}
 
     Reader(Pages pages, Cursor start, Form form, Query query, boolean follows) {
         this.pages = pages;
@@ -49,7 +49,7 @@ final class Reader implements Iterator<TopicRecord> {
         Cursor start = position.get();
         return start.isLatest()
                 ? pages.fetch(request(start, Long.MAX_VALUE), false)
-                        .map(end -> start.at(Pages.nextTokenIn(end), true))
+                        .map(end -> start.at(end.nextToken(), true))
                         .orElse(start)
                 : start;
     }
@@ -78,8 +78,8 @@ final class Reader implements Iterator<TopicRecord> {
         if (!(left > 0 && page.isPresent() && skipToNewRecord(page.get())) && !hasNext()) {
             throw new NoSuchElementException();
         }
-        Page current = page.orElseThrow();
-        JsonNode fields = current.data().get(done);
+        Current current = page.orElseThrow();
+        Fields fields = current.page().records().get(done);
         moveTo(current.cursors(), done + 1);
         left--;
         return new TopicRecord(current.start().topic(), fields, form, resumable());
@@ -91,15 +91,15 @@ final class Reader implements Iterator<TopicRecord> {
     }
 
     /** Returns false at the end of the page. */
-    private boolean skipToNewRecord(Page current) {
-        for (; done < current.data().size(); moveTo(current.cursors(), done + 1)) {
-            JsonNode fields = current.data().get(done);
-            int partition = fields.path("partition_id").asInt();
-            long offset = fields.path("offset").asLong();
+    private boolean skipToNewRecord(Current current) {
+        for (; done < current.page().records().size(); moveTo(current.cursors(), done + 1)) {
+            Fields fields = current.page().records().get(done);
+            int partition = fields.partition();
+            long offset = fields.offset();
             if (offset <= current.start().lastSeen(partition)) {
                 // Small pages would take long to pass what an earlier run has seen.
                 asksForLimit = false;
-            } else if (fields.has("too_large")) {
+            } else if (fields.isTooLarge()) {
                 lose(
                         current.start(),
                         partition,
@@ -122,36 +122,31 @@ final class Reader implements Iterator<TopicRecord> {
             }
             if (start.isCaughtUp() && follows) {
                 pages.pause(Duration.ofMillis(
-                        page.get().json().path("retry_after_ms").asLong(PAUSE_MS)));
+                        page.get().page().progress().path("retry_after_ms").asLong(PAUSE_MS)));
             }
         }
         knowsTheEnd |= start.isCaughtUp();
-        Optional<JsonNode> fetched =
-                pages.fetch(request(start, left), start.token().isPresent() && !start.isLatest());
-        fetched.ifPresent(json -> begin(start, json));
+        Optional<Page> fetched = pages.fetch(request(start, left), start.token().isPresent() && !start.isLatest());
+        fetched.ifPresent(next -> begin(start, next));
         return fetched.isPresent();
     }
 
     /** The cursor moves into a page only when the program knows what was lost before it. */
-    private void begin(Cursor start, JsonNode json) {
-        for (JsonNode lost : json.path("lost")) {
+    private void begin(Cursor start, Page fetched) {
+        for (JsonNode lost : fetched.progress().path("lost")) {
             int partition = lost.path("partition_id").asInt();
             long from = Math.max(lost.path("from_offset").asLong(), start.lastSeen(partition) + 1);
             lose(start, partition, from, lost.path("to_offset").asLong(), "were deleted before the read reached them");
         }
-        Page fetched = new Page(start, json, json.path("data"), new PageCursors(start, json));
-        page = Optional.of(fetched);
-        moveTo(fetched.cursors(), 0);
+        PageCursors cursors = new PageCursors(start, fetched);
+        page = Optional.of(new Current(start, fetched, cursors));
+        moveTo(cursors, 0);
         // It begins when the program has gone on to a second page, so a small read costs no further request.
-        int size = fetched.data().size();
-        Optional<String> next = Pages.nextTokenIn(json);
-        if (size > 0
-                && !(follows && start.token().isEmpty())
-                && ++pagesWithRecords > 1
-                && next.isPresent()
-                && !json.path("caught_up").asBoolean()
-                && left > size) {
-            pages.fetchAhead(request(start.at(next, false), left - size));
+        int size = fetched.records().size();
+        pagesWithRecords += size > 0 && !(follows && start.token().isEmpty()) ? 1 : 0;
+        boolean hasMore = fetched.nextToken().isPresent() && !fetched.isCaughtUp() && left > size;
+        if (pagesWithRecords > 1 && size > 0 && hasMore) {
+            pages.fetchAhead(request(start.at(fetched.nextToken(), false), left - size));
         }
     }
 

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 /** A stored record. */
 public final class TopicRecord {
     private final String topic;
-    private final JsonNode fields;
+    private final Fields fields;
     private final Form form;
     private final Optional<Supplier<Cursor>> cursor;
     /** The program may change this node, and must get it again. */
     private volatile @Nullable JsonNode value;
 
-    TopicRecord(String topic, JsonNode fields, Form form, Optional<Supplier<Cursor>> cursor) {
+    TopicRecord(String topic, Fields fields, Form form, Optional<Supplier<Cursor>> cursor) {
         this.topic = topic;
         this.fields = fields;
         this.form = form;
@@ -41,7 +41,8 @@ public final class TopicRecord {
 
     /** @param deliveryCount 0 outside of queues */
     public static TopicRecord of(@Nullable Object value, long offset, int deliveryCount) {
-        return new TopicRecord("test", NewRecord.of(value).asRead(offset, deliveryCount), Form.AUTO, Optional.empty());
+        return new TopicRecord(
+                "test", Fields.of(NewRecord.of(value).asRead(offset, deliveryCount)), Form.AUTO, Optional.empty());
     }
 
     /** Returns the event of a subscription, for the test of a function. A plain value gets its place as its offset. */
@@ -56,15 +57,15 @@ public final class TopicRecord {
     }
 
     public int partition() {
-        return fields.path("partition_id").asInt();
+        return fields.partition();
     }
 
     public long offset() {
-        return fields.path("offset").asLong();
+        return fields.offset();
     }
 
     public Instant time() {
-        return Instant.ofEpochMilli(fields.path("timestamp").asLong());
+        return Instant.ofEpochMilli(fields.timestampMs());
     }
 
     /** Returns a null node for a tombstone. Else the decoded form if it has a schema, or its JSON, or its text, or its bytes. */
@@ -89,10 +90,10 @@ public final class TopicRecord {
         if (form == Form.TEXT) {
             return text().<JsonNode>map(TextNode::valueOf).orElse(NullNode.instance);
         }
-        if (fields.path("decoded_value").has("data")) {
-            return fields.path("decoded_value").path("data").deepCopy();
+        if (fields.others().path("decoded_value").has("data")) {
+            return fields.others().path("decoded_value").path("data").deepCopy();
         }
-        JsonNode plain = textOrBytes("value");
+        JsonNode plain = textOrBytes(fields.value());
         Optional<JsonNode> json = Optional.ofNullable(plain.textValue()).flatMap(TopicRecord::parse);
         if (form == Form.JSON && json.isEmpty() && !plain.isNull()) {
             throw isNot("JSON");
@@ -103,7 +104,7 @@ public final class TopicRecord {
     /** Converts the value with Jackson, and ignores fields that the type lacks. A tombstone gives null. */
     public <T> T value(Class<T> type) {
         // Jackson would take text for base64, and give base64 as the text of bytes.
-        if (type == byte[].class && value().equals(textOrBytes("value")) && !value().isNull()) {
+        if (type == byte[].class && value().equals(textOrBytes(fields.value())) && !value().isNull()) {
             return type.cast(bytes().orElseThrow());
         }
         if (type == String.class && value().isBinary()) {
@@ -118,7 +119,7 @@ public final class TopicRecord {
 
     /** Returns the stored value as text. Throws if it is not UTF-8. */
     public Optional<String> text() {
-        JsonNode plain = textOrBytes("value");
+        JsonNode plain = textOrBytes(fields.value());
         if (plain.isBinary()) {
             throw isNot("text");
         }
@@ -127,24 +128,25 @@ public final class TopicRecord {
 
     /** Returns the stored value. */
     public Optional<byte[]> bytes() {
-        return stored("value");
+        return fields.value().bytes();
     }
 
     /** Returns a null node without a key. Else the decoded form if it has a schema, or its text, or its bytes. */
     public JsonNode key() {
-        return fields.path("decoded_key").has("data")
-                ? fields.path("decoded_key").path("data")
-                : textOrBytes("key");
+        return fields.others().path("decoded_key").has("data")
+                ? fields.others().path("decoded_key").path("data")
+                : textOrBytes(fields.key());
     }
 
     /** Returns the stored key. */
     public Optional<byte[]> keyBytes() {
-        return stored("key");
+        return fields.key().bytes();
     }
 
     /** Returns the headers in their order. A name can repeat. */
     public List<Map.Entry<String, Optional<byte[]>>> headers() {
-        return fields.path("headers")
+        return fields.others()
+                .path("headers")
                 .valueStream()
                 .map(header -> Map.entry(
                         header.path("name").asText(),
@@ -154,7 +156,7 @@ public final class TopicRecord {
 
     /** Returns how often a queue has delivered the record, this time included. */
     public OptionalInt deliveryCount() {
-        JsonNode count = fields.path("delivery_count");
+        JsonNode count = fields.others().path("delivery_count");
         return count.isNumber() ? OptionalInt.of(count.asInt()) : OptionalInt.empty();
     }
 
@@ -165,28 +167,18 @@ public final class TopicRecord {
 
     @Override
     public String toString() {
-        return place() + ": key=" + key() + ", value=" + textOrBytes("value");
+        return place() + ": key=" + key() + ", value=" + textOrBytes(fields.value());
     }
 
     String place() {
         return topic + "-" + partition() + " at offset " + offset();
     }
 
-    private Optional<byte[]> stored(String part) {
-        return Optional.ofNullable(fields.path(part).path("data").textValue())
-                .map(data -> isBase64(part) ? Base64.getDecoder().decode(data) : data.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private boolean isBase64(String part) {
-        return fields.path(part).path("type").asText().equals("BINARY");
-    }
-
-    private JsonNode textOrBytes(String part) {
-        JsonNode data = fields.path(part).path("data");
-        if (data.isNull() || !isBase64(part)) {
-            return data;
+    private static JsonNode textOrBytes(Fields.Payload payload) {
+        if (!payload.isBase64()) {
+            return payload.data() == null ? NullNode.instance : TextNode.valueOf(payload.data());
         }
-        byte[] bytes = stored(part).orElseThrow();
+        byte[] bytes = payload.bytes().orElseThrow();
         try {
             return TextNode.valueOf(StandardCharsets.UTF_8
                     .newDecoder()
