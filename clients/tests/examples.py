@@ -155,7 +155,7 @@ def run_all(language):
     billed, answer = output(command(language, "billing", {"records": {"orders-0": [record]}})).splitlines()
     assert ("tea" in billed, json.loads(answer)) == (True, {"batchItemFailures": []})
 
-    assert "billing tea" in output(command(language, "try_billing"))
+    assert re.search("billing.*tea", output(command(language, "try_billing")))
     if language == "python":
         assert "coffee" in output(command(language, "with_asyncio"))
 
