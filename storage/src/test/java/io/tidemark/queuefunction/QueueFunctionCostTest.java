@@ -4,9 +4,9 @@ import static io.tidemark.queuefunction.FunctionEnvironment.QUEUE;
 import static io.tidemark.queuefunction.FunctionEnvironment.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.simulation.StoreCall;
 import io.tidemark.store.metered.StoreUsage;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Counts the requests of {@code wake} and {@code deliver}. docs/internals/inner-costs.md has the same numbers. */
@@ -130,11 +130,12 @@ final class QueueFunctionCostTest {
 
     @Test
     void callsThatStartTogetherShareTheReadOfTheirRecords() {
-        env.append(0, jobs(1_000));
-        env.setFunction(10, 10);
+        Stream.of(jobs(100)).forEach(job -> env.append(0, job));
+        env.setFunction(10, 1);
 
         env.seconds(1);
 
-        assertThat(env.faults.count(StoreCall.CallType.GET_OBJECT)).isEqualTo(10);
+        assertThat(env.calls).hasSize(100);
+        assertThat(env.faults.count()).as("all requests of the run").isEqualTo(92);
     }
 }

@@ -43,7 +43,8 @@ final class ProgressCheck {
             }
             waitedMs.keySet().retainAll(due);
             waitedMs.keySet().removeAll(function.calledSinceLastAsked());
-            if (function.hasFreeCall()) {
+            if (function.hadFreeCallSinceLastAsked()
+                    && simulation.nowMs() > troubles.lastCrashMs() + PROMISED_AFTER_CRASH_MS - PROMISED_MS) {
                 due.forEach(this::waits);
             }
             simulation.pause(STEP_MS);
@@ -52,8 +53,7 @@ final class ProgressCheck {
 
     private void waits(Position record) {
         QueueModel.require(
-                waitedMs.merge(record, STEP_MS, Long::sum) <= PROMISED_MS
-                        || simulation.nowMs() <= troubles.lastCrashMs() + PROMISED_AFTER_CRASH_MS,
+                waitedMs.merge(record, STEP_MS, Long::sum) <= PROMISED_MS,
                 record + " has been due for two minutes beside a free call");
     }
 

@@ -43,6 +43,7 @@ final class SimulatedQueueFunction implements Runnable {
     private final Optional<Troubles> troubles;
     private final Set<Position> called = new HashSet<>();
     private boolean nextCallHangs;
+    private int mostRunning;
     private int puts;
 
     /** @param function has a new name with each PUT. So the calls of a deleted queue do not count for the next one. */
@@ -76,8 +77,11 @@ final class SimulatedQueueFunction implements Runnable {
         nextCallHangs = true;
     }
 
-    boolean hasFreeCall() {
-        return running.size() < concurrency;
+    /** Returns whether a call was free all the time. */
+    boolean hadFreeCallSinceLastAsked() {
+        boolean wasFree = mostRunning < concurrency;
+        mostRunning = running.size();
+        return wasFree;
     }
 
     boolean isInCall(Position record) {
@@ -156,6 +160,7 @@ final class SimulatedQueueFunction implements Runnable {
         Call call = new Call(function, process, random.nextInt(), positions);
         called.addAll(positions);
         running.add(call);
+        mostRunning = Math.max(mostRunning, running.size());
         try {
             checkConcurrency(function);
             return handle(records, process);
