@@ -145,7 +145,7 @@ class QueuesPageIT extends PageWithLogins {
         user.sees("main", "State paused");
         user.looksAt("queue-function-paused");
         user.click("Resume");
-        ConditionWaiter.holds("it is resumed", () -> !admin.get(path).body().contains("PAUSED"));
+        assertThat(user.sees("main", "Pause")).doesNotContain("paused");
         user.click("Remove function");
         user.confirm("Remove");
         user.sees("main", "This queue calls no function");
