@@ -39,18 +39,28 @@ public final class JsonFieldReader {
             throw HttpErrorException.badRequest(where + " is not a JSON object. Send an object; its allowed fields are "
                     + String.join(", ", known) + ".");
         }
-        List<String> unknown = new ArrayList<>();
-        object.fieldNames().forEachRemaining(unknown::add);
-        unknown.removeAll(known);
-        if (!unknown.isEmpty()) {
-            throw HttpErrorException.badRequest(where + " has the unknown field \""
-                    + ErrorTextShortener.text(unknown.get(0)) + "\": allowed are " + String.join(", ", known) + ".");
+        for (Map.Entry<String, JsonNode> field : object.properties()) {
+            if (!known.contains(field.getKey())) {
+                throw HttpErrorException.badRequest(
+                        where + " has the unknown field \"" + ErrorTextShortener.text(field.getKey())
+                                + "\": allowed are " + String.join(", ", known) + ".");
+            }
         }
         return new JsonFieldReader(where, object);
     }
 
     public Optional<JsonNode> value(String name) {
         return Optional.ofNullable(node.get(name)).filter(value -> !value.isNull());
+    }
+
+    /** Returns the first of these fields that the object has. */
+    public Optional<String> firstOf(List<String> names) {
+        for (String name : names) {
+            if (node.hasNonNull(name)) {
+                return Optional.of(name);
+            }
+        }
+        return Optional.empty();
     }
 
     public Optional<String> text(String name) {

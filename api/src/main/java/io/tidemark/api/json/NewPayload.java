@@ -1,11 +1,13 @@
 package io.tidemark.api.json;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.record.Bytes;
 import io.tidemark.schemas.record.RecordPart;
 import io.tidemark.subject.SchemaType;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,9 +38,7 @@ public record NewPayload(Optional<Bytes> bytes, ObjectNode description) {
         JsonFieldReader fields = JsonFieldReader.of(where, node, FIELDS);
         Optional<String> type = fields.choice("type", TYPES);
         Optional<SchemaType> schemaType = type.map(SchemaChoice.TYPES::get);
-        Optional<String> schemaField = SchemaChoice.FIELDS.stream()
-                .filter(name -> fields.value(name).isPresent())
-                .findFirst();
+        Optional<String> schemaField = fields.firstOf(SchemaChoice.FIELDS);
         ObjectNode description = StrictJsonMapper.object();
         // Data without a type has the latest schema of the topic, as in Confluent's proxy.
         boolean isBareData = type.isEmpty() && node.has("data");
@@ -58,9 +58,17 @@ public record NewPayload(Optional<Bytes> bytes, ObjectNode description) {
                         Optional.empty(), description.put("type", type.orElse(RecordDataFormat.BINARY.name()))));
     }
 
-    /** Adds the description and the size to the JSON of the produce response. */
-    void putInto(ObjectNode report) {
-        report.setAll(description);
-        report.put("size", bytes.map(Bytes::size).orElse(0));
+    /** Writes the description and the size as a field of the produce response. */
+    void write(JsonGenerator json, String name) throws IOException {
+        json.writeObjectFieldStart(name);
+        for (Map.Entry<String, JsonNode> field : description.properties()) {
+            if (field.getValue().isNumber()) {
+                json.writeNumberField(field.getKey(), field.getValue().longValue());
+            } else {
+                json.writeStringField(field.getKey(), field.getValue().textValue());
+            }
+        }
+        json.writeNumberField("size", bytes.map(Bytes::size).orElse(0));
+        json.writeEndObject();
     }
 }

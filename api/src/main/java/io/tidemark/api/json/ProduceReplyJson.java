@@ -1,5 +1,6 @@
 package io.tidemark.api.json;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
@@ -12,6 +13,7 @@ import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,11 +49,7 @@ public final class ProduceReplyJson {
      * for each record, with the result of that record.
      */
     public Bytes stream(List<NewRecordJson> records, List<ResultOrError<RecordAppendResult>> answers) {
-        List<Bytes> reports = reports(records.size(), i -> {
-            ObjectNode report = StrictJsonMapper.object();
-            return put(
-                    isStored(answers.get(i)) ? report.put("error_code", 200) : report, records.get(i), answers.get(i));
-        });
+        List<Bytes> reports = reports(records.size(), i -> report(Optional.empty(), records.get(i), answers.get(i)));
         return Bytes.concat(
                 reports.stream().flatMap(report -> Stream.of(report, LINE_END)).toList());
     }
@@ -63,10 +61,7 @@ public final class ProduceReplyJson {
     public Bytes batch(ProduceRequestJson body, List<ResultOrError<RecordAppendResult>> answers) {
         List<Bytes> reports = reports(
                 answers.size(),
-                i -> put(
-                        StrictJsonMapper.object().put("id", body.ids().get(i)),
-                        body.records().get(i),
-                        answers.get(i)));
+                i -> report(Optional.of(body.ids().get(i)), body.records().get(i), answers.get(i)));
         ObjectNode json = StrictJsonMapper.object();
         ArrayNode successes = json.putArray("successes");
         ArrayNode failures = json.putArray("failures");
@@ -81,18 +76,21 @@ public final class ProduceReplyJson {
      * Writes the result of each record. If they are too large together, each gets an equal share of the response. An
      * error in place of the results would make the client send stored records again.
      */
-    private static List<Bytes> reports(int count, IntFunction<ObjectNode> report) {
+    private static List<Bytes> reports(int count, IntFunction<Bytes> report) {
         long roomBytes = HttpLimits.MAX_CARRIED_BYTES - FRAME_BYTES - count * GatewayResponse.sizeOf(LINE_END);
         List<Bytes> whole = new ArrayList<>(count);
         long sizeBytes = 0;
         for (int i = 0; i < count && sizeBytes <= roomBytes; i++) {
-            whole.add(Bytes.wrap(StrictJsonMapper.bytes(report.apply(i))));
+            whole.add(report.apply(i));
             sizeBytes += GatewayResponse.sizeOf(whole.get(i));
         }
         return sizeBytes <= roomBytes
                 ? whole
                 : IntStream.range(0, count)
-                        .mapToObj(i -> ReportShortener.within(report.apply(i), roomBytes / count))
+                        .mapToObj(i -> ReportShortener.within(
+                                (ObjectNode)
+                                        StrictJsonMapper.read(report.apply(i).utf8()),
+                                roomBytes / count))
                         .toList();
     }
 
@@ -100,44 +98,52 @@ public final class ProduceReplyJson {
         return answer instanceof ResultOrError.Success;
     }
 
-    private ObjectNode put(ObjectNode report, NewRecordJson record, ResultOrError<RecordAppendResult> answer) {
-        if (isStored(answer)) {
-            putStored(report, record, HttpErrorConverter.valueOf(answer));
-        } else {
-            putProblem(report, record, answer);
+    /** A request has thousands of records, so the result of a stored one builds no tree. */
+    private Bytes report(Optional<String> id, NewRecordJson record, ResultOrError<RecordAppendResult> answer) {
+        if (answer instanceof ResultOrError.Failure<RecordAppendResult> refused) {
+            ObjectNode report = StrictJsonMapper.object();
+            id.ifPresent(text -> report.put("id", text));
+            report.setAll(HttpErrorConverter.problem(refused.details()).toJson());
+            if (!record.warnings().isEmpty()) {
+                report.put("warning", String.join(" ", record.warnings()));
+            }
+            return Bytes.wrap(StrictJsonMapper.bytes(report));
         }
-        return report;
+        return Bytes.wrap(StrictJsonMapper.write(json -> {
+            json.writeStartObject();
+            if (id.isPresent()) {
+                json.writeStringField("id", id.get());
+            } else {
+                json.writeNumberField("error_code", 200);
+            }
+            writeStored(json, record, HttpErrorConverter.valueOf(answer));
+            json.writeEndObject();
+        }));
     }
 
-    private void putStored(ObjectNode report, NewRecordJson record, RecordAppendResult produced) {
-        report.put("cluster_id", clusterId)
-                .put("topic_name", topic.value())
-                .put("partition_id", produced.partition())
-                .put("offset", produced.offset())
-                .put("timestamp", produced.timestampMs());
-        record.key().ifPresent(key -> key.putInto(report.putObject("key")));
-        record.value().ifPresent(value -> value.putInto(report.putObject("value")));
+    private void writeStored(JsonGenerator json, NewRecordJson record, RecordAppendResult produced) throws IOException {
+        json.writeStringField("cluster_id", clusterId);
+        json.writeStringField("topic_name", topic.value());
+        json.writeNumberField("partition_id", produced.partition());
+        json.writeNumberField("offset", produced.offset());
+        json.writeNumberField("timestamp", produced.timestampMs());
+        if (record.key().isPresent()) {
+            record.key().get().write(json, "key");
+        }
+        if (record.value().isPresent()) {
+            record.value().get().write(json, "value");
+        }
         if (produced.repeated()) {
-            report.put("repeated", true);
+            json.writeBooleanField("repeated", true);
         }
         if (produced.differs()) {
-            report.put("content_differs", true);
+            json.writeBooleanField("content_differs", true);
         }
         List<String> warnings = new ArrayList<>(produced.differs() ? List.of(DIFFERS) : List.of());
         warnings.addAll(record.warnings());
         retentionWarning.apply(produced.timestampMs()).ifPresent(warnings::add);
-        putWarnings(report, warnings);
-    }
-
-    private static void putWarnings(ObjectNode report, List<String> warnings) {
         if (!warnings.isEmpty()) {
-            report.put("warning", String.join(" ", warnings));
+            json.writeStringField("warning", String.join(" ", warnings));
         }
-    }
-
-    private static void putProblem(ObjectNode report, NewRecordJson record, ResultOrError<RecordAppendResult> answer) {
-        ResultOrError.Failure<RecordAppendResult> refused = (ResultOrError.Failure<RecordAppendResult>) answer;
-        report.setAll(HttpErrorConverter.problem(refused.details()).toJson());
-        putWarnings(report, record.warnings());
     }
 }
