@@ -28,7 +28,7 @@ interface EventAnswer {
  * Returns a Lambda handler that calls `handler` for each record of an event, and reports the records that fail.
  *
  * For a subscription it stops at the first failure, so that the order holds. For a queue it goes on.
- * With `deadLetters`, `Reject` makes the record a dead letter of its queue at once.
+ * With `deadLetters`, `Reject` makes the record a dead letter at once.
  */
 export function onRecords<V = unknown>(
   handler: Handler<V>,

@@ -16,7 +16,7 @@ def on_records(handler: Handler, *, form: Form = "auto", dead_letters: bool = Fa
     """Returns a Lambda handler that calls `handler` for each record of an event, and reports the records that fail.
 
     For a subscription it stops at the first failure, so that the order holds. For a queue it goes on.
-    With `dead_letters`, `Reject` makes the record a dead letter of its queue at once.
+    With `dead_letters`, `Reject` makes the record a dead letter at once.
     """
     checked(handler)
     checked_form(form)

@@ -68,7 +68,7 @@ public final class Tidemark implements AutoCloseable {
         return new EventFunction(Handlers.checked(handler), form, false);
     }
 
-    /** Works like {@link #onRecords}, but a {@link RejectException} makes the record a dead letter of its queue at once. */
+    /** Works like {@link #onRecords}, but a {@link RejectException} makes the record a dead letter at once. */
     public static Function<Map<String, Object>, Map<String, Object>> onRecordsWithDeadLetters(
             RecordHandler handler, Form form) {
         return new EventFunction(Handlers.checked(handler), form, true);
