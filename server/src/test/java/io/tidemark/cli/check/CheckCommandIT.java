@@ -82,8 +82,10 @@ class CheckCommandIT {
                 .containsPattern("\nlookup +ok +\\d+ ms +\\d+ ms\n")
                 .containsPattern("\nmaintenance +ok +\\d+ ms\n")
                 .containsPattern("\nsubscription +ok +\\d+ ms\n")
-                .endsWith("Not tried: functions of queues, tables and Kafka's protocol.\n"
-                        + "18 passed, 0 failed, 0 skipped.\n");
+                .endsWith("""
+                        Not tried: functions of queues, tables and Kafka's protocol.
+                        18 passed, 0 failed, 0 skipped.
+                        """);
         assertThat(result.status()).isZero();
         assertThat(events).singleElement().satisfies(event -> {
             JsonNode values = JSON.readTree(event).findPath("value");
