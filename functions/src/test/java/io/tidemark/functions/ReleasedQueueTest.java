@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** Goes on with the queues, configs and filters of the releases. See {@code WriteRelease050} and {@code WriteRelease060}. */
 @SuppressWarnings("NullAway.Init") // each test opens its release
 class ReleasedQueueTest {
-    private static final List<String> RELEASES = List.of("0.5.0", "0.6.0");
+    static final List<String> RELEASES = List.of("0.5.0", "0.6.0");
     private static final String SORTERS = "/topics/tasks/queues/sorters";
     private static final String SHIPPERS = "/topics/parcels/queues/shippers";
     private static final String QUEUE = "/topics/jobs/queues/packers";
