@@ -126,7 +126,7 @@ public class Driver {
             }
             case "work" -> {
                 Queue queue = topic.queue(job.get("group").asText());
-                work(job.has("letters") ? queue.deadLetters() : queue, job);
+                work(job.has("letters") ? queue.deadLetters() : queue, job, topic.producer(Duration.ofMinutes(10)));
             }
             case "make_event" -> {
                 return TopicRecord.event(recordsOf(job).toArray());
@@ -182,7 +182,7 @@ public class Driver {
         }
     }
 
-    private static void work(Queue queue, JsonNode job) {
+    private static void work(Queue queue, JsonNode job, Producer producer) {
         AtomicInteger calls = new AtomicInteger();
         if (job.has("handler_timeout_ms")) {
             queue.handlerTimeout(Duration.ofMillis(job.get("handler_timeout_ms").asLong()));
@@ -196,6 +196,9 @@ public class Driver {
                         new CompletableFuture<>().join(); // ignores an interrupt
                     }
                     Thread.sleep(job.path("sleep_ms").asLong());
+                    if (job.has("forwards")) {
+                        producer.send("forwarded");
+                    }
                     note("end", record, job);
                     if (calls.incrementAndGet() == job.path("stop_after").asInt()) {
                         queue.stop();

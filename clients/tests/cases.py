@@ -594,7 +594,8 @@ class Errors(Case):
     def test_expired_token_is_named_and_not_shown(self):
         self.proxy.fate = lambda request: (401, {"message": f"expired: {request.headers['authorization']}"}, {})
 
-        self.write_fails("token has expired", connect={"token": "s3cret"})
+        # Java takes a token only as a function, and asks that once more.
+        self.write_fails("token has expired", 1 + (self.language == "java"), connect={"token": "s3cret"})
         self.write_fails('without "Bearer"', 0, connect={"token": "Bearer s3cret"})
 
     @only_on("server")
@@ -710,6 +711,18 @@ class Queues(Case):
         self.assertEqual((worker.answer(), sorted(set(self.handled()))), ({"result": None}, ["hang", "next"]))
         self.assertRegex(worker.logged(), "offset 0 has run for more than 3000 ms")
         worker.process.communicate(timeout=rig.PATIENCE_S)
+
+    @only_on("server")
+    def test_signal_loses_nothing_that_handlers_have_given_to_a_producer(self):
+        self.create()
+        self.write("a")
+        worker = self.start_worker(forwards=True)
+        wait_until(self.handled, "the handler has ended")
+
+        worker.process.terminate()
+
+        worker.process.communicate(timeout=rig.PATIENCE_S)
+        self.assertEqual(self.texts(), ["a", "forwarded"])
 
     def deliveries_of_a_slow_record(self, lock_ms=4000):
         self.create()

@@ -66,13 +66,15 @@ function handle(record) {
   if (record.text === "reject") throw new Reject("it is refused");
 }
 
-function work(queue, job) {
+function work(queue, job, topic) {
+  const producer = topic.producer({ lingerMs: 600_000 });
   let calls = 0;
   const note = (event, record) => appendFileSync(job.log, `${event} ${record.text} ${record.deliveryCount}\n`);
   const handler = async (record) => {
     note("begin", record);
     if (record.text === "hang" && record.deliveryCount === 1) await new Promise(() => {});
     await setTimeout(job.sleep_ms ?? 0);
+    if (job.forwards) await producer.send("forwarded");
     note("end", record);
     if (++calls === job.stop_after) queue.stop();
     handle(record);
@@ -129,7 +131,7 @@ async function run(job) {
     case "offsets_at":
       return [...(await topic.offsetsAt(job.time)).values()];
     case "work":
-      return work(job.letters ? await topic.queue(job.group).deadLetters() : topic.queue(job.group), job);
+      return work(job.letters ? await topic.queue(job.group).deadLetters() : topic.queue(job.group), job, topic);
     case "event": {
       const seen = [];
       return { answer: await onRecords((record) => seen.push(shown(record, job)) && handle(record))(job.event), seen };

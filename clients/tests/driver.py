@@ -63,7 +63,7 @@ def handle(record):
         raise Reject("it is refused")
 
 
-def work(queue, job):
+def work(queue, job, producer):
     lock, calls = threading.Lock(), []
 
     def note(event, record):
@@ -75,6 +75,8 @@ def work(queue, job):
         if record.text == "hang" and record.delivery_count == 1:
             threading.Event().wait()
         time.sleep(job.get("sleep_ms", 0) / 1000)
+        if job.get("forwards"):
+            producer.send("forwarded")
         note("end", record)
         calls.append(1)
         if len(calls) == job.get("stop_after"):
@@ -122,9 +124,9 @@ def run(job):
         case "offsets_at":
             return list(topic.offsets_at(job["time"]).values())
         case "work":
-            return work(
-                topic.queue(job["group"]).dead_letters() if job.get("letters") else topic.queue(job["group"]), job
-            )
+            queue = topic.queue(job["group"])
+            with topic.producer(linger_ms=600_000) as producer:
+                return work(queue.dead_letters() if job.get("letters") else queue, job, producer)
         case "event":
             seen = []
             answer = on_records(lambda record: (seen.append(shown(record, job)), handle(record)))(job["event"], None)

@@ -122,3 +122,14 @@ def test_query_is_signed_in_the_canonical_form(api, monkeypatch, caplog):
     signing(api, monkeypatch).request("GET", "/topics/t/records?to=16:00,b&from=%2B é&key=")
 
     assert "\nfrom=%2B%20%C3%A9&key=&to=16%3A00%2Cb\n" in caplog.text
+
+
+def test_token_that_is_refused_is_replaced_once(api):
+    api.answers += [(401, {})] * 3
+    topic = Tidemark(api.url, token=iter("abcdef").__next__).topic("t")
+    with pytest.raises(WriteError, match="401"):
+        topic.write("x")
+
+    topic.write("y")
+
+    assert len(api.requests) == 4

@@ -1,3 +1,5 @@
+import json
+
 import pytest
 from conftest import fields, page
 
@@ -49,7 +51,7 @@ def test_change_of_a_value_is_stored(api, topic, others):
     topic.write(record.value)
     topic.write(record)
 
-    assert api.values() == [b'{"price":1.1,"tags":["new"]}'] * 2
+    assert [*map(json.loads, api.values())] == [{"price": 1.1, "tags": ["new"]}] * 2
     assert len(api.written()[1]["headers"]) == 3
 
 
@@ -103,3 +105,35 @@ def test_read_takes_each_key_that_write_takes(api, topic, key, text):
 def test_negative_limit_is_refused(topic):
     with pytest.raises(ValueError, match="leave it out"):
         topic.read(limit=-1)
+
+
+def test_change_of_one_field_keeps_the_digits_of_the_others(api, topic):
+    record = read_one(api, '{"a":[1.10,1e400],"b":0.1234567890123456789,"c":2.50}')
+    record.value["c"] = 3.5
+
+    topic.write(record)
+
+    assert api.values() == [b'{"a":[1.10,1E+400],"b":0.1234567890123456789,"c":3.5}']
+
+
+@pytest.mark.parametrize("subject", [None, "s"])
+def test_error_has_each_record_as_it_was_sent(api, subject):
+    def reused():
+        value, headers = {}, {}
+        for n in range(3):
+            value["n"] = headers["n"] = n + 0.5
+            yield NewRecord(value, headers=headers, time="-1h")
+
+    topic = Tidemark(api.url).topic("t", form="json", subject=subject)
+    api.answers.append((403, {"error_code": 40301}))
+    with pytest.raises(WriteError) as caught:
+        topic.write_all(reused())
+
+    topic.write_all(caught.value.records.values())
+
+    assert api.written()[3:] == api.written()[:3]
+
+
+def test_texts_are_not_taken_for_pairs_of_headers(topic):
+    with pytest.raises(WriteError, match="pairs"):
+        topic.write("a", headers=("ab", "cd"))

@@ -114,3 +114,23 @@ def test_stop_ends_a_long_poll_and_sends_its_acknowledgement_again(api, topic, m
     assert not worker.is_alive()
     assert api.requests[-1].path.endswith(":acknowledge")
     assert api.requests[-1].documents[0]["acknowledgements"] == [{"lock": "l", "offsets": [0], "type": "ACCEPT"}]
+
+
+def test_process_that_a_handler_forks_can_be_terminated(api, program):
+    api.answers.append(deliveries(fields(0)))
+
+    process = program("""
+import multiprocessing, time, tidemark
+queue = tidemark.Tidemark().topic("t").queue("q")
+def handle(record):
+    for pause in [0] * 10 + [0.5]:
+        child = multiprocessing.get_context("fork").Process(target=time.sleep, args=[30])
+        child.start()
+        time.sleep(pause)
+        child.terminate()
+        child.join()
+        print(child.exitcode)
+    queue.stop()
+queue.work(handle)""")
+
+    assert set(process.communicate(timeout=PATIENCE_S)[0].split()) == {"-15"}

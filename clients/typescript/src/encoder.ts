@@ -1,8 +1,8 @@
 /** Turns what a program gives into the lines of a request. */
 
-import { kindOf, toBase64, toJson, utf8 } from "./encoding.js";
-import { encodedHeaders, type Form, type NewRecord, TopicRecord, toStored } from "./records.js";
-import { forApi } from "./times.js";
+import { fromBase64, kindOf, parseExactly, toBase64, toJson, utf8 } from "./encoding.js";
+import { encodedHeaders, type Fields, type Form, type NewRecord, TopicRecord, toStored } from "./records.js";
+import { forApi, type Time } from "./times.js";
 
 /** At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change. */
 const RECORD_FRAME_BYTES = 24;
@@ -19,6 +19,7 @@ export interface Entry {
   record: NewRecord;
   line: string;
   size: number;
+  encoding: Encoding;
 }
 
 /** The value of a record that was read. A copy has these bytes, in a topic of any form. */
@@ -45,15 +46,16 @@ export function recordOf(value: unknown, options: Omit<NewRecord, "value"> | nul
 export function copyOf(read: TopicRecord, { subject, keySubject }: Encoding): NewRecord {
   const { bytes, time } = read;
   return {
-    value: bytes && subject === undefined && !read.isChanged ? new Stored(bytes) : read.value,
-    key: keySubject === undefined ? read.keyBytes : read.key,
+    value: bytes && subject === undefined && !read.isChanged ? new Stored(bytes) : read.valueWithDigits,
+    key: keySubject === undefined && !read.hasNewKey ? read.keyBytes : read.key,
     headers: read.headers,
     time: time.getTime() < 0 ? undefined : time,
   };
 }
 
 /** Throws if the record cannot be written. */
-export function entryOf(number: number, record: NewRecord, { form, subject, keySubject }: Encoding): Entry {
+export function entryOf(number: number, record: NewRecord, encoding: Encoding): Entry {
+  const { form, subject, keySubject } = encoding;
   if (
     typeof record !== "object" ||
     record?.value === undefined ||
@@ -76,6 +78,31 @@ export function entryOf(number: number, record: NewRecord, { form, subject, keyS
     record,
     line: `{"value":${valueJson}${keyJson === "null" ? "" : `,"key":${keyJson}`}${others}}`,
     size,
+    encoding,
+  };
+}
+
+/** Returns the record as it was when the client took it. The program may use its objects for the next one. */
+export function asSent({ number, record, line, encoding }: Entry): NewRecord {
+  try {
+    const copy = structuredClone(record);
+    if (entryOf(number, copy, encoding).line === line) {
+      return copy;
+    }
+  } catch {
+    // The line has all that is needed.
+  }
+  type Part = { subject?: string; data: string } | null | undefined;
+  type Line = { value: Part; key: Part; headers?: Fields["headers"]; timestamp?: Time; partition_id?: number };
+  const sent = parseExactly(line) as Line;
+  const dataOf = (part: Part): unknown =>
+    part && (part.subject === undefined ? new Stored(fromBase64(part.data)) : part.data);
+  return {
+    value: dataOf(sent.value),
+    key: dataOf(sent.key),
+    headers: sent.headers?.map(({ name, value }) => [name, value && fromBase64(value)] as const),
+    time: sent.timestamp,
+    partition: sent.partition_id,
   };
 }
 

@@ -45,12 +45,22 @@ const newMark = (): string => `${randomText()}:`;
 
 export const kindOf = (value: unknown): string => Object.prototype.toString.call(value).slice("[object ".length, -1);
 
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+/** A number as it was written. */
+class Digits {
+  constructor(readonly text: string) {}
+}
+
 /** Works like JSON.stringify, but writes a bigint, and refuses what would turn into null or nothing. */
 export function toJson(data: unknown): string {
   let mark: string | undefined;
   const json = JSON.stringify(data, function (this: Record<string, unknown>, name, value: unknown) {
     if (value === null && kindOf(this[name]) === "Date") {
       throw new TypeError("JSON has no invalid Date.");
+    }
+    if (value instanceof Digits) {
+      return `${(mark ??= newMark())}${value.text}`;
     }
     if (typeof value === "number" && !Number.isFinite(value)) {
       throw new TypeError(`JSON has no ${value}.`);
@@ -63,7 +73,7 @@ export function toJson(data: unknown): string {
   if (json === undefined) {
     throw new TypeError(`JSON has no ${typeof data}. For a tombstone, give null.`);
   }
-  return mark ? json.replace(new RegExp(`"${mark}(-?\\d+)"`, "g"), "$1") : json;
+  return mark ? json.replace(new RegExp(`"${mark}([^"]+)"`, "g"), "$1") : json;
 }
 
 /** Works like JSON.parse, but a whole number above 2^53 becomes a bigint. */
@@ -73,11 +83,38 @@ export function fromJson(text: string): unknown {
   }
   // Marks would make some invalid texts valid.
   JSON.parse(text);
-  const mark = newMark();
-  const marked = text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) =>
-    /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${mark}${token}"` : token,
+  return parseMarked(text, (token) => /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token)), BigInt);
+}
+
+/** Parses valid JSON so that `toJson` writes each number as it stands there. */
+export const parseExactly = (text: string): unknown =>
+  parseMarked(
+    text,
+    (token) => token[0] !== '"' && String(Number(token)) !== token,
+    (token) => new Digits(token),
   );
+
+/** Gives each number that is unchanged the digits that it has in `exact`, which `parseExactly` has made. */
+export function withDigits(value: unknown, exact: unknown): unknown {
+  if (exact instanceof Digits) {
+    return value === Number(exact.text) ? exact : value;
+  }
+  if (Array.isArray(value) && Array.isArray(exact)) {
+    return value.map((each, i) => withDigits(each, exact[i]));
+  }
+  if (kindOf(exact) !== "Object" || kindOf(value) !== "Object" || "toJSON" in (value as object)) {
+    return value;
+  }
+  const fields = Object.entries(value as object);
+  return Object.fromEntries(
+    fields.map(([name, each]) => [name, withDigits(each, (exact as Record<string, unknown>)[name])]),
+  );
+}
+
+function parseMarked(text: string, isSpecial: (token: string) => boolean, make: (token: string) => unknown): unknown {
+  const mark = newMark();
+  const marked = text.replace(STRING_OR_NUMBER, (token) => (isSpecial(token) ? `"${mark}${token}"` : token));
   return JSON.parse(marked, (_, value: unknown) =>
-    typeof value === "string" && value.startsWith(mark) ? BigInt(value.slice(mark.length)) : value,
+    typeof value === "string" && value.startsWith(mark) ? make(value.slice(mark.length)) : value,
   );
 }

@@ -110,6 +110,7 @@ export class Http {
     const { repeatable = true, deadline = this.deadline(), signal } = options;
     const whole = options.root ? path : (await this.#findCluster(deadline, signal)) + path;
     let mayHaveApplied = false;
+    let hasRenewed = false;
     for (let attempt = 1; ; attempt++) {
       const answer = await this.#attempt(method, whole, body, { ...options, deadline });
       if (typeof answer === "string") {
@@ -117,6 +118,11 @@ export class Http {
       }
       signal?.throwIfAborted();
       const [error, askedPauseMs] = answer;
+      // A token can expire on its way, and its function then gives a new one.
+      if (error.status === 401 && this.#login.canRenew && !hasRenewed) {
+        hasRenewed = true;
+        continue;
+      }
       // With an idempotency key, some partitions may be written before a 503.
       error.mayHaveApplied = mayHaveApplied ||= error.mayHaveApplied || (repeatable && error.status === 503);
       const pause = askedPauseMs + pauseMs(attempt);
@@ -157,19 +163,25 @@ export class Http {
       // must run first: the connection may have died without a sign.
       await sleep(1);
     }
-    let login: Record<string, string>;
+    const [late, over] = [new AbortController(), new AbortController()];
+    const timeIsUp = sleep(Math.min(ATTEMPT_MS, deadline - performance.now()), over.signal);
+    let login: Record<string, string> | undefined;
     try {
-      login = await this.#login.headers(method, this.#root + path, body);
+      login = await Promise.race([
+        this.#login.headers(method, this.#root + path, body),
+        timeIsUp.then(() => undefined),
+      ]);
+      if (!login) {
+        throw new Error("their function has not returned in time.");
+      }
     } catch (problem) {
+      over.abort();
       const unusable = new TidemarkError(`The credentials are not usable: ${messageOf(problem)}`);
       // A function that fetches them can fail once.
       unusable.isTemporary = !(problem instanceof TidemarkError);
       return [unusable, 0];
     }
-    const [late, over] = [new AbortController(), new AbortController()];
-    void sleep(Math.min(ATTEMPT_MS, deadline - performance.now()), over.signal).then(
-      () => over.signal.aborted || late.abort(),
-    );
+    void timeIsUp.then(() => over.signal.aborted || late.abort());
     signal?.addEventListener("abort", () => late.abort(), { signal: over.signal });
     try {
       signal?.throwIfAborted();

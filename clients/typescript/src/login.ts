@@ -33,6 +33,7 @@ export interface Login {
   headers(method: string, url: string, body: string | undefined): Promise<Record<string, string>>;
   /** What to check after status 401, or after a 403 of a gateway. */
   advice: string;
+  canRenew?: boolean;
 }
 
 const GATEWAY = /\.execute-api\.([a-z0-9-]+)\.amazonaws\.com(\.cn)?$/;
@@ -93,6 +94,7 @@ function withToken(token: Renewable<string>): Login {
       return { authorization: `Bearer ${text}` };
     },
     advice: "The token has expired, is not valid, or lacks the scope for this call.",
+    canRenew: typeof token === "function",
   };
 }
 

@@ -10,6 +10,12 @@ const BUFFER_BYTES = 8 << 20;
 /** What a record needs in the buffer beside its content. */
 const OBJECT_BYTES = 200;
 
+/** The producers that have records in their buffer. */
+const busy = new Set<Pick<Producer, "flush">>();
+
+/** Resolves when each producer has stored or failed what it has now. One that fails has logged that. */
+export const flushAll = (): Promise<unknown> => Promise.allSettled([...busy].map((producer) => producer.flush()));
+
 /**
  * Writes records in the background, many in each request.
  *
@@ -80,6 +86,7 @@ export class Producer<V = unknown> {
   }
 
   async #sendBatch(): Promise<void> {
+    busy.add(this);
     this.#lingering = new AbortController();
     const lingered = sleep(this.#lingerMs, this.#lingering.signal);
     this.#wakeIfDue();
@@ -90,6 +97,7 @@ export class Producer<V = unknown> {
     if (wasSound && this.#writer.cause) {
       warn(`The producer has stopped: ${messageOf(this.#writer.cause)}`);
     }
+    busy.delete(this);
     this.#finished += batch.length;
     this.#bufferedBytes -= sizeOf(batch) + batch.length * OBJECT_BYTES;
     this.#round = this.#waiting.length ? this.#sendBatch() : undefined;

@@ -1,7 +1,17 @@
 /** Records, and how their keys and values become bytes and come back. */
 
 import { NO_CURSOR, type PageCursors, textOf } from "./cursor.js";
-import { fromBase64, fromJson, kindOf, textOrBytes, toBase64, toJson, utf8 } from "./encoding.js";
+import {
+  fromBase64,
+  fromJson,
+  kindOf,
+  parseExactly,
+  textOrBytes,
+  toBase64,
+  toJson,
+  utf8,
+  withDigits,
+} from "./encoding.js";
 import { TidemarkError } from "./errors.js";
 import { checkedOptions } from "./options.js";
 import { type Time, timeMs } from "./times.js";
@@ -121,6 +131,7 @@ export class TopicRecord<V = unknown> {
   readonly deliveryCount: number | undefined;
   readonly #fields: Fields;
   readonly #form: Form;
+  readonly #key: unknown;
   readonly #cursors: PageCursors | undefined;
   /** The number of this record in its page, from 1. */
   readonly #count: number;
@@ -140,7 +151,7 @@ export class TopicRecord<V = unknown> {
     this.#count = count;
     this.#original = fields.decoded_value?.data === undefined ? undefined : fingerprint(fields.decoded_value.data);
     const key = storedOf(fields.key);
-    this.key = fields.decoded_key?.data !== undefined ? fields.decoded_key.data : key && textOrBytes(key);
+    this.key = this.#key = fields.decoded_key?.data !== undefined ? fields.decoded_key.data : key && textOrBytes(key);
     try {
       this.value = this.#valueIn(form) as V;
     } catch (problem) {
@@ -260,6 +271,18 @@ export class TopicRecord<V = unknown> {
       value !== undefined &&
       fingerprint(value) !== (isDecoded ? this.#original : fingerprint(this.#valueIn(this.#form)))
     );
+  }
+
+  /** @internal */
+  get hasNewKey(): boolean {
+    return this.key !== this.#key;
+  }
+
+  /** @internal */
+  get valueWithDigits(): unknown {
+    const original = this.#original === undefined ? this.#valueIn("auto") : undefined;
+    const hasParts = Array.isArray(original) || kindOf(original) === "Object";
+    return hasParts ? withDigits(this.value, parseExactly(this.text ?? "")) : this.value;
   }
 
   #valueIn(form: Form): unknown {

@@ -1,5 +1,7 @@
 /** Lets Ctrl-C and SIGTERM stop the workers of this process, so that their running handlers can end. */
 
+import { flushAll } from "./producer.js";
+
 const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 /** The time for what a program does after `work`, such as closing a producer. */
 const GRACE_MS = 2000;
@@ -42,7 +44,9 @@ export async function stoppingOnSignals(stop: () => void, work: () => Promise<vo
   }
 }
 
-function passOn(signal: string): void {
+async function passOn(signal: string): Promise<void> {
+  // Handlers may have given it records whose input is acknowledged.
+  await flushAll();
   stopListening();
   process.kill(process.pid, signal);
 }

@@ -1,6 +1,6 @@
 /** Writes records: in requests that each have an idempotency key, and one request at a time, so that keys keep order. */
 
-import { copyOf, type Encoding, type Entry, entryOf, givenBack, sizeOf } from "./encoder.js";
+import { asSent, copyOf, type Encoding, type Entry, entryOf, givenBack, sizeOf } from "./encoder.js";
 import { randomText } from "./encoding.js";
 import { messageOf, TidemarkError, warn } from "./errors.js";
 import { type Http, pauseMs, sleep } from "./http.js";
@@ -126,6 +126,9 @@ export class Writer {
     records: Iterable<NewRecord | TopicRecord> | AsyncIterable<NewRecord | TopicRecord>,
     encoding: Encoding,
   ): Promise<number> {
+    if (typeof records !== "object" || !(records && (Symbol.iterator in records || Symbol.asyncIterator in records))) {
+      throw new TypeError("writeAll takes many records, such as an array. For one, call write.");
+    }
     const waiting: Entry[] = [];
     let taken = 0;
     let size = 0;
@@ -203,7 +206,7 @@ export class Writer {
         !errors.every((error) => error.isTemporary) ||
         performance.now() + pause >= deadline
       ) {
-        return failures.forEach(([entry, error]) => this.#fail(entry.number, entry.record, error));
+        return failures.forEach(([entry, error]) => this.#fail(entry.number, asSent(entry), error));
       }
       await sleep(pause);
     }
@@ -297,8 +300,8 @@ export class Writer {
   }
 
   #giveUp(entries: Entry[], culprit: string): void {
-    for (const { number, record } of entries) {
-      this.#fail(number, record, new TidemarkError(`It was not sent, because ${culprit} has failed.`));
+    for (const entry of entries) {
+      this.#fail(entry.number, asSent(entry), new TidemarkError(`It was not sent, because ${culprit} has failed.`));
     }
   }
 

@@ -91,3 +91,20 @@ test("a connection is not used again after the process was frozen", async (t) =>
   assert.deepEqual(api.values(), ["before", "after"]);
   assert.notEqual(api.requests[0].port, api.requests[1].port);
 });
+
+test("a token that is refused is replaced once", async (t) => {
+  const api = await start(t, ...Array(3).fill(refusal(401, {})));
+  const topic = new Tidemark(api.url, { token: () => crypto.randomUUID() }).topic("t");
+  await assert.rejects(topic.write("x"), /401/);
+
+  await topic.write("y");
+
+  assert.equal(api.requests.length, 4);
+});
+
+test("the timeout also ends a token function that hangs", async (t) => {
+  const api = await start(t);
+  const client = new Tidemark(api.url, { token: () => new Promise(() => {}), timeoutMs: 50 });
+
+  await assert.rejects(client.topic("t").write("a"), /credentials .* in time/);
+});

@@ -63,7 +63,7 @@ test("a change of a value is stored", async (t) => {
 
     await api.topic.write(record);
 
-    assert.deepEqual([api.values().at(-1), api.written().at(-1).headers.length], ['{"price":1.1,"tags":["new"]}', 3]);
+    assert.deepEqual([JSON.parse(api.values().at(-1)).tags, api.written().at(-1).headers.length], [["new"], 3]);
   }
 });
 
@@ -128,4 +128,35 @@ test("read takes each key that write takes", async (t) => {
     api.requests.map(({ documents }) => documents[0].key),
     ["42", "base64:/g==", '{"id":1}'],
   );
+});
+
+test("a change of one part keeps the others, with their digits", async (t) => {
+  const api = await start(t);
+  const record = await readOne(api, '{"a":[1.10,1e400],"b":0.1234567890123456789,"c":2.50,"d":"1.0"}');
+  record.value.c = 3.5;
+  record.key = "new";
+
+  await api.topic.write(record);
+
+  assert.deepEqual(api.values(), ['{"a":[1.10,1e400],"b":0.1234567890123456789,"c":3.5,"d":"1.0"}']);
+  assert.equal(atob(api.written()[0].key.data), "new");
+});
+
+test("an error has each record as it was sent", async (t) => {
+  function* reused() {
+    const record = { value: {}, headers: {}, time: "-1h" };
+    for (let n = 0; n < 3; n++) {
+      record.value.n = record.headers.n = String(n);
+      yield record;
+    }
+  }
+  for (const subject of [undefined, "s"]) {
+    const api = await start(t, refusal(403, { error_code: 40301 }));
+    const topic = new Tidemark(api.url).topic("t", { form: "json", subject });
+    const error = await topic.writeAll(reused()).catch((each) => each);
+
+    await topic.writeAll(error.records.values());
+
+    assert.deepEqual(api.written().slice(3), api.written().slice(0, 3));
+  }
 });

@@ -81,3 +81,18 @@ for (const [name, beside, end] of [
     assert.deepEqual(await ended, ["cleaned up\n", ...end]);
   });
 }
+
+test("after SIGTERM, what handlers have given to a producer is stored", patience, async (t) => {
+  const api = await start(t, deliveries(fields(0)));
+  const { child, ended } = api.program(`
+    import { Tidemark } from "tidemark";
+    const topic = new Tidemark().topic("t");
+    const producer = topic.producer({ lingerMs: 600_000 });
+    await topic.queue("q").work((record) => producer.send(record), { maxWaitMs: 20_000 });`);
+  await api.hanging;
+
+  child.kill();
+
+  await ended;
+  assert.deepEqual(api.values(), ["v"]);
+});

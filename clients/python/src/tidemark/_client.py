@@ -107,7 +107,7 @@ class Topic:
         headers: Headers | None = None,
         time: Time | None = None,
         partition: int | None = None,
-        idempotency_key: str | UUID | bool = True,
+        idempotency_key: str | UUID | int = True,
     ) -> Position:
         """Stores one record, or raises a `WriteError`. Bytes and text stay as they are, None is a tombstone, and all
         else becomes JSON. A `NewRecord` is that record, and a record that was read is copied.
@@ -120,7 +120,7 @@ class Topic:
         return _write.position(self._http, writer)
 
     def write_all(
-        self, records: Iterable[Any], *, idempotency_key: str | UUID | bool = True, batch_bytes: int | None = None
+        self, records: Iterable[Any], *, idempotency_key: str | UUID | int = True, batch_bytes: int | None = None
     ) -> int:
         """Stores any number of values or records, and returns how many. Stops at the first that fails.
 

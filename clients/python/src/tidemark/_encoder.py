@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from binascii import b2a_base64
+from binascii import a2b_base64, b2a_base64
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import Any, NamedTuple
 
-from ._json import to_json
-from ._records import Form, NewRecord, TopicRecord, to_base64, to_bytes
+from ._json import parse_exactly, to_json, with_digits
+from ._records import Form, NewRecord, TopicRecord, encoded_headers, to_bytes
 from ._times import for_api
 
 # At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change.
@@ -23,6 +24,23 @@ class Entry(NamedTuple):
     record: NewRecord
     line: bytes
     size: int
+    encoder: Encoder
+
+    def as_sent(self) -> NewRecord:
+        """Returns the record as it was when the client took it. The program may use its objects for the next one."""
+        from copy import deepcopy
+
+        with suppress(Exception):
+            copy = deepcopy(self.record)
+            if self.encoder.entry(self.number, copy).line == self.line:
+                return copy
+        sent = parse_exactly(self.line)
+        value, key = (
+            part and (part["data"] if "subject" in part else _Stored(a2b_base64(part["data"])))
+            for part in (sent["value"], sent.get("key"))
+        )
+        headers = [(each["name"], each["value"] and a2b_base64(each["value"])) for each in sent.get("headers", ())]
+        return NewRecord(value, key, headers, sent.get("timestamp"), sent.get("partition_id"))
 
 
 class Encoder(NamedTuple):
@@ -45,6 +63,8 @@ class Encoder(NamedTuple):
         stored = read.bytes
         is_exact = self.subject is None and stored is not None and not read._is_changed()
         value = _Stored(stored or b"") if is_exact else read.value
+        if stored and isinstance(value, (dict, list)) and "decoded_value" not in read._fields:
+            value = with_digits(value, parse_exactly(stored))
         key = read.key if self.key_subject else read.key_bytes
         return NewRecord(value, key, read.headers, read.time if read._fields["timestamp"] >= 0 else None)
 
@@ -57,16 +77,15 @@ class Encoder(NamedTuple):
             line += part
             size += key_size
         if headers or timestamp is not None or partition is not None:
-            pairs = headers.items() if isinstance(headers, Mapping) else headers or ()
             others = {
-                "headers": [{"name": name, "value": to_base64(data)} for name, data in pairs],
+                "headers": encoded_headers(headers),
                 "timestamp": None if timestamp is None else for_api(timestamp),
                 "partition_id": partition,
             }
             part = to_json(others).encode()
             line += b"," + part[1:-1]
             size += len(part) if headers else 0
-        return Entry(number, record, line + b"}", size + _RECORD_FRAME_BYTES)
+        return Entry(number, record, line + b"}", size + _RECORD_FRAME_BYTES, self)
 
 
 def _payload(name: bytes, data: object, form: Form, subject: str | None) -> tuple[bytes, int]:

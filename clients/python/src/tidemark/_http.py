@@ -101,7 +101,7 @@ class Http:
     ) -> bytes:
         """Returns the body of a successful answer. A request that had no effect is always sent again."""
         path = path if root else self._find_cluster(deadline) + path
-        may_have_applied = False
+        may_have_applied = has_renewed = False
         attempt = 0
         while True:
             attempt += 1
@@ -109,6 +109,10 @@ class Http:
             if isinstance(answer, bytes):
                 return answer
             error, asked_pause_s = answer
+            # A token can expire on its way, and its function then gives a new one.
+            if error.status == 401 and self._login.can_renew and not has_renewed:
+                has_renewed = True
+                continue
             # With an idempotency key, some partitions may be written before a 503.
             may_have_applied |= error._may_have_applied or (repeatable and error.status == 503)
             error._may_have_applied = may_have_applied

@@ -30,6 +30,21 @@ def to_bare_text(data: Any) -> str:
     return json.loads(text) if text[0] == '"' else text
 
 
+def parse_exactly(text: bytes) -> Any:
+    from decimal import Decimal
+
+    return json.loads(text, parse_float=Decimal)
+
+
+def with_digits(value: Any, exact: Any) -> Any:
+    """Gives each float that is unchanged the digits that it has in `exact`, which `parse_exactly` has made."""
+    if isinstance(value, dict) and isinstance(exact, dict):
+        return {name: with_digits(field, exact.get(name)) for name, field in value.items()}
+    if isinstance(value, list) and isinstance(exact, list):
+        return [*map(with_digits, value, exact), *value[len(exact) :]]
+    return exact if isinstance(value, float) and hasattr(exact, "is_finite") and float(exact) == value else value
+
+
 def _plain(data: Any) -> Any:
     # Most programs never get here, and the imports would slow their start.
     from dataclasses import fields, is_dataclass

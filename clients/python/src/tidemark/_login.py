@@ -22,6 +22,7 @@ class Login(NamedTuple):
     """Returns the headers for a method, URL and body."""
     advice: str
     """What to check after status 401, or after a 403 of a gateway."""
+    can_renew: bool = False
 
 
 def variable(name: str) -> str | None:
@@ -85,7 +86,7 @@ def _token(token: Secret) -> Login:
             raise TidemarkError('Give only the token, without "Bearer" and without spaces.')
         return {"Authorization": f"Bearer {text}"}
 
-    return Login(headers, "The token has expired, is not valid, or lacks the scope for this call.")
+    return Login(headers, "The token has expired, is not valid, or lacks the scope for this call.", callable(token))
 
 
 def _password(user: str, password: Secret) -> Login:

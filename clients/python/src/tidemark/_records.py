@@ -60,6 +60,13 @@ def to_base64(data: Any, form: Form = "auto") -> str | None:
     return None if data is None else b2a_base64(to_bytes(data, form), newline=False).decode()
 
 
+def encoded_headers(headers: Headers | None) -> list[dict[str, str | None]]:
+    pairs = list(headers.items() if isinstance(headers, Mapping) else headers or ())
+    if any(isinstance(pair, (str, bytes, Mapping)) for pair in pairs):
+        raise TypeError("Give the headers as a dictionary, or as a list of pairs.")
+    return [{"name": name, "value": to_base64(data)} for name, data in pairs]
+
+
 def _refuse_constant(name: str) -> NoReturn:
     raise ValueError(f"{name} is not JSON")
 
@@ -114,7 +121,6 @@ class TopicRecord:
         form: Form = "auto",
     ) -> TopicRecord:
         """Returns the record that a read would give after this write, for the test of a handler."""
-        pairs = headers.items() if isinstance(headers, Mapping) else headers or ()
         fields = {
             "partition_id": partition,
             "offset": offset,
@@ -122,7 +128,7 @@ class TopicRecord:
             "delivery_count": delivery_count,
             "key": {"type": "BINARY", "data": to_base64(key)},
             "value": {"type": "BINARY", "data": to_base64(value, checked_form(form))},
-            "headers": [{"name": name, "value": to_base64(data)} for name, data in pairs],
+            "headers": encoded_headers(headers),
         }
         return TopicRecord(topic, fields, form)
 

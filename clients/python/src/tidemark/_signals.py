@@ -17,6 +17,7 @@ _GRACE_S = 2.0
 _stops: list[Callable[[], None]] = []
 _taken: list[signal.Signals] = []
 _received: list[int] = []
+_forking = threading.local()
 _on_main_thread: list[Callable[[], None]] = []
 
 
@@ -54,6 +55,25 @@ def _restore() -> None:
     while _taken:
         number = _taken.pop()
         signal.signal(number, _USUAL[number])  # type: ignore[arg-type]
+
+
+def _before_fork() -> None:
+    # A signal that reached the child before it has its usual handlers would be lost.
+    _forking.mask = signal.pthread_sigmask(signal.SIG_BLOCK, _taken)
+
+
+def _after_fork() -> None:
+    signal.pthread_sigmask(signal.SIG_SETMASK, _forking.mask)
+
+
+def _in_child() -> None:
+    """A child has no workers. A pool of processes must be able to terminate it."""
+    _restore()
+    _after_fork()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(before=_before_fork, after_in_parent=_after_fork, after_in_child=_in_child)
 
 
 def _pass_on(number: int) -> None:

@@ -67,7 +67,7 @@ class Writer:
     """
 
     def __init__(
-        self, http: Http, path: str, idempotency_key: str | UUID | bool, batch_bytes: int | None = None
+        self, http: Http, path: str, idempotency_key: str | UUID | int, batch_bytes: int | None = None
     ) -> None:
         self._http = http
         self._path = path + "/records"
@@ -178,7 +178,7 @@ class Writer:
 
     def _fail(self, failures: list[tuple[Entry, TidemarkError]]) -> None:
         for entry, error in failures:
-            self.fail(entry.number, entry.record, error)
+            self.fail(entry.number, entry.as_sent(), error)
 
     def fail(self, number: int, record: NewRecord, error: TidemarkError) -> None:
         self.cause = self.cause or error
@@ -190,7 +190,7 @@ class Writer:
 
     def give_up(self, entries: Iterable[Entry], culprit: str = "an earlier record") -> None:
         for entry in entries:
-            self.fail(entry.number, entry.record, TidemarkError(f"It was not sent, because {culprit} has failed."))
+            self.fail(entry.number, entry.as_sent(), TidemarkError(f"It was not sent, because {culprit} has failed."))
 
     def raise_failure(self, taken: int) -> None:
         if self.cause is None:
@@ -210,10 +210,10 @@ class Writer:
         self.give_up(waiting, "a record of its request")
 
 
-def _checked_key(given: str | UUID) -> str:
+def _checked_key(given: str | UUID | int) -> str:
     from uuid import UUID
 
-    key = str(given) if isinstance(given, UUID) else given
+    key = str(given) if isinstance(given, (UUID, int)) else given
     if not (isinstance(key, str) and re.fullmatch("[!-~]{1,200}", key)):
         raise ValueError("An idempotency key has 1 to 200 characters of ASCII, without spaces.")
     return key

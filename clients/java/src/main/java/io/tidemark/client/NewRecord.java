@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +101,25 @@ public final class NewRecord {
         String json = others.toString();
         size += others.has("headers") ? Values.utf8(json).length : 0;
         return new Encoded(line.append(',').append(json, 1, json.length()).toString(), size);
+    }
+
+    /** Returns the record as it was when it was encoded. The program may have used its objects for the next one. */
+    static NewRecord decode(Encoded encoded) {
+        ObjectNode line = (ObjectNode) Json.parse(encoded.line());
+        return new NewRecord(
+                decode(line.path("value"), bytes -> TopicRecord.of(bytes).value()),
+                decode(
+                        line.path("key"),
+                        bytes -> TopicRecord.of(of(null).key(bytes)).key()),
+                line.without(List.of("value", "key")));
+    }
+
+    private static @Nullable Object decode(JsonNode part, Function<byte[], JsonNode> shown) {
+        if (!part.has("type")) {
+            return part.get("data");
+        }
+        byte[] bytes = Base64.getDecoder().decode(part.path("data").asText());
+        return new Read(Optional.of(bytes), () -> shown.apply(bytes), () -> false);
     }
 
     /** Returns the fields that a read would give for this record. */

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,9 @@ public final class Producer implements AutoCloseable {
     private static final int OBJECT_BYTES = 200;
 
     private static final int FULL_BATCH_BYTES = Writer.BATCH_BYTES + Writer.MAX_RECORDS * OBJECT_BYTES;
+
+    /** The producers that have records in their buffer. */
+    private static final Set<Producer> BUSY = ConcurrentHashMap.newKeySet();
 
     private final Writer writer;
     private final Encoding encoding;
@@ -47,8 +52,7 @@ public final class Producer implements AutoCloseable {
 
     /** Adds a value or a {@link NewRecord} to the buffer, and blocks while that is full. It is stored after a flush. */
     public void send(@Nullable Object value) {
-        NewRecord record = NewRecord.of(value);
-        Encoded encoded = record.encode(encoding);
+        Encoded encoded = NewRecord.of(value).encode(encoding);
         lock.lock();
         try {
             while (bufferedBytes >= BUFFER_BYTES) {
@@ -60,7 +64,7 @@ public final class Producer implements AutoCloseable {
             if (isClosed) {
                 throw new TidemarkException("The producer is closed.");
             }
-            waiting.add(new Entry(taken++, record, encoded));
+            waiting.add(new Entry(taken++, encoded));
             bufferedBytes += encoded.size() + OBJECT_BYTES;
             if (!isSending) {
                 // The thread ends when the buffer is empty. It is no daemon, so the end of main drops no records.
@@ -68,6 +72,7 @@ public final class Producer implements AutoCloseable {
                 sender.setDaemon(false);
                 sender.start();
                 isSending = true;
+                BUSY.add(this);
             } else if (bufferedBytes >= FULL_BATCH_BYTES) {
                 due.signal();
             }
@@ -108,6 +113,17 @@ public final class Producer implements AutoCloseable {
         }
     }
 
+    /** Returns when each producer has stored or failed what it has now. */
+    static void flushAll() {
+        for (Producer producer : List.copyOf(BUSY)) {
+            try {
+                producer.flush();
+            } catch (WriteException e) {
+                // The producer has logged it.
+            }
+        }
+    }
+
     private void sendAll() {
         for (List<Entry> batch = nextAfter(List.of()); !batch.isEmpty(); batch = nextAfter(batch)) {
             boolean wasSound = writer.cause().isEmpty();
@@ -127,6 +143,7 @@ public final class Producer implements AutoCloseable {
             progressed.signalAll();
             if (waiting.isEmpty()) {
                 isSending = false;
+                BUSY.remove(this);
                 return List.of();
             }
             for (long nanos = linger.toNanos();

@@ -101,6 +101,8 @@ public final class Queue {
                     .completeOnTimeout(false, lockTime.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } while (!hasEnded && !isExitCalled());
+        // Handlers may have given it records whose input is acknowledged.
+        Producer.flushAll();
     }
 
     private static boolean isExitCalled() {

@@ -188,7 +188,7 @@ public final class Tidemark implements AutoCloseable {
             return user.or(() -> variable("TIDEMARK_USER").filter(name -> token.isEmpty() && region.isEmpty()))
                     .map(name -> withPassword(base, name))
                     .or(() -> bearer.map(supplier -> new Login(
-                            Credentials.token(supplier),
+                            token.isPresent() ? Credentials.token(supplier).renewable() : Credentials.token(supplier),
                             "The token has expired, is not valid, or lacks the scope for this call.")))
                     .orElse(new Login(
                             Credentials.NONE,

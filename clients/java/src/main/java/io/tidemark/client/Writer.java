@@ -58,7 +58,11 @@ final class Writer {
     /** @param batchBytes fixes the size of the requests */
     record Requests(boolean sendsKeys, Optional<String> ownKey, OptionalInt batchBytes) {}
 
-    record Entry(long number, NewRecord record, Encoded encoded) {}
+    record Entry(long number, Encoded encoded) {
+        NewRecord record() {
+            return NewRecord.decode(encoded);
+        }
+    }
 
     private record Failure(Entry entry, TidemarkException error, boolean isWorthAnotherRequest) {}
 
@@ -86,7 +90,7 @@ final class Writer {
             while (cause.isEmpty() && records.hasNext()) {
                 NewRecord record = NewRecord.of(records.next());
                 try {
-                    waiting.add(new Entry(taken, record, record.encode(encoding)));
+                    waiting.add(new Entry(taken, record.encode(encoding)));
                     size += waiting.getLast().encoded().size();
                 } catch (IllegalArgumentException e) {
                     // A request that ends before the bad record would use up the caller's key.

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,22 @@ final class RetriesTest {
         try (Tidemark client = Tidemark.builder().url(api.url()).token(token).connect()) {
             assertThat(client.topic("t").write("a")).isEqualTo(new Position(0, 0));
         }
+    }
+
+    @Test
+    void tokenThatIsRefusedIsReplacedOnce() {
+        AtomicInteger calls = new AtomicInteger();
+        Stream.of(401, 401, 401).forEach(status -> api.answer(status, "{}"));
+        try (Tidemark client = Tidemark.builder()
+                .url(api.url())
+                .token(() -> "t" + calls.incrementAndGet())
+                .connect()) {
+            assertThatThrownBy(() -> client.topic("t").write("x")).hasMessageContaining("401");
+
+            client.topic("t").write("y");
+        }
+
+        assertThat(api.requests).hasSize(4);
     }
 
     @Test

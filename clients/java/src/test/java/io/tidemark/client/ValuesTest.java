@@ -4,6 +4,7 @@ import static io.tidemark.client.ScriptedApi.fields;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.InputStream;
@@ -11,8 +12,11 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +121,26 @@ final class ValuesTest {
             api.page("null");
             assertThat(api.topic.read(Query.all().key(key)).iterator()).isExhausted();
             assertThat(api.last().path("key").asText()).isEqualTo("base64:/g==");
+        }
+    }
+
+    @Test
+    void errorHasEachRecordAsItWasSent() {
+        for (Topic topic : List.of(api.topic.withForm(Form.JSON), api.topic.withSubject("s"))) {
+            Map<String, Integer> reused = new HashMap<>();
+            Stream<NewRecord> records = Stream.of(0, 1, 2).map(n -> {
+                reused.put("n", n);
+                return NewRecord.of(reused).key(reused).header("h", n).partition(n);
+            });
+            api.requests.clear();
+            api.answer(403, "{'error_code':40301}");
+
+            topic.writeAll(catchThrowableOfType(WriteException.class, () -> topic.writeAll(records))
+                    .records()
+                    .values());
+
+            assertThat(api.requests.get(1).documents())
+                    .isEqualTo(api.requests.get(0).documents());
         }
     }
 

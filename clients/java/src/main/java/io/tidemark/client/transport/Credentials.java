@@ -14,6 +14,26 @@ public interface Credentials {
     /** Returns the headers to add. An exception fails the request, which is then not sent. */
     Map<String, String> headersFor(String method, URI uri, byte[] body);
 
+    /** Returns whether a request that gets status 401 is worth one more attempt. */
+    default boolean canRenew() {
+        return false;
+    }
+
+    default Credentials renewable() {
+        Credentials current = this;
+        return new Credentials() {
+            @Override
+            public Map<String, String> headersFor(String method, URI uri, byte[] body) {
+                return current.headersFor(method, uri, body);
+            }
+
+            @Override
+            public boolean canRenew() {
+                return true;
+            }
+        };
+    }
+
     static Credentials password(String user, Supplier<String> password) {
         return (method, uri, body) -> Map.of(
                 "Authorization",

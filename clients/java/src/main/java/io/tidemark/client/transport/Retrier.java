@@ -84,9 +84,17 @@ public final class Retrier {
     public Outcome send(Request request, Duration time, Predicate<Answer> isLast) {
         long endNanos = System.nanoTime() + time.toNanos();
         boolean mayHaveApplied = false;
+        boolean hasRenewed = false;
         for (int attempt = 1; ; attempt++) {
             Outcome last = sendOnce(request, Duration.ofNanos(endNanos - System.nanoTime()));
             mayHaveApplied |= last.mayHaveApplied();
+            // A token can expire on its way, and its function then gives a new one.
+            if (!hasRenewed
+                    && credentials.canRenew()
+                    && last.answer().filter(answer -> answer.status() == 401).isPresent()) {
+                hasRenewed = true;
+                continue;
+            }
             long pauseNanos = pause(attempt)
                     .plus(last.answer().map(Answer::retryAfter).orElse(Duration.ZERO))
                     .toNanos();
