@@ -6,6 +6,7 @@ import io.tidemark.Exhaustive;
 import io.tidemark.api.suite.InMemoryApiClient;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.store.SeededTestRunner;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 @Exhaustive
 class RandomHttpRequestsTest {
     private static final int REQUESTS = SeededTestRunner.size(2_000, 20_000);
+    private static final List<Integer> STATUSES = List.of(200, 201, 204, 207, 400, 404, 405, 406, 415, 416, 422);
 
     @Test
     void randomRequestsNeverCauseServerErrors() {
@@ -30,7 +32,8 @@ class RandomHttpRequestsTest {
         InMemoryApiClient api = new InMemoryApiClient(new Random(seed));
         RandomHttpRequests requests = new RandomHttpRequests(random);
         Map<Integer, Integer> statuses = new TreeMap<>();
-        for (int i = 0; i < REQUESTS; i++) {
+        // Some statuses are rare, so it goes on until it has met each.
+        for (int i = 0; i < (statuses.keySet().containsAll(STATUSES) ? REQUESTS : 20 * REQUESTS); i++) {
             RandomHttpRequests.GeneratedRequest sent = requests.next();
             String described = "seed %d, request %d: %s".formatted(seed, i, sent);
             try {
@@ -42,6 +45,6 @@ class RandomHttpRequestsTest {
             }
         }
         System.out.println("statuses " + statuses);
-        assertThat(statuses).containsKeys(200, 201, 204, 207, 400, 404, 405, 406, 415, 416, 422);
+        assertThat(statuses.keySet()).containsAll(STATUSES);
     }
 }
