@@ -280,7 +280,11 @@ class StartScriptIT {
             assertThat(http.send("GET /v3/clusters/local/servers HTTP/1.0\r\n\r\n")
                             .text())
                     .contains("\"version\":\"" + versionInPom() + "\"");
-            assertThat(server.errors()).hasLineCount(1).contains("there are no logins");
+            // On a busy machine, Vert.x also warns of a slow thread.
+            assertThat(server.errors().lines().filter(line -> !line.contains("BlockedThreadChecker")))
+                    .singleElement()
+                    .asString()
+                    .contains("there are no logins");
         }
         assertThat(librariesIn(directory))
                 .as("the libraries of the archive, compared with those of the script")
