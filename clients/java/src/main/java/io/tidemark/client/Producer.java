@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,11 +114,13 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    /** Returns when each producer has stored or failed what it has now. */
-    static void flushAll() {
+    /** Returns when each producer of these connections has stored or failed what it has now. */
+    static void flushAll(Predicate<Api> connections) {
         for (Producer producer : List.copyOf(BUSY)) {
             try {
-                producer.flush();
+                if (connections.test(producer.writer.api())) {
+                    producer.flush();
+                }
             } catch (WriteException e) {
                 // The producer has logged it.
             }

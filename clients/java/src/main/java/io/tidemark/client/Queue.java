@@ -102,7 +102,7 @@ public final class Queue {
                     .join();
         } while (!hasEnded && !isExitCalled());
         // Handlers may have given it records whose input is acknowledged.
-        Producer.flushAll();
+        Producer.flushAll(any -> true);
     }
 
     private static boolean isExitCalled() {

@@ -97,9 +97,10 @@ public final class Tidemark implements AutoCloseable {
         return path;
     }
 
-    /** Closes the connections. Close producers first. */
+    /** Sends what its producers still have, and closes the connections. Close producers first: only that throws their errors. */
     @Override
     public void close() {
+        Producer.flushAll(api::equals);
         transport.close();
     }
 

@@ -77,6 +77,10 @@ final class Writer {
         return entries.stream().mapToLong(entry -> entry.encoded().size()).sum();
     }
 
+    Api api() {
+        return api;
+    }
+
     Optional<TidemarkException> cause() {
         return cause;
     }
@@ -251,8 +255,13 @@ final class Writer {
                         .ifPresent(error -> failures.add(new Failure(entry, error, error.isTemporary())));
             }
             return failures;
-        } catch (TidemarkException e) {
-            return batch.stream().map(entry -> new Failure(entry, e, false)).toList();
+        } catch (TidemarkException | IllegalStateException e) {
+            // The second comes from connections that are closed. It would end a producer's thread, and its flush would
+            // never return.
+            TidemarkException error = e instanceof TidemarkException own
+                    ? own
+                    : new TidemarkException("The client is closed: " + e.getMessage(), 0, "", false, true);
+            return batch.stream().map(entry -> new Failure(entry, error, false)).toList();
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -11,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,6 +46,19 @@ final class RetriesTest {
         }
 
         assertThat(api.keys()).hasSize(2).map(key -> key.substring(0, 13)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void closingTheClientSendsTheBufferAndStopsTheProducer() {
+        Producer producer = api.topic.producer(Duration.ofHours(1));
+        producer.send("a");
+
+        api.client.close();
+
+        assertThat(api.lastValue()).isEqualTo("a");
+        producer.send("b");
+        assertThatThrownBy(producer::flush).hasMessageContaining("closed");
     }
 
     @Test
