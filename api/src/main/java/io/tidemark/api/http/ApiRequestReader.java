@@ -7,7 +7,6 @@ import io.tidemark.api.route.Route;
 import io.tidemark.record.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -100,9 +99,19 @@ final class ApiRequestReader {
         return essence.equals(MediaType.OCTETS.value()) ? HttpLimits.MAX_BINARY_BYTES : HttpLimits.MAX_CARRIED_BYTES;
     }
 
+    /** The JDK's stream ends without an error if a member is followed by anything but a whole header. */
     private static Bytes unzip(Bytes zipped, int maxBytes) {
-        try (InputStream content = new GZIPInputStream(new ByteArrayInputStream(zipped.toByteArray()))) {
-            return atMost(Bytes.wrap(content.readNBytes(maxBytes + 1)), maxBytes);
+        try (var members = new GZIPInputStream(new ByteArrayInputStream(zipped.toByteArray()), zipped.size() + 1) {
+            // The buffer takes the whole body, so the inflater knows what follows the last member's trailer of 8 bytes.
+            Bytes rest() {
+                return zipped.slice(zipped.size() - inf.getRemaining() + 8, inf.getRemaining() - 8);
+            }
+        }) {
+            Bytes content = atMost(Bytes.wrap(members.readNBytes(maxBytes + 1)), maxBytes);
+            if (!members.rest().utf8().matches("[\\x00\\s]*")) {
+                throw new IOException("More than padding follows the last member.");
+            }
+            return content;
         } catch (IOException e) {
             throw HttpErrorException.badRequest("The content encoding is gzip, but the body is not valid gzip.");
         }

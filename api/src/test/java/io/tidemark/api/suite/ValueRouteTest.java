@@ -9,9 +9,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
+import io.tidemark.record.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
@@ -68,6 +70,36 @@ abstract class ValueRouteTest {
         byte[] body = randomBytes(1_000);
 
         assertThat(valueOf(sendZipped(body))).isEqualTo(body);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\0\0\0\0", "\r\n"})
+    void gzipMembersAreJoinedAndPaddingAtTheEndIsIgnored(String padding) throws IOException {
+        Bytes large = Bytes.wrap(randomBytes(20_000));
+        Bytes small = Bytes.utf8("tea");
+
+        HttpAnswer answer = sendAsGzip(VALUES, zip(large), zip(small), zip(Bytes.EMPTY), Bytes.utf8(padding));
+
+        assertThat(valueOf(answer))
+                .isEqualTo(Bytes.concat(List.of(large, small)).toByteArray());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/values", "/records"})
+    void gzipWhoseSecondMemberIsCutOrFollowsAStrayByteReturns400(String route) throws IOException {
+        Bytes member = zip(Bytes.utf8("{\"value\":{\"type\":\"STRING\",\"data\":\"tea\"}}"));
+
+        for (int size = 1; size < member.size(); size++) {
+            assertThat(sendAsGzip(ORDERS + route, member, member.slice(0, size)).status())
+                    .as("cut after %d bytes", size)
+                    .isEqualTo(400);
+        }
+        for (String stray : List.of("\0", "\n", "x")) {
+            assertThat(sendAsGzip(ORDERS + route, member, Bytes.utf8(stray), member)
+                            .status())
+                    .isEqualTo(400);
+        }
+        assertThat(recordCount()).isZero();
     }
 
     @Test
@@ -190,11 +222,21 @@ abstract class ValueRouteTest {
     }
 
     private HttpAnswer sendZipped(byte[] body) throws IOException {
+        return sendAsGzip(VALUES, zip(Bytes.wrap(body)));
+    }
+
+    private HttpAnswer sendAsGzip(String target, Bytes... parts) {
+        Map<String, String> headers = Map.of("content-type", "application/json", "content-encoding", "gzip");
+        return api.sendBinary(
+                "POST", target, headers, Bytes.concat(List.of(parts)).toByteArray());
+    }
+
+    private static Bytes zip(Bytes body) throws IOException {
         ByteArrayOutputStream zipped = new ByteArrayOutputStream();
         try (GZIPOutputStream zip = new GZIPOutputStream(zipped)) {
-            zip.write(body);
+            zip.write(body.toByteArray());
         }
-        return api.sendBinary("POST", VALUES, Map.of("content-encoding", "gzip"), zipped.toByteArray());
+        return Bytes.wrap(zipped.toByteArray());
     }
 
     private byte[] valueOf(HttpAnswer stored) {
