@@ -70,7 +70,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if message:
             self.answer(403, "application/json", json.dumps({"message": message}).encode())
             return
-        names = ("Content-Type", "Accept", "Idempotency-Key", "Tidemark-Transactional-Id")
+        names = ("Content-Type", "Content-Encoding", "Accept", "Idempotency-Key", "Tidemark-Transactional-Id")
         headers = {name: self.headers[name] for name in names if name in self.headers}
         request = urllib.request.Request(sys.argv[1] + self.path, body or None, headers, method=self.command)
         try:

@@ -48,7 +48,7 @@ record Check(
         return String.valueOf(refusal.getMessage()).contains(text);
     }
 
-    private static boolean isMissingRoute(ApiRefusal refusal) {
+    static boolean isMissingRoute(ApiRefusal refusal) {
         return refusal.status() == 404 || says(refusal, "Missing Authentication Token");
     }
 

@@ -108,7 +108,7 @@ public final class CheckCommand implements Callable<Integer> {
         if (!checksMaintenance()) {
             listing.summarize("Not tried: maintenance. Give --maintenance.");
         }
-        listing.summarize("Not tried: functions of queues, tables and Kafka's protocol.");
+        listing.summarize("Not tried: reads that wait, functions of queues, tables and Kafka's protocol.");
         listing.summarize(count(Result.OK) + " passed, " + count(Result.FAILED) + " failed, " + count(Result.SKIPPED)
                 + " skipped.");
     }
@@ -164,6 +164,8 @@ public final class CheckCommand implements Callable<Integer> {
                 millis.add(Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
             }
             report(check, Result.OK, millis, List.of());
+        } catch (Probes.Skipped e) {
+            report(check, Result.SKIPPED, millis, List.of(String.valueOf(e.getMessage())));
         } catch (CommandFailure e) {
             if (Check.isDenied(e)) {
                 report(check, Result.SKIPPED, millis, List.of("You may not do this. " + e.getMessage()));

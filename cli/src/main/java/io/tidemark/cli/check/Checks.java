@@ -20,6 +20,7 @@ final class Checks {
     private static final String MAINTENANCE = "maintenance";
     private static final String LARGE_WRITE = "large write";
     private static final String READ = "read";
+    private static final String BINARY_BODY = "binary body";
     private static final String LARGEST_WRITE = "largest write";
 
     /** The command fails if it has skipped one of these: most lines need the first two, and the others run on request. */
@@ -61,7 +62,7 @@ final class Checks {
                                 + " without it, a repeated write is stored twice."),
                 new Check(READ, FETCH, List.of(LARGE_WRITE), probes::readLarge, BUCKET, CHANGED),
                 new Check(
-                        "binary body",
+                        BINARY_BODY,
                         PRODUCE,
                         List.of(READ),
                         probes::writeAndReadBatch,
@@ -105,6 +106,15 @@ final class Checks {
                 new Check(LARGEST_WRITE, PRODUCE, List.of(LARGE_WRITE), probes::writeLargest, BUCKET, SIZE_LIMIT),
                 new Check(
                         "largest answer", FETCH, List.of(LARGEST_WRITE, READ), probes::readLargest, BUCKET, SIZE_LIMIT),
+                // Its key chooses the partition, so it follows the lines that expect certain offsets.
+                new Check(
+                        "value",
+                        PRODUCE,
+                        List.of(BINARY_BODY),
+                        probes::writeValue,
+                        TABLE,
+                        "A proxy or gateway on the way probably changes the query, Content-Encoding or the status of a"
+                                + " POST. Let them pass as they are: a sender to values takes status 200 for stored."),
                 new Check("registry", SCHEMAS, List.of(), probes::readRegistry, TABLE, CHANGED));
     }
 

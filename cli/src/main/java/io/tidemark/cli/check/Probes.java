@@ -42,6 +42,8 @@ final class Probes {
 
     private static final String QUEUE = "/queues/" + ScratchTopic.PREFIX;
     private static final String OCTETS = "application/octet-stream";
+    private static final String SIMPLER_CALL = "A simpler call of this route has worked, but now ";
+    private static final Bytes ZIPPED_TEA = Bytes.wrap(Base64.getDecoder().decode("H4sIAAAAAAACAytJTQQAsteGjgMAAAA="));
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final Duration QUEUE_WAIT = Duration.ofSeconds(20);
 
@@ -56,6 +58,15 @@ final class Probes {
         private static final long serialVersionUID = 1L;
 
         StoreFailure(String message) {
+            super(message);
+        }
+    }
+
+    /** The line cannot be tried, and that is no fault of the deployment. */
+    static final class Skipped extends CommandFailure {
+        private static final long serialVersionUID = 1L;
+
+        Skipped(String message) {
             super(message);
         }
     }
@@ -94,7 +105,7 @@ final class Probes {
     void repeatKey() {
         ApiCall call = post("/records", record(OTHER, "STRING", "once"))
                 .withHeader("Idempotency-Key", UUID.randomUUID().toString());
-        expect("the offset of the repeated write", write(call), write(call));
+        onWorkingRoute(() -> expect("the offset of the repeated write", write(call), write(call)));
     }
 
     void readLarge() {
@@ -110,12 +121,61 @@ final class Probes {
         Bytes value = Bytes.wrap(randomBytes(1_000));
         Bytes batch = BatchWriter.plain(
                 List.of(new NewRecord(TIME_MS, Optional.empty(), Optional.of(value), List.of())), Optional.empty());
-        JsonNode stored = api.json(new ApiCall("POST", records, Map.of("Content-Type", OCTETS), batch, false));
-        byte[] read = api.bytes(
-                ApiCall.get(records + "?offset=" + stored.path("last_offset").asLong())
-                        .withHeader("Accept", OCTETS));
-        if (!Bytes.wrap(read).contains(value)) {
-            throw new CommandFailure("The batch that was read differs from the one that was written.");
+        try {
+            JsonNode stored = api.json(new ApiCall("POST", records, Map.of("Content-Type", OCTETS), batch, false));
+            ApiCall read = ApiCall.get(records + "?offset=" + stored.path("last_offset"))
+                    .withHeader("Accept", OCTETS);
+            if (!Bytes.wrap(api.bytes(read)).contains(value)) {
+                throw new CommandFailure("The batch that was read differs from the one that was written.");
+            }
+        } catch (ApiRefusal e) {
+            throw Check.isForbiddenByGateway(e) && getsThrough(records)
+                    ? new CommandFailure(SIMPLER_CALL + e.getMessage())
+                    : e;
+        }
+    }
+
+    void writeValue() {
+        expectInvalidValueIsRefused();
+        String path = topic.path() + "/values?key=a%2Bb&timestamp=" + TIME_MS;
+        onWorkingRoute(() -> {
+            JsonNode stored = api.json(new ApiCall(
+                    "POST", path, Map.of("Content-Type", OCTETS, "Content-Encoding", "gzip"), ZIPPED_TEA, false));
+            expect("the error_code of the write", 200, stored.path("error_code").asInt());
+            JsonNode read = get("/partitions/" + stored.path("partition_id") + "/records?offset="
+                            + stored.path("offset"))
+                    .at("/data/0");
+            expect("the key", "a+b", read.at("/key/data").asText());
+            expect("the timestamp", TIME_MS, read.path("timestamp").asLong());
+            expect("the unpacked value", "tea", read.at("/value/data").asText());
+        });
+    }
+
+    private void expectInvalidValueIsRefused() {
+        try {
+            api.bytes(post("/values?timestamp=never", object()));
+            throw new CommandFailure("A write with an invalid timestamp got the status of a success.");
+        } catch (ApiRefusal e) {
+            if (Check.isMissingRoute(e) && isOlderThanValues()) {
+                throw new Skipped("The API is older than 0.7.0, and has no route values.");
+            } else if (Check.isDenied(e)) {
+                throw new Skipped("You may not do this. Add POST on values to your policy. " + e.getMessage());
+            } else if (e.status() != 400) {
+                throw e;
+            }
+        }
+    }
+
+    /** The API does not name its release. The operator {@code compare} came with the same one as the route. */
+    private boolean isOlderThanValues() {
+        try {
+            get("/records?limit=1&filters=" + ApiCall.encode("[{\"value\":{\"a\":[{\"compare\":[\"=\",1]}]}}]"));
+            return false;
+        } catch (ApiRefusal e) {
+            if (e.status() != 400) {
+                throw e;
+            }
+            return true;
         }
     }
 
@@ -200,8 +260,9 @@ final class Probes {
         ObjectNode producer = object();
         List.of("producer_id", "producer_epoch").forEach(field -> producer.set(field, answer.path(field)));
         ObjectNode record = record(OTHER, "STRING", "paid").put("base_sequence", 0);
-        long offset =
-                write(post("/records", record.setAll(producer)).withHeader("Tidemark-Transactional-Id", topic.name()));
+        long offset = committedEnd();
+        onWorkingRoute(() ->
+                write(post("/records", record.setAll(producer)).withHeader("Tidemark-Transactional-Id", topic.name())));
         expect("the committed end before the commit", offset, committedEnd());
         api.json(ApiCall.json("POST", "/transactions/" + topic.name() + ":end", producer.put("committed", true))
                 .repeatable());
@@ -313,7 +374,7 @@ final class Probes {
             throw Check.answerIn(e)
                             .filter(answer -> answer.isFromGateway() && answer.status() != 429)
                             .isPresent()
-                    ? new CommandFailure("A simpler call of this route has worked, but now " + e.getMessage())
+                    ? new CommandFailure(SIMPLER_CALL + e.getMessage())
                     : e;
         }
     }

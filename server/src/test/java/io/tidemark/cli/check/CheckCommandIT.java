@@ -83,8 +83,8 @@ class CheckCommandIT {
                 .containsPattern("\nmaintenance +ok +\\d+ ms\n")
                 .containsPattern("\nsubscription +ok +\\d+ ms\n")
                 .endsWith("""
-                        Not tried: functions of queues, tables and Kafka's protocol.
-                        18 passed, 0 failed, 0 skipped.
+                        Not tried: reads that wait, functions of queues, tables and Kafka's protocol.
+                        19 passed, 0 failed, 0 skipped.
                         """);
         assertThat(result.status()).isZero();
         assertThat(events).singleElement().satisfies(event -> {
@@ -103,8 +103,8 @@ class CheckCommandIT {
                 .containsExactly(
                         "Not tried: subscriptions. Give --function ARN.",
                         "Not tried: maintenance. Give --maintenance.",
-                        "Not tried: functions of queues, tables and Kafka's protocol.",
-                        "16 passed, 0 failed, 0 skipped.");
+                        "Not tried: reads that wait, functions of queues, tables and Kafka's protocol.",
+                        "17 passed, 0 failed, 0 skipped.");
         assertThat(result.status()).isZero();
     }
 
@@ -240,6 +240,24 @@ class CheckCommandIT {
                         "less than 6 MB",
                         proxy -> proxy.rewriteAnswers(
                                 answer -> answer.substring(0, Math.min(answer.length(), 1_000_000)))),
+                fault("binary body", "as text", forbiddingHeader("Content-Type", "octet-stream")),
+                fault("binary body", "as text", forbiddingHeader("Accept", "octet-stream")),
+                fault("repeated key", "Idempotency-Key", forbiddingHeader("Idempotency-Key", "")),
+                fault("transaction", "Tidemark-", forbiddingHeader("Tidemark-Transactional-Id", "")),
+                fault("value", "Content-Encoding", forbiddingHeader("Content-Encoding", "gzip")),
+                fault("value", "Content-Encoding", proxy -> proxy.dropHeader("Content-Encoding")),
+                fault("value", "status", refusing(200, "POST \\S+/values\\?timestamp=never .*")),
+                fault("value", "status", refusing(200, "(?s)POST \\S+/values\\?key=.*")),
+                fault("value", "query", proxy -> proxy.rewrite(text -> text.replaceAll("/values\\?.*", "/values"))),
+                fault(
+                        "value",
+                        "query",
+                        proxy -> proxy.rewrite(text -> text.replaceAll("(key=.*)&timestamp=\\d+", "$1"))),
+                fault(
+                        "value",
+                        "query",
+                        proxy -> proxy.rewrite(text -> text.startsWith("http") ? text.replace("%2B", "+") : text)),
+                fault("value", "lacks a route of the function produce", refusing(404, "(?s)POST \\S+/values.*")),
                 fault("registry", "lacks a route of the function schemas", refusing(404, "GET /subjects/.*")));
     }
 
@@ -253,6 +271,10 @@ class CheckCommandIT {
 
     private static Consumer<UnreliableProxy> forbidding(String requests) {
         return proxy -> proxy.refuse(403, "Forbidden", request -> request.matches(requests));
+    }
+
+    private static Consumer<UnreliableProxy> forbiddingHeader(String name, String text) {
+        return proxy -> proxy.refuseHeader(403, "Forbidden", name, text);
     }
 
     private static String throughUtf8(String bytes) {
@@ -307,6 +329,45 @@ class CheckCommandIT {
         assertThat(rows(result, "skipped"))
                 .extracting(row -> row.path("check").asText())
                 .containsExactly(line);
+        assertThat(result.status()).isZero();
+    }
+
+    @Exhaustive
+    @Test
+    void callerWhoMayNotWriteBatchesSkipsThatLine() {
+        forbidding("(?s)POST \\S+/partitions/.*").accept(gateway);
+
+        CommandResult result = check();
+
+        assertThat(rows(result, "skipped").get(0).toString()).contains("binary body", "You may not do this.");
+        assertThat(result.status()).isZero();
+    }
+
+    @Exhaustive
+    @Test
+    void callerWhosePolicyLacksOnlyValuesIsToldSo() {
+        forbidding("(?s)POST \\S+/values.*").accept(gateway);
+
+        assertOnlyValueIsSkipped("Add POST on values to your policy");
+    }
+
+    @Exhaustive
+    @ParameterizedTest
+    @CsvSource({"404, Not Found", "403, Missing Authentication Token"})
+    void releaseBeforeTheRouteValuesSkipsThatLine(int status, String message) {
+        gateway.refuse(status, message, request -> request.contains("/values"));
+        gateway.rewrite(text -> text.replace("%22compare%22", "%22unknown%22"));
+
+        assertOnlyValueIsSkipped("older than 0.7.0");
+    }
+
+    private void assertOnlyValueIsSkipped(String reason) {
+        CommandResult result = check();
+
+        assertThat(rows(result, "skipped")).singleElement().satisfies(row -> {
+            assertThat(row.path("check").asText()).isEqualTo("value");
+            assertThat(row.path("message").asText()).contains(reason);
+        });
         assertThat(result.status()).isZero();
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.cli.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -36,8 +37,9 @@ public final class UnreliableProxy implements AutoCloseable {
     private volatile UnaryOperator<String> change = UnaryOperator.identity();
     private volatile UnaryOperator<String> changeAnswer = UnaryOperator.identity();
     private volatile Function<String, Optional<Integer>> refusal = request -> Optional.empty();
+    private volatile Function<Headers, Optional<Integer>> headerRefusal = headers -> Optional.empty();
     private final Set<String> passedHeaders = new CopyOnWriteArraySet<>(
-            List.of("Content-Type", "Accept", "Idempotency-Key", "Tidemark-Transactional-Id"));
+            List.of("Content-Type", "Content-Encoding", "Accept", "Idempotency-Key", "Tidemark-Transactional-Id"));
 
     public enum Fate {
         FORWARD,
@@ -83,6 +85,14 @@ public final class UnreliableProxy implements AutoCloseable {
         refuse(status, test);
     }
 
+    /** Works like {@link #refuse(int, String, Predicate)}, for the requests with a header that contains the text. */
+    public void refuseHeader(int status, String message, String name, String text) {
+        this.refusalBody = "{\"message\":\"" + message + "\"}";
+        this.headerRefusal = headers -> Optional.ofNullable(headers.getFirst(name))
+                .filter(value -> value.contains(text))
+                .map(any -> status);
+    }
+
     public void dropHeader(String name) {
         passedHeaders.remove(name);
     }
@@ -105,8 +115,9 @@ public final class UnreliableProxy implements AutoCloseable {
             exchange.getResponseHeaders().set("Connection", "close");
             authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
             String body = new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1);
-            Optional<Integer> refused =
-                    refusal.apply(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body);
+            Optional<Integer> refused = refusal.apply(
+                            exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body)
+                    .or(() -> headerRefusal.apply(exchange.getRequestHeaders()));
             if (refused.isPresent()) {
                 byte[] reason = refusalBody.getBytes(ISO_8859_1);
                 exchange.sendResponseHeaders(refused.get(), reason.length == 0 ? -1 : reason.length);
