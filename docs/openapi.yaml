@@ -23,7 +23,7 @@ info:
     `next_offset` says where the next fetch continues.
 
     **Strictness.** Unknown query parameters, unknown JSON fields and repeated JSON fields are errors. An invalid
-    request stores nothing. In query strings, `+` is a plus sign and not a space. Fixed words, such as `read_committed`,
+    request stores nothing. In query strings, `+` is a plus sign, unless a parameter says otherwise. Fixed words, such as `read_committed`,
     may be in any letter case. A JSON body may begin with a byte order mark, and may have the type `application/x-ndjson`.
 
     **Errors.** For errors that Kafka also has, `kafka_error` and `kafka_error_code` contain Kafka's name and number.

@@ -13,6 +13,7 @@ import re
 import subprocess
 import sys
 import threading
+import time
 import urllib.request
 from base64 import b64encode
 from contextlib import contextmanager
@@ -170,18 +171,26 @@ def run_all(language):
     print(f"libraries: the examples for {language} work")
 
 
-def run_cloudwatch_logs():
-    """Sends the test message of a new filter, and then one event twice, as Lambda may."""
-    call("POST", "/topics", {"topic_name": "logs", "configs": [{"name": "retention.ms", "value": "-1"}]})
-    lines = [(1779292800250, "START tea"), (1779292800100, 'a "late" line')]
-    events = [{"id": f"{time}{0:043}", "timestamp": time, "message": text} for time, text in lines]
-    for kind, sent in [("CONTROL_MESSAGE", [{**events[0], "id": ""}])] + 2 * [("DATA_MESSAGE", events)]:
+def run_cloudwatch_logs(root):
+    """Sends the test message of a new filter, an empty event, and then one event twice, as Lambda may."""
+    configs = [*re.findall(r" -c (\S+)=(\d+)", (root / "docs/sources.md").read_text()), ("retention.ms", "-1")]
+    call("POST", "/topics", {"topic_name": "logs", "configs": [{"name": n, "value": v} for n, v in configs]})
+    ahead = int(time.time() + 90 * 60) * 1000
+    lines = [(1779292800250, "START tea"), (1779292800100, 'a "late" line'), (ahead, "ahead")]
+    lines += [(1779292800300, text) for text in ("cut \ud83d", "NOT_UTF8", "LONG")]
+    long = "x" * (1 << 20)
+    events = [{"id": f"{at}{0:043}", "timestamp": at, "message": text} for at, text in lines]
+    control = [{**events[0], "id": ""}]
+    for kind, sent in [("CONTROL_MESSAGE", control), ("DATA_MESSAGE", [])] + 2 * [("DATA_MESSAGE", events)]:
         batch = json.dumps({"messageType": kind, "logGroup": "/shop", "logStream": "web-1", "logEvents": sent})
-        data = b64encode(gzip.compress(batch.encode())).decode()
+        data = b64encode(gzip.compress(batch.replace("LONG", long).encode().replace(b"NOT_UTF8", b"\xff"))).decode()
         output(command("python", "cloudwatch_logs", {"awslogs": {"data": data}}))
-    stored = call("GET", "/topics/logs/partitions/0/records?offset=0")["data"]
-    assert [(each["timestamp"], each["value"]["data"]) for each in stored] == lines, stored
-    assert {each["key"]["data"] for each in stored} == {"web-1"}, stored
+    stored = call("GET", "/topics/logs/partitions/0/records?offset=0&max_bytes=4000000")["data"]
+    assert [each["timestamp"] for each in stored] == [at for at, _ in lines]
+    texts = ["START tea", 'a "late" line', "ahead", "cut ?", "\ufffd", long]
+    assert [each["value"]["data"] for each in stored] == texts
+    assert {each["key"]["data"] for each in stored} == {"web-1"}
+    assert [(header["name"], header["text"]) for header in stored[0]["headers"]] == [("log_group", "/shop")]
     print("libraries: the function for CloudWatch Logs stores each line once, with its own time")
 
 
@@ -194,6 +203,6 @@ if __name__ == "__main__":
     for each in LANGUAGES:
         run_all(each)
     if "python" in LANGUAGES:
-        run_cloudwatch_logs()
+        run_cloudwatch_logs(Path(sys.argv[1]))
         assert "tea" in output(["from-git/bin/python", "examples/readme.py"])
         print("libraries: the README's example works with the client that was installed from git")
