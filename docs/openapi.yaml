@@ -4240,8 +4240,8 @@ components:
         decode: {type: boolean}
         state:
           description: |
-            WAITING if the last call was refused, for example because the function is throttled or missing. PAUSED after
-            `:pause`.
+            WAITING if the last call was refused, for example because the function is throttled or missing. Also while
+            calls without an answer take all of `concurrency`. PAUSED after `:pause`.
           type: string
           enum: [IDLE, RUNNING, WAITING, PAUSED]
         last_error:

@@ -6,7 +6,7 @@ import { button, card, checkbox, facts, field, h, textInput } from './dom.js';
 import { count, moment, number } from './format.js';
 import { mayOnCluster } from './rights.js';
 
-const STATES = { IDLE: 'idle', RUNNING: 'running', WAITING: 'waiting, because its last call was refused', PAUSED: 'paused' };
+const STATES = { IDLE: 'idle', RUNNING: 'running', WAITING: 'waiting, because its last call was refused or lost', PAUSED: 'paused' };
 
 /** Returns the card of a queue's function; false if there is none, and the user may not set one. */
 export function functionCard(queue, path, allowedOnTopic, after) {

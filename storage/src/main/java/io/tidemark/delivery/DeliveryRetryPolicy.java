@@ -43,6 +43,9 @@ record DeliveryRetryPolicy(Subscription subscription) {
             Duration.ofMinutes(8),
             WAITING_PAUSE);
 
+    /** From this refusal in a row on, each halves the batch. The function may meet a rate limit in the middle of it. */
+    private static final int HALVING_REFUSAL = 3;
+
     private static final int MAX_ERROR_LENGTH = 200;
 
     /**
@@ -64,7 +67,14 @@ record DeliveryRetryPolicy(Subscription subscription) {
             return afterFailure(cursor, sent, failed, now);
         }
         if (answer instanceof Answer.Unavailable unavailable) {
-            return Decision.goOn(afterRefusal(cursor, unavailable, now));
+            int first = unavailable.firstLeft();
+            SubscriptionCursor atRecord = first == 0
+                    ? cursor
+                    : handled(cursor, sent.records().get(first).record().offset());
+            int batchSize = atRecord.attempts().refusals() + 1 < HALVING_REFUSAL
+                    ? atRecord.attempts().batchSize()
+                    : (sent.records().size() + 1) / 2;
+            return Decision.goOn(afterRefusal(atRecord, unavailable, batchSize, now));
         }
         return Decision.goOn(handled(cursor, sent.end()));
     }
@@ -106,6 +116,11 @@ record DeliveryRetryPolicy(Subscription subscription) {
      * delivery progress with the retry time set. The caller must store it.
      */
     SubscriptionCursor afterRefusal(SubscriptionCursor cursor, Answer.Unavailable answer, Instant now) {
+        return afterRefusal(cursor, answer, cursor.attempts().batchSize(), now);
+    }
+
+    private static SubscriptionCursor afterRefusal(
+            SubscriptionCursor cursor, Answer.Unavailable answer, int batchSize, Instant now) {
         Attempts before = cursor.attempts();
         int refusals = before.refusals() + 1;
         Duration own = answer.mayRun() ? SubscriberInvoker.CALL_LIMIT : pauseAfter(refusals);
@@ -113,7 +128,7 @@ record DeliveryRetryPolicy(Subscription subscription) {
         return cursor.with(
                 cursor.state(),
                 new Attempts(
-                        before.batchSize(),
+                        batchSize,
                         before.tries(),
                         refusals,
                         now.plus(pause),

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Invokes the functions that subscribe to topics. Thread-safe. */
 @FunctionalInterface
@@ -81,22 +82,36 @@ public interface SubscriberInvoker {
         }
 
         /**
-         * The function was not invoked, or its response was lost. This does not count as a failure of the function.
+         * The function was not invoked, asks for a pause, or its response was lost. This does not count as its failure.
          *
          * @param mayRun whether the function may still be running
          * @param retryAfter the pause that the function asks for, cut to 15 minutes; zero if it names none
          * @param mayTakeOthers whether the refusal may be meant for one of the records, and not for each call
+         * @param handled the indexes of the records that the function has handled before it asked for the pause; never all
          */
-        record Unavailable(String error, boolean mayRun, Duration retryAfter, boolean mayTakeOthers) implements Answer {
+        record Unavailable(
+                String error, boolean mayRun, Duration retryAfter, boolean mayTakeOthers, Set<Integer> handled)
+                implements Answer {
             private static final Duration LONGEST_PAUSE = Duration.ofMinutes(15);
 
             public Unavailable {
                 retryAfter = retryAfter.isNegative() ? Duration.ZERO : retryAfter;
                 retryAfter = retryAfter.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : retryAfter;
+                handled = Set.copyOf(handled);
+            }
+
+            public Unavailable(String error, boolean mayRun, Duration retryAfter, boolean mayTakeOthers) {
+                this(error, mayRun, retryAfter, mayTakeOthers, Set.of());
             }
 
             public Unavailable(String error, boolean mayRun) {
                 this(error, mayRun, Duration.ZERO, false);
+            }
+
+            /** Returns the index of the first record that must come again. */
+            public int firstLeft() {
+                return (int) IntStream.iterate(0, handled::contains, index -> index + 1)
+                        .count();
             }
         }
     }

@@ -3,6 +3,7 @@ package io.tidemark.group;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -71,6 +72,21 @@ public record QueueFunction(
                     leasedUntilMs,
                     Stream.concat(others, Stream.of(new Calls(untilMs, 1, untilMs)))
                             .toList());
+        }
+
+        /** Returns the first time from this one on at which no lost call ends. Its end is also its id. */
+        public long unusedEnd(long fromMs) {
+            return earlier.stream().anyMatch(calls -> calls.run() == fromMs) ? unusedEnd(fromMs + 1) : fromMs;
+        }
+
+        /** Returns until when lost calls take all of these places; empty if they do not. */
+        public Optional<Long> filledUntilMs(int places, long nowMs) {
+            return earlier.stream()
+                    .filter(calls -> calls.isLost() && calls.untilMs() > nowMs)
+                    .map(Calls::untilMs)
+                    .sorted(Comparator.reverseOrder())
+                    .skip(places - 1L)
+                    .findFirst();
         }
 
         public Runs withoutLostCalls() {

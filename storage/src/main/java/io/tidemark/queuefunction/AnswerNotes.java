@@ -1,5 +1,6 @@
 package io.tidemark.queuefunction;
 
+import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.group.QueueFunction.Failure;
 import io.tidemark.queuefunction.CallSource.RefusedLetter;
@@ -12,18 +13,16 @@ import java.util.Optional;
 record AnswerNotes(CallSource source, RunLease lease, Backlog backlog, RefusedRecords refused, Clock clock) {
     private static final int MAX_ERROR_CHARS = 200;
 
+    /** How long a call counts after the URL has ended its connection. Most often its process has stopped. */
+    private static final long DROPPED_CALL_MS = 30_000;
+
     /** Call it when the queue has stored what the answer means for the records. */
     void note(Started ended) {
         Call call = ended.call();
         Answer answer = ended.answer().join();
-        if (answer.mayRun()) {
-            lease.note(function -> function.with(function.runs().withLostCall(ended.untilMs(), clock.millis())));
-        }
         if (answer instanceof Answer.Unavailable refusal) {
             noteRefusal(call, refusal);
-            return;
-        }
-        if (!call.sent().isEmpty()) {
+        } else if (!call.sent().isEmpty()) {
             lease.note(function -> function.with(function.pause().afterAnswer()));
         }
         if (answer instanceof Answer.Failed failed) {
@@ -31,31 +30,44 @@ record AnswerNotes(CallSource source, RunLease lease, Backlog backlog, RefusedRe
         }
         if (call instanceof Letters letters) {
             finishLetters(letters, answer);
-        } else {
+        } else if (!(answer instanceof Answer.Unavailable)) {
             backlog.succeeded(((QueueCall) call).lock().partition());
+        }
+        // This comes last, because a failure of the store repeats all that is before it.
+        if (answer.mayRun()) {
+            long untilMs = answer instanceof Answer.Failed
+                    ? lease.function().runs().unusedEnd(clock.millis() + DROPPED_CALL_MS)
+                    : ended.untilMs();
+            lease.note(function -> function.with(function.runs().withLostCall(untilMs, clock.millis())));
         }
     }
 
     private void noteRefusal(Call call, Answer.Unavailable refusal) {
         long nowMs = clock.millis();
-        if (refusal.mayTakeOthers()) {
-            if (call instanceof QueueCall records) {
-                refused.add(records, nowMs);
-            } else {
-                backlog.failed(Backlog.REDRIVE, nowMs);
-            }
-            lease.note(function -> function.with(function.pause().afterRefusedRecord()));
-        } else {
+        if (!refusal.mayTakeOthers()) {
             lease.note(function -> function.with(
                     function.pause().afterRefusal(function.settings().concurrency(), refusal.retryAfter(), nowMs)));
+        } else if (call instanceof QueueCall records) {
+            refused.add(records, nowMs);
+            lease.note(function -> function.with(function.pause().afterRefusedRecord()));
         }
-        noteError(
-                refusal.error(),
-                backlog.blocked()
-                        .map(partition -> ". Refused records fill partition " + partition + ", so later ones wait. If"
-                                + " the function cannot take them, let it answer 400 or 500: they then become dead"
-                                + " letters.")
-                        .orElse(""));
+        noteError(refusal.error(), advice(call, refusal));
+    }
+
+    private String advice(Call call, Answer.Unavailable refusal) {
+        if (call instanceof Letters letters && !call.sent().isEmpty()) {
+            DeliveredRecord first = call.sent().get(refusal.firstLeft());
+            String place = "offset " + first.sourceOffset() + " of " + first.source() + ".";
+            return (letters.isRefusedAlone(refusal)
+                            ? ". The redrive has made a new letter for "
+                            : ". The redrive waits at ")
+                    + place;
+        }
+        return backlog.blocked()
+                .map(partition -> ". Refused records fill partition " + partition + ", so later ones wait. If"
+                        + " the function cannot take them, let it answer 400 or 500: they then become dead"
+                        + " letters.")
+                .orElse("");
     }
 
     /** Appends the new letters before it moves the redrive, so that a crash can double them, but not lose them. */

@@ -26,7 +26,9 @@ final class Backlog {
     /** For each partition with work, about how many offsets are due. */
     private final Map<Integer, Integer> due = new TreeMap<>();
 
-    private final Map<Integer, Long> lastTurns = new HashMap<>();
+    /** A redrive has the last turn at first. After a pause a new run begins, and may get only one call. */
+    private final Map<Integer, Long> lastTurns = new HashMap<>(Map.of(REDRIVE, 0L));
+
     private final Map<Integer, Failures> failures = new HashMap<>();
     private Optional<Integer> dueSoon = Optional.empty();
     private Optional<Integer> blocked = Optional.empty();
@@ -70,7 +72,7 @@ final class Backlog {
 
     /** Returns the partition with work that has waited longest for its turn. */
     Optional<Integer> next() {
-        return due.keySet().stream().min(Comparator.comparing(partition -> lastTurns.getOrDefault(partition, 0L)));
+        return due.keySet().stream().min(Comparator.comparing(partition -> lastTurns.getOrDefault(partition, -1L)));
     }
 
     /**

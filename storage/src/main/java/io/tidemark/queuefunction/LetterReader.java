@@ -56,7 +56,7 @@ final class LetterReader {
 
         /**
          * Moves the redrive past the letters that need no further call. If the function has failed without naming a letter,
-         * that is none of them, and the next call has half as many.
+         * that is none of them. Then, and after a refusal, the next call has half as many.
          */
         QueueFunction passedIn(QueueFunction function, Answer answer) {
             int settled = settled(answer);
@@ -65,7 +65,9 @@ final class LetterReader {
         }
 
         private int nextBatchSize(Answer answer) {
-            if (answer instanceof Answer.Failed failed && failed.firstFailed().isEmpty()) {
+            if (answer instanceof Answer.Unavailable
+                    || (answer instanceof Answer.Failed failed
+                            && failed.firstFailed().isEmpty())) {
                 return (sent.size() + 1) / 2;
             }
             return after.batchSize() < QueueService.MAX_RECORDS ? 2 * after.batchSize() : 0;
@@ -86,9 +88,17 @@ final class LetterReader {
 
         /** Returns of how many letters the answer says whether they have failed. */
         private int settled(Answer answer) {
+            if (answer instanceof Answer.Unavailable refusal) {
+                return isRefusedAlone(answer) ? 1 : refusal.firstLeft();
+            }
             return answer instanceof Answer.Failed failed && failed.onlyFailed().isEmpty() && sent.size() > 1
                     ? failed.firstFailed().map(index -> index + 1).orElse(0)
                     : letters.size();
+        }
+
+        /** Such a letter becomes a new one, without a further delivery, so that those behind it go on. */
+        boolean isRefusedAlone(Answer answer) {
+            return answer instanceof Answer.Unavailable refusal && refusal.mayTakeOthers() && sent.size() == 1;
         }
 
         /** Returns the new letters for those that have failed again, by the offset of the old one. */
@@ -96,7 +106,7 @@ final class LetterReader {
             SortedMap<Long, NewRecord> again = new TreeMap<>();
             for (int i = 0; i < settled(answer); i++) {
                 DeadLetter letter = letters.get(i);
-                if (sent.isEmpty()) {
+                if (sent.isEmpty() || isRefusedAlone(answer)) {
                     again.put(letter.stored().offset(), letter.copy(nowMs));
                 } else if (answer instanceof Answer.Failed failed && failed.includes(i)) {
                     again.put(letter.stored().offset(), letter.failedAgain(failed.reasonOf(i), nowMs));

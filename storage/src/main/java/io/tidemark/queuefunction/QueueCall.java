@@ -63,7 +63,8 @@ record QueueCall(RecordLock lock, List<DeliveredRecord> sent, List<Long> tooLarg
         Map<Verdict, Set<Long>> offsets = new LinkedHashMap<>();
         for (int i = 0; i < sent.size(); i++) {
             long offset = sent.get(i).sourceOffset();
-            if (answer instanceof Answer.Unavailable) {
+            if (answer instanceof Answer.Unavailable refusal
+                    && !refusal.handled().contains(i)) {
                 returned.add(offset);
             } else {
                 offsets.computeIfAbsent(verdict(answer, i), first -> new HashSet<>())

@@ -262,7 +262,7 @@ final class PartitionDeliveryWorkerTest {
         env.deliver();
         env.passes(Duration.ofHours(1));
 
-        assertThat(env.calls).hasSizeBetween(6, 12).allMatch(List.of("a", "b")::equals);
+        assertThat(env.calls).hasSizeBetween(6, 12).allMatch(call -> call.get(0).equals("a"));
         assertThat(env.progress(0).cursor().attempts().tries()).isZero();
         assertThat(env.progress(0).cursor().attempts().lastError()).isEqualTo("throttled");
 
@@ -295,6 +295,31 @@ final class PartitionDeliveryWorkerTest {
         env.passes(Duration.ofMinutes(11));
 
         assertThat(pauses(env.times)).containsExactly(Duration.ofSeconds(seconds));
+    }
+
+    @Test
+    void deliveryGoesOnAtTheFirstRecordThatARefusalNamesAfterThePause() {
+        env.subscribe();
+        env.answer(values -> env.calls.size() == 1
+                ? new Answer.Unavailable("busy", false, Duration.ofSeconds(4), false, Set.of(0, 1, 3))
+                : new Answer.Handled());
+        env.append(0, "a", "b", "c", "d");
+        env.deliver();
+
+        assertThat(env.calls).containsExactly(List.of("a", "b", "c", "d"), List.of("c", "d"));
+        assertThat(pauses(env.times)).containsExactly(Duration.ofSeconds(4));
+    }
+
+    @Test
+    void batchThatIsRefusedThreeTimesInARowIsHalved() {
+        env.subscribe();
+        env.answer(values -> values.size() > 2 ? new Answer.Unavailable("busy", false) : new Answer.Handled());
+        env.append(0, "a", "b", "c", "d");
+        env.deliver();
+        env.passes(Duration.ofMinutes(3));
+
+        assertThat(env.calls).extracting(List::size).containsExactly(4, 4, 4, 2, 2);
+        assertThat(env.progress(0).lag()).isZero();
     }
 
     private static Answer rejected(int index) {

@@ -37,6 +37,7 @@ import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +77,7 @@ final class FunctionEnvironment {
     int mostRunning;
     long countedLetters;
     Optional<Duration> measuredLag = Optional.empty();
+    private final List<Duration> lastHandled = new ArrayList<>();
     private int running;
     private Function<Invocation, Answer> function = call -> HANDLED;
 
@@ -159,6 +161,23 @@ final class FunctionEnvironment {
     static Answer rejecting(int index, String reason) {
         return new Answer.Failed(
                 Optional.of(index), reason, Set.of(index), Map.of(index, reason), Set.of(index), false);
+    }
+
+    /** For the function: handles five records in each ten seconds, and refuses the rest of a call. */
+    Answer limited(Invocation call, List<String> handled, boolean namesTheRest) {
+        int room = (int) Math.min(
+                call.records().size(),
+                5
+                        - lastHandled.stream()
+                                .filter(at -> at.plusSeconds(10).compareTo(call.at()) > 0)
+                                .count());
+        handled.addAll(call.values().subList(0, room));
+        lastHandled.addAll(Collections.nCopies(room, call.at()));
+        Set<Integer> done =
+                Set.copyOf(IntStream.range(0, namesTheRest ? room : 0).boxed().toList());
+        return room == call.records().size()
+                ? HANDLED
+                : new Answer.Unavailable("slow down", false, Duration.ofSeconds(10), false, done);
     }
 
     static String[] jobs(int count) {

@@ -17,6 +17,7 @@ import io.tidemark.record.Bytes;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -160,6 +161,37 @@ final class QueueCallTest {
     }
 
     @Test
+    void refusalThatNamesRecordsAcceptsTheOthersAndCostsNoDelivery() {
+        List<String> handled = new ArrayList<>();
+        env.answer(call -> env.limited(call, handled, true));
+        env.append(0, FunctionEnvironment.jobs(12));
+        env.setFunction(1, 10);
+
+        env.seconds(9);
+
+        assertThat(env.calls).hasSize(1);
+        assertThat(env.status().lag()).isEqualTo(7);
+        env.seconds(20);
+        assertThat(handled).containsExactlyInAnyOrder(FunctionEnvironment.jobs(12));
+        assertThat(env.calls).allMatch(call -> call.deliveryCount() == 1);
+    }
+
+    @Test
+    void callsThatDropTheirConnectionsTogetherEachCountForThirtySeconds() {
+        Answer dropped = new Answer.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true);
+        env.answer(call -> {
+            env.time.sleep(Duration.ofSeconds(40));
+            return dropped;
+        });
+        env.append(0, "a", "b", "c");
+        env.setFunction(3, 1);
+
+        env.seconds(72);
+
+        assertThat(env.callSeconds()).containsExactly(0L, 0L, 0L, 70L, 70L, 70L);
+    }
+
+    @Test
     @Exhaustive
     void callThatDropsItsConnectionCountsForTheConcurrencyAndAsADelivery() {
         Answer dropped = new Answer.Failed(Optional.empty(), "dropped", Set.of(), Map.of(), Set.of(), true);
@@ -167,9 +199,9 @@ final class QueueCallTest {
         env.append(0, "a");
         env.setFunction(1, 1);
 
-        env.seconds(400);
+        env.seconds(60);
 
-        assertThat(env.callSeconds()).containsExactly(0L, 310L);
+        assertThat(env.callSeconds()).containsExactly(0L, 30L);
         assertThat(env.calls.get(1).deliveryCount()).isEqualTo(2);
     }
 

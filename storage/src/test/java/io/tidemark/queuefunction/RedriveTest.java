@@ -198,18 +198,66 @@ final class RedriveTest {
         assertThat(newLetters(3)).containsExactly("bad");
     }
 
-    @Test
-    void letterThatGets404HoldsUpTheRedriveButNoRecord() {
-        appendLetters("bad");
+    @ParameterizedTest
+    @CsvSource({"0", "2", "9"})
+    void letterThatGets404AloneBecomesANewLetterWithoutADelivery(String bad) {
+        appendLetters(jobs(10));
         env.answer(call ->
-                call.values().contains("bad") ? new Answer.Unavailable("404", false, Duration.ZERO, true) : HANDLED);
+                call.values().contains(bad) ? new Answer.Unavailable("404", false, Duration.ZERO, true) : HANDLED);
+
         redrive();
-        env.seconds(130);
 
+        assertThat(env.values().stream().filter(call -> !call.contains(bad)).flatMap(List::stream))
+                .hasSize(9)
+                .doesNotHaveDuplicates();
+        assertThat(newLetters(10)).containsExactly(bad);
+        assertThat(header(env.letters().get(10), "delivery.count")).isEqualTo("1");
+        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(env.stored().pause().refusals()).isZero();
+        assertThat(env.stored().lastFailure().orElseThrow().error()).contains("404", "offset " + bad + " of orders-0");
+    }
+
+    @Test
+    void redriveGoesOnAtTheFirstLetterThatARefusalNames() {
+        appendLetters(jobs(12));
+        List<String> handled = new ArrayList<>();
+        env.answer(call -> env.limited(call, handled, true));
+
+        redrive();
+
+        assertThat(env.stored().lastFailure().orElseThrow().error()).endsWith("waits at offset 5 of orders-0.");
+        env.seconds(20);
+        assertThat(handled).containsExactly(jobs(12));
+        assertThat(newLetters(12)).isEmpty();
+    }
+
+    @Test
+    void redriveThatIsRefusedInTheMiddleOfItsBatchAdvancesWithSmallerOnes() {
+        appendLetters(jobs(12));
+        List<String> handled = new ArrayList<>();
+        env.answer(call -> env.limited(call, handled, false));
+
+        redrive();
+        env.seconds(50);
+
+        assertThat(handled).contains(jobs(12));
+        assertThat(env.stored().redriveLag()).isZero();
+        assertThat(newLetters(12)).isEmpty();
+    }
+
+    @Test
+    void letterThatIsAlwaysRefusedLeavesTheFirstCallAfterAPauseToNewRecords() {
+        appendLetters("bad");
+        env.answer(call -> call.values().contains("bad")
+                ? new Answer.Unavailable("429", false, Duration.ofSeconds(30), false)
+                : HANDLED);
+        redrive();
         env.append(0, "new");
-        env.seconds(1);
+        env.append(1, "new");
 
-        assertThat(env.values()).contains(List.of("new")).hasSizeLessThan(15);
+        env.seconds(60);
+
+        assertThat(env.status().lag()).isZero();
         assertThat(env.stored().redriveLag()).isEqualTo(1);
     }
 

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.config.ConnectionConfig;
@@ -120,7 +121,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
             }
             ClassicHttpResponse response = http().executeOpen(url.get().host(), request, null);
             isAnswered = true;
-            Answer answer = answer(response, records);
+            Answer answer = answer(function, response, records);
             return answer instanceof Answer.Failed failed ? withoutSecrets(function, failed) : answer;
         } catch (IOException | RuntimeException e) {
             // A call that is cancelled while it takes its connection can throw anything.
@@ -150,6 +151,7 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         request.setPath(url.target());
         request.setEntity(event);
         request.setHeader("Content-Type", "application/json");
+        request.setHeader("Accept-Encoding", "identity");
         request.setHeader("Connection", "close");
         url.login()
                 .map(login ->
@@ -195,19 +197,22 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         running.keySet().forEach(HttpPost::cancel);
     }
 
-    private Answer answer(ClassicHttpResponse response, List<DeliveredRecord> records) throws IOException {
+    private Answer answer(String function, ClassicHttpResponse response, List<DeliveredRecord> records)
+            throws IOException {
         int status = response.getCode();
         byte[] body = response.getEntity() == null
                 ? new byte[0]
                 : response.getEntity().getContent().readNBytes(MAX_ANSWER_BYTES + 1);
         if (NOT_CALLED.contains(status)) {
-            Duration pause = RetryAfter.of(
-                    status,
-                    name -> Optional.ofNullable(response.getFirstHeader(name)).map(Header::getValue),
-                    clock.instant());
-            // Many web frameworks answer 404 if a record names something that does not exist.
-            return new Answer.Unavailable(
-                    "the function was not called: HTTP status " + status, false, pause, status == 404);
+            return refusal(function, response, body, records);
+        }
+        String head = "HTTP status " + status + redirect(response);
+        for (Header encoding : response.getHeaders("Content-Encoding")) {
+            if (body.length > 0 && !encoding.getValue().matches("(?i)(identity)?")) {
+                return new Answer.Failed(
+                        Optional.empty(),
+                        head + " with Content-Encoding " + encoding.getValue() + "; send the answer uncompressed");
+            }
         }
         if (body.length > MAX_ANSWER_BYTES) {
             return new Answer.Failed(Optional.empty(), "the answer is larger than 6 MiB");
@@ -217,10 +222,40 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         Optional<String> error = LambdaKafkaEventCodec.error(body);
         String text = LambdaKafkaEventCodec.shown(body).strip();
         if (status / 100 != 2 || error.isPresent() || text.startsWith(TIMED_OUT)) {
-            return new Answer.Failed(
-                    Optional.empty(), error.orElse("HTTP status " + status + (text.isEmpty() ? "" : ": " + text)));
+            return new Answer.Failed(Optional.empty(), error.orElse(head + (text.isEmpty() ? "" : ": " + text)));
         }
         return LambdaKafkaEventCodec.answer(body, records);
+    }
+
+    /** An overloaded function can name the records that are left. An empty list may be a default, so it accepts none. */
+    private Answer refusal(String function, ClassicHttpResponse response, byte[] body, List<DeliveredRecord> records) {
+        int status = response.getCode();
+        Duration pause = RetryAfter.of(status, name -> header(response, name), clock.instant());
+        if ((status == 429 || status == 503)
+                && LambdaKafkaEventCodec.answer(body, records) instanceof Answer.Failed left
+                && left.firstFailed().isPresent()) {
+            String error = "HTTP status " + status + ": " + UrlSecrets.hideInError(function, left.error());
+            List<Integer> handled = IntStream.range(0, records.size())
+                    .filter(i -> !left.includes(i))
+                    .boxed()
+                    .toList();
+            return new Answer.Unavailable(error, false, pause, false, Set.copyOf(handled));
+        }
+        // Many web frameworks answer 404 if a record names something that does not exist.
+        return new Answer.Unavailable(
+                "the function was not called: HTTP status " + status, false, pause, status == 404);
+    }
+
+    /** Names the target of a redirect, without its login, query and fragment. */
+    private static String redirect(ClassicHttpResponse response) {
+        return header(response, "Location")
+                .filter(any -> response.getCode() / 100 == 3)
+                .map(target -> " to " + target.replaceFirst("//[^/]*@", "//").split("[?#]", 2)[0])
+                .orElse("");
+    }
+
+    private static Optional<String> header(ClassicHttpResponse response, String name) {
+        return Optional.ofNullable(response.getFirstHeader(name)).map(Header::getValue);
     }
 
     /** Returns the HTTP client. Creates it at the first delivery, because it would slow down the server's start. */

@@ -42,7 +42,6 @@ public final class LambdaKafkaEventCodec {
     private static final int TREE_BYTES = 30;
 
     private static final JsonFactory FACTORY = MAPPER.getFactory();
-    private static final int MAX_SHOWN_CHARS = 100;
     private static final String FAILURES = "batchItemFailures";
 
     private LambdaKafkaEventCodec() {}
@@ -132,8 +131,8 @@ public final class LambdaKafkaEventCodec {
     /**
      * Reads the response of a subscriber function that returned normally. Such a function can still list failed records
      * in the field {@code batchItemFailures}. If it lists a record that it did not receive, all records count as
-     * failed, as on AWS. So they do if it names failures in another form. Any other answer is a success, also a text
-     * such as "OK".
+     * failed, as on AWS. So they do if it names failures in another form, such as a {@code statusCode}. Any other answer
+     * is a success, also a text such as "OK".
      */
     public static Answer answer(byte[] body, List<DeliveredRecord> records) {
         JsonNode answer;
@@ -145,6 +144,9 @@ public final class LambdaKafkaEventCodec {
                     : new Answer.Handled();
         }
         JsonNode failures = answer.path(FAILURES);
+        if (failures.isEmpty() && UnreadFailures.areInStatus(answer, records)) {
+            return wrongForm("the answer has the statusCode of an error", body, records);
+        }
         if (failures.isMissingNode() || failures.isNull()) {
             return UnreadFailures.areIn(Bytes.wrap(body).utf8() + base64Body(answer), /* isJson= */ true, records)
                     ? wrongForm("the answer names failures in a wrong form", body, records)
@@ -252,6 +254,7 @@ public final class LambdaKafkaEventCodec {
 
     static String shown(byte[] body) {
         String text = Bytes.wrap(body).utf8();
-        return text.length() <= MAX_SHOWN_CHARS ? text : text.substring(0, MAX_SHOWN_CHARS) + "…";
+        String kept = Acknowledgement.cut(text);
+        return kept.length() == text.length() ? text : kept + "…";
     }
 }

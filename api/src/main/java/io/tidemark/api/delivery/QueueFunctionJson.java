@@ -52,18 +52,21 @@ public final class QueueFunctionJson {
     public static ObjectNode write(QueueFunction function, Sight sight, long nowMs) {
         Settings settings = function.settings();
         Optional<Failure> failure = function.lastFailure();
+        Optional<String> lostCalls = function.runs()
+                .filledUntilMs(settings.concurrency(), nowMs)
+                .map(untilMs -> "Calls without an answer take all places until " + Instant.ofEpochMilli(untilMs)
+                        + ". :resume frees them.");
+        Optional<String> error = failure.map(last ->
+                        shown(last.error(), sight) + lostCalls.map(". "::concat).orElse(""))
+                .or(() -> lostCalls);
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("function", sight == Sight.HOST ? logged(settings) : shown(settings.function(), sight))
                 .put("concurrency", settings.concurrency())
                 .put("batch_size", settings.batchSize())
                 .put("decode", settings.decodes())
-                .put("state", state(function, nowMs))
-                .put(
-                        "last_error",
-                        failure.filter(any -> sight != Sight.HOST)
-                                .map(last -> shown(last.error(), sight))
-                                .orElse(null))
+                .put("state", state(function, lostCalls.isPresent(), nowMs))
+                .put("last_error", sight == Sight.HOST ? null : error.orElse(null))
                 .put(
                         "last_error_time",
                         failure.map(last -> Instant.ofEpochMilli(last.atMs()).toString())
@@ -75,11 +78,13 @@ public final class QueueFunctionJson {
         return sight == Sight.ALL ? text : UrlSecrets.hide(text);
     }
 
-    private static String state(QueueFunction function, long nowMs) {
+    private static String state(QueueFunction function, boolean isFullOfLostCalls, long nowMs) {
         if (function.isStopped()) {
             return "PAUSED";
         }
-        if (function.pause().refusals() > 0 || function.pause().untilMs() > nowMs) {
+        if (isFullOfLostCalls
+                || function.pause().refusals() > 0
+                || function.pause().untilMs() > nowMs) {
             return "WAITING";
         }
         return function.runs().isLeased(nowMs) || function.runs().earlierCalls(nowMs) > 0 ? "RUNNING" : "IDLE";

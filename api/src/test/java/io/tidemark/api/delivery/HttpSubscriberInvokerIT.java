@@ -24,9 +24,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -99,6 +101,7 @@ class HttpSubscriberInvokerIT {
             200 | {"errorMessage":"no","errorType":"E"} | Failed
             200 | Task timed out after 3.00 seconds     | Failed
             200 | {'batchItemFailures': [{}]}           | Failed
+            200 | {"statusCode":500,"body":"db down"}   | Failed
             302 | ``                                    | Failed
             400 | bad                                   | Failed
             409 | conflict                              | Failed
@@ -288,6 +291,64 @@ class HttpSubscriberInvokerIT {
     @CsvSource({"404, true", "401, false", "429, false", "503, false"})
     void onlyStatus404MayBeMeantForOneRecord(int status, boolean expected) {
         assertThat(((Answer.Unavailable) answer(status, "")).mayTakeOthers()).isEqualTo(expected);
+    }
+
+    /** In the body, @ is the entry that names the second of three records. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            429 | {"batchItemFailures":[@]}                      | [0]
+            503 | {"batchItemFailures":[@],"othersHandled":true} | [0, 2]
+            429 | {"batchItemFailures":[@],"statusCode":429}     | [0]
+            429 | {"batchItemFailures":[]}                       | []
+            429 | {"batchItemFailures":[@,{}]}                   | []
+            429 | {"BatchItemFailures":[@]}                      | []
+            429 | slow down                                      | []
+            404 | {"batchItemFailures":[@]}                      | []
+            """)
+    void overloadedFunctionCanSayWhichRecordsItHasHandled(int status, String body, String handled) throws IOException {
+        DeliveredRecord one = RECORDS.get(0);
+        List<DeliveredRecord> records = Stream.of(3, 4, 5)
+                .map(offset -> new DeliveredRecord(one.source(), offset, one.timestampType(), one.record()))
+                .toList();
+        String entry = "{'itemIdentifier':{'partition':'orders-0','offset':4},'reason':'no /?sig=secret'}";
+        String url = serve(status, "Retry-After: 7", body.replace("@", entry.replace('\'', '"')));
+
+        Answer.Unavailable refusal = (Answer.Unavailable) invoker.call(url + "?sig=secret", records);
+
+        assertThat(new TreeSet<>(refusal.handled())).hasToString(handled);
+        assertThat(refusal.retryAfter()).hasSeconds(status == 404 ? 0 : 7);
+        assertThat(refusal.error()).contains("HTTP status " + status).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            200 | Content-Encoding: gzip                 | x  | HTTP status 200 with Content-Encoding gzip; send the answer uncompressed
+            500 | content-encoding: br                   | x  | HTTP status 500 with Content-Encoding br; send the answer uncompressed
+            200 | Content-Encoding: Identity             | x  |
+            200 | Content-Encoding: gzip                 | '' |
+            307 | Location: https://a:pw@b.test/in/?k=v  | '' | HTTP status 307 to https://b.test/in/
+            302 | Location: login#token                  | x  | HTTP status 302 to login: x
+            400 | Location: /in                          | x  | HTTP status 400: x
+            """)
+    void errorNamesAnEncodingOrARedirect(int status, String header, String body, String error) throws IOException {
+        assertThat(invoker.call(serve(status, header, body), RECORDS))
+                .isEqualTo(error == null ? new Answer.Handled() : new Answer.Failed(Optional.empty(), error));
+    }
+
+    @Test
+    void errorHasAsMuchOfTheBodyAsAReasonMayHave() {
+        assertThat(((Answer.Failed) answer(500, "🙂".repeat(1_001))).error())
+                .isEqualTo("HTTP status 500: " + "🙂".repeat(1_000) + "…");
+    }
+
+    private String serve(int status, String header, String body) throws IOException {
+        return serveSockets(socket -> {
+            readUntil(socket, "]}}");
+            write(
+                    socket,
+                    "HTTP/1.1 " + status + " No\r\n" + header + "\r\nContent-Length: " + body.length() + "\r\n\r\n"
+                            + body);
+        });
     }
 
     @Test

@@ -244,6 +244,25 @@ class LambdaKafkaEventCodecTest {
         assertThat(failed.rejected()).isEqualTo(isRejected ? Set.of(1) : Set.of());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"statusCode":500,"body":"db down"}       | {}                          | true
+            {"statusCode":400,"batchItemFailures":[]} | {}                          | true
+            {"statusCode":500}                        | {"statusCode": 200}         | true
+            {"statusCode":500,"url":"/"}              | {"statusCode": 500,"url":1} | false
+            {"statusCode":399}                        | {}                          | false
+            {"statusCode":"500"}                      | {}                          | false
+            {"seen":{"statusCode":500}}               | {}                          | false
+            """)
+    void statusCodeOfAnErrorFailsTheCallUnlessARecordHasIt(String body, String value, boolean fails) {
+        Answer answer = LambdaKafkaEventCodec.answer(
+                body.getBytes(StandardCharsets.UTF_8),
+                List.of(record(16, Optional.empty(), Optional.of(value), List.of())));
+
+        assertThat(answer).isInstanceOf(fails ? Answer.Failed.class : Answer.Handled.class);
+        assertThat(answer.toString().contains(SIXTEEN)).isEqualTo(fails);
+    }
+
     @Test
     void longReasonIsCutBetweenCharacters() {
         Answer.Failed failed =

@@ -1,0 +1,41 @@
+package io.tidemark.api.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.delivery.QueueFunctionJson.Sight;
+import io.tidemark.group.QueueFunction;
+import io.tidemark.group.QueueFunction.Failure;
+import io.tidemark.group.QueueFunction.Runs;
+import io.tidemark.group.QueueFunction.Settings;
+import org.junit.jupiter.api.Test;
+
+final class QueueFunctionJsonTest {
+    private static final QueueFunction TWO_LOST = QueueFunction.of(1, new Settings("f", 2, 1, false))
+            .with(Runs.NONE.withLostCall(40_000, 0).withLostCall(30_000, 0))
+            .with(new Failure("dropped", 0));
+
+    @Test
+    void functionWaitsWhileLostCallsTakeAllPlaces() {
+        JsonNode json = QueueFunctionJson.write(TWO_LOST, Sight.ALL, 29_999);
+
+        assertThat(json.get("state").asText()).isEqualTo("WAITING");
+        assertThat(json.get("last_error").asText()).contains("dropped", "until 1970-01-01T00:00:30Z", ":resume");
+    }
+
+    @Test
+    void functionRunsOnceAPlaceIsFree() {
+        JsonNode json = QueueFunctionJson.write(TWO_LOST, Sight.ALL, 30_000);
+
+        assertThat(json.get("state").asText()).isEqualTo("RUNNING");
+        assertThat(json.get("last_error").asText()).isEqualTo("dropped");
+    }
+
+    @Test
+    void waitHasItsReasonAlsoAfterAPutHasClearedTheError() {
+        assertThat(QueueFunctionJson.write(TWO_LOST.cleared(), Sight.ALL, 0)
+                        .get("last_error")
+                        .asText())
+                .contains(":resume");
+    }
+}
