@@ -2916,8 +2916,8 @@ components:
         matches a pattern for JSON here. A bare `+` is a space.
 
         Only a read has the operator `compare`, as in `{"compare":[">",10]}`. It has one or two pairs of `=`, `!=`, `<`,
-        `<=`, `>` or `>=` and a value. A text counts as the number, boolean or ISO 8601 time that it spells, and `null`
-        meets no comparison. A text that is no time works only with `=` and `!=`.
+        `<=`, `>` or `>=` and a value. A text counts as the number, boolean or ISO 8601 time that it spells, and an empty
+        one as `null`, which meets only `["=",null]`. A text that is no time works only with `=` and `!=`.
       schema: {type: string}
       example: '[{"value":{"city":["Oslo"]}}]'
     search_in:

@@ -5,57 +5,73 @@ const STRING = String.raw`"(?:[^"\\\p{Cc}]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*"`;
 const CLOCK = String.raw`\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?`;
 const TIME = String.raw`\d{4}-\d\d-\d\d(?:[T ]${CLOCK}(?: ?(?:Z|[-+]\d\d(?::?\d\d)?))?)?|${CLOCK}|-?\d+(?:\.\d+)?s`;
 const PATH = String.raw`[\p{L}_@$][\p{L}\p{N}_@$.-]*`;
-const TEST = String.raw` ?(?:(==|!=|=) ?(${STRING}|${TIME}|[^\s"=]\S*)|(<=|>=|<|>) ?(${NUMBER}|${TIME}|"(?:${TIME})"))`;
+const VALUE = String.raw`(?=\s*$|\s+and\s)| ?(${STRING}|${TIME}|(?:[^\s"=]|=\w)\S*?)`;
+const TEST = String.raw` ?(?:(==|!=|<>|=)(?:${VALUE})|(<=|>=|<|>) ?(${NUMBER}|-?\.\d+|${TIME}|"(?:${TIME})"))`;
+const AND = String.raw`\s+(?:and|&&?)|\s*[,;]`;
+const OR = String.raw`\s+(?:or|\|\|?)`;
+
+/** A value in other quotes, with the rest of an operator, or with a second condition. Some values are like that. */
+const LOOKS_LIKE_SYNTAX = /^['‘“].*['’”]$|^[=<>]|(?:[\s,;|]|&&).*[=<>]/s;
 const LITERALS = ['true', 'false', 'null'];
 
 const isAll = (pattern, text) => new RegExp(`^(?:${pattern})$`, 'u').test(text);
 const literally = (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 /**
- * Splits what the user has typed into its `conditions` and the rest, which is the text `search`. `hasOr` says that the
- * user wants one condition or another, which a search cannot give.
+ * Splits what the user has typed into its `conditions` and the rest, which is the text `search`. As in the commands, the
+ * words behind a value belong to it, and those before a name too. `other` is what to type if they are meant as a text.
+ * `hasOr` says that the user wants one condition or another, which a search cannot give.
  *
- * @param fields the values of recent records by their paths. They decide whether a word beside a condition belongs to it.
+ * @param fields the values of recent records by their paths. A name that they have needs no words before it.
  */
 export function readSearch(typed, fields = new Map()) {
   const known = [...fields.keys()].flatMap((path) => [path, nameOf(path)]).filter((name) => name && typed.includes(name));
+  const unknown = typed.split(new RegExp(String.raw`(?:${AND})\s`, 'i'))
+    .map((part) => new RegExp(String.raw`^[^=!<>"]+\s${PATH}(?= ?[=!<>])`, 'u').exec(part.trim())?.[0])
+    .filter((name) => name && !known.some((end) => ` ${name}`.endsWith(` ${end}`)));
+  const names = [STRING, PATH, ...[...known, ...unknown].map(literally)].join('|');
   // A phrase in quotes is matched too, so that nothing in it counts as a condition.
-  const pattern = new RegExp(String.raw`(?<=^|\s)(?:(${[STRING, PATH, ...known.map(literally)].join('|')})${TEST}|${STRING})(?=\s|$)`, 'gu');
-  const found = [...typed.matchAll(pattern)].filter(([, name]) => name);
+  const pattern = new RegExp(String.raw`(?<=^|\s)(?:(${names})${TEST}|${STRING})(?=[,;]?\s|$)`, 'gu');
+  // Base64 also ends with "=", so only a known field can have the empty value without quotes.
+  const found = [...typed.matchAll(pattern)]
+    .filter(([, name, , word, comparison]) => name && (word || comparison || fields.has(pathOf(textOf(name)))));
   if (!found.length) {
     return { conditions: [], search: (isAll(STRING, typed.trim()) ? textOf(typed.trim()) : typed) || undefined };
   }
-  const words = (from, to) => typed.slice(from, to).trim();
-  const texts = [words(0, found[0].index).replace(/\sand$/i, '')];
+  const joint = new RegExp(`(?:${AND}|(${OR}))$`, 'i');
+  const texts = [typed.slice(0, found[0].index).trim().replace(new RegExp(`(?:${AND})$`, 'i'), '')];
+  const joined = [];
+  const shortest = [];
   let hasOr = false;
   const conditions = found.map(({ 0: whole, 1: name, 2: equality, 3: word, 4: comparison, 5: bound, index }, i) => {
-    const path = pathOf(textOf(name));
     const next = found[i + 1]?.index;
-    let after = words(index + whole.length, next);
-    hasOr ||= Boolean(next) && /(^|\s)or$/i.test(after);
-    after = next ? after.replace(/(^|\s+)(and|or)$/i, '') : after;
-    const more = word && !word.startsWith('"') ? restOfValue(word, after, fields.get(path) ?? []) : '';
-    texts.push(after.slice(more.length).trim().replace(/^and\s+/i, ''));
-    const withMore = (start) => (more ? `${start} ${more}` : start);
-    return { text: withMore(whole), path, operator: equality?.replace('==', '=') ?? comparison, value: withMore(word ?? bound) };
+    let after = typed.slice(index + whole.length, next).trimEnd();
+    hasOr ||= Boolean(next && joint.exec(after)?.[1]);
+    after = next ? after.replace(joint, '') : after;
+    const text = after.replace(new RegExp(String.raw`^(?:${AND})\s`, 'i'), '').trim();
+    const more = word && !word.startsWith('"') && !isAll(STRING, text) ? after : '';
+    const before = unknown.includes(name) ? name.replace(/\S+$/, '') : '';
+    texts.push(more ? '' : text);
+    joined.push(before.trim(), more && text);
+    shortest.push(whole.slice(before.length));
+    const operator = equality?.replace('==', '=').replace('<>', '!=') ?? comparison;
+    return { text: whole + more, path: pathOf(textOf(name)), operator, value: (word ?? bound ?? '') + more };
   });
-  const search = texts.filter(Boolean).join(' ');
-  return { conditions, hasOr, search: textOf(search) || undefined };
-}
-
-/**
- * Returns those words behind `city=New` that belong to the value. A known value decides. For another one, all words
- * belong to it if the field has values with spaces.
- */
-function restOfValue(first, after, values) {
-  const beginnings = ['', ...[...after.matchAll(/\S+/g)].map((word) => after.slice(0, word.index + word[0].length))];
-  const texts = values.map(String);
-  const hasSpaces = values.some((value) => typeof value === 'string' && value.includes(' '));
-  return beginnings.findLast((more) => texts.includes(`${first} ${more}`.trim())) ?? (hasSpaces && !after.startsWith('"') ? after : '');
+  const textIn = (parts) => textOf(parts.filter(Boolean).join(' '));
+  const other = joined.some(Boolean) ? `${shortest.join(' ')} ${quoted(textIn([...texts, ...joined]))}` : undefined;
+  return { conditions, hasOr, other, search: textIn(texts) || undefined };
 }
 
 /** Returns whether the fields of the records can change how `readSearch` reads this. */
-export const dependsOnFields = (typed) => /[=<>]/.test(typed) && readSearch(typed).search !== undefined;
+export function dependsOnFields(typed) {
+  const { search, other } = readSearch(typed);
+  return /[=<>]/.test(typed) && (search ?? other) !== undefined;
+}
+
+/** Returns a sentence if the value of a condition is probably not what the user means. */
+export const warning = ({ path, value }) => !isAll(STRING, value) && LOOKS_LIKE_SYNTAX.test(value)
+  && `In the condition for ${nameOf(path)}, the value is ${value}. Write "and" between conditions, one of = != < <= > >= in each, `
+  + 'and only double quotes around a value.';
 
 /**
  * Returns the parameters `key` and `filters` of a range.
@@ -66,21 +82,24 @@ export function parameters(conditions, compares) {
   const key = conditions.find(({ path, operator }) => path === 'key' && operator === '=');
   // The patterns are built as text, so that a number keeps its digits. Each has the one before it as its only alternative.
   const filters = conditions.filter((condition) => condition !== key)
-    .flatMap((condition) => (compares ? [allowed(condition)] : allowedByLambda(condition))
+    .flatMap((condition) => (compares ? allowedAmong(condition, conditions) : allowedByLambda(condition))
       .map((list) => field(condition.path, `[${list.join(',')}]`)))
     .reduce((rest, next) => `[{${next}${rest ? `,"$or":${rest}` : ''}}]`, undefined);
   return { key: key && textOf(key.value), filters };
 }
 
 /** Returns what to type for the records of a key. */
-export const keyCondition = (key) => `key=${/^[^\s"=\p{C}][^\s\p{C}]*$/u.test(key) ? key : quoted(key)}`;
+export const keyCondition = (key) => `key=${/^[^\s"=\p{C}][^\s\p{C}]*$/u.test(key) && !LOOKS_LIKE_SYNTAX.test(key) ? key : quoted(key)}`;
 
 const quoted = (text) => JSON.stringify(text).replace(/\p{Cc}/gu, (control) => `\\u00${control.charCodeAt(0).toString(16)}`);
 export const textOf = (value) => (isAll(STRING, value) ? JSON.parse(value) : value);
 export const isOrdering = (operator) => /^[<>]/.test(operator);
 
-/** Returns the JSON of a typed value. */
-export const operand = (value) => (LITERALS.includes(value) || isAll(NUMBER, value) ? value : JSON.stringify(textOf(value)));
+/** Returns the JSON of a typed value. Beside JSON, this takes `True` and `.5`. */
+export function operand(value) {
+  const literal = /^(true|false)$/i.test(value) ? value.toLowerCase() : value.replace(/(?<=^-?)\./, '0.');
+  return LITERALS.includes(literal) || isAll(NUMBER, literal) ? literal : JSON.stringify(textOf(value));
+}
 
 /** Without quotes, `7` and `true` also stand for their text. */
 const meanings = (value) => [...new Set([operand(value), JSON.stringify(textOf(value))])];
@@ -90,8 +109,20 @@ function allowed({ operator, value }) {
   if (operator !== '=') {
     return [compare(operator === '!=' ? meanings(value) : [operand(value)])];
   }
-  const hasOneSpelling = value === 'null' || (operand(value).startsWith('"') && !isAll(TIME, textOf(value)));
-  return hasOneSpelling ? meanings(value) : [compare([operand(value)]), JSON.stringify(textOf(value))];
+  const hasOneSpelling = operand(value).startsWith('"') && !isAll(TIME, textOf(value));
+  const exact = value === 'null' ? meanings(value) : [JSON.stringify(textOf(value))];
+  return hasOneSpelling ? exact : [compare([operand(value)]), ...exact];
+}
+
+/** Returns lists that must all be met. A lower bound joins each upper one, so one element must lie between them. */
+function allowedAmong(condition, all) {
+  const { path, operator, value } = condition;
+  const opposite = all.filter((other) => other.path === path && /^(<=?>=?|>=?<=?)$/.test(operator + other.operator));
+  if (!opposite.length) {
+    return [allowed(condition)];
+  }
+  return opposite.filter(() => operator.startsWith('>'))
+    .map((upper) => [`{"compare":["${operator}",${operand(value)},"${upper.operator}",${operand(upper.value)}]}`]);
 }
 
 /** Returns lists that must all be met. */

@@ -1,9 +1,10 @@
-import { dependsOnFields, parameters, readSearch } from './conditions.js';
-import { checkbox, h, redraw } from './dom.js';
+import { dependsOnFields, parameters, readSearch, warning } from './conditions.js';
+import { button, checkbox, h, redraw } from './dom.js';
 import { sample } from './sample.js';
 
 const TYPING_PAUSE_MS = 250;
 const NO_OR = 'A record must meet all conditions, so there is no "or". This is searched as text.';
+const NO_TEXT = 'Ignore case applies only to a text, not to a condition.';
 const OLD_API = '. The API is of an older release, so this can miss records: it compares no text as a number or a time, '
   + 'and does not see the zeros of Protobuf.';
 
@@ -95,12 +96,20 @@ export class SearchBox {
   }
 
   #explain() {
-    const { conditions, search, hasOr } = readSearch(this.input.value, this.fields);
+    const { conditions, search, hasOr, other } = readSearch(this.input.value, this.fields);
     this.hint.hidden = !conditions.length && (search ?? '') === this.input.value;
     this.reading.hidden = this.onlyText.control.checked;
     redraw(this.reading, hasOr ? NO_OR : ['Records with ', conditions.map(({ text }, i) => [i > 0 && ' and ', h('code', {}, text)]),
       search !== undefined && [conditions.length ? ' and the text ' : 'the text ', h('code', {}, search)],
-      !this.#compares && OLD_API]);
+      !this.#compares && OLD_API,
+      [...conditions.map(warning), this.ignoreCase.control.checked && !search && NO_TEXT].map((text) => text && h('div', {}, text)),
+      other && h('div', {}, button(['Search for ', h('code', {}, other), ' instead'], () => this.#retype(other), { class: 'quiet-button' }))]);
+  }
+
+  #retype(typed) {
+    this.input.value = typed;
+    this.input.focus();
+    return this.#change();
   }
 }
 

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * One pair of the operator {@code compare}, such as {@code ">", 10}. Only reads have this operator. It compares as SQL
- * would on a typed column: a text counts as the number, time or boolean that it spells, and null meets nothing.
+ * would on a typed column: a text counts as the number, time or boolean that it spells, and null is only equal to null.
  */
 public final class Comparison {
     public static final String NAME = "compare";
@@ -29,6 +29,7 @@ public final class Comparison {
     private static final Pattern NUMBER =
             Pattern.compile("[-+]?+(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][-+]?+\\d{1,9}+)?+");
     private static final Pattern LEADING_ZERO = Pattern.compile("0\\d");
+    private static final Pattern TEXT_WITH_EXPONENT = Pattern.compile("\"[-+.\\d]++[eE]");
     private static final Pattern DURATION = Pattern.compile("-?\\d++(?:\\.\\d++)?+s");
     private static final Pattern CLOCK = Pattern.compile("\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?");
     private static final Pattern MOMENT =
@@ -83,8 +84,10 @@ public final class Comparison {
      * @param isText whether the schema says that the value is a text
      */
     boolean holdsFor(List<String> spellings, boolean isText) {
-        if (spellings.get(0).equals("null")) {
-            return false;
+        // An empty cell is null in a column of any other type than text.
+        boolean isEmptyCell = spellings.get(0).equals("\"\"") && !isText && (bound.isPresent() || operand.isNull());
+        if (isEmptyCell || spellings.get(0).equals("null")) {
+            return operator.equals("=") && operand.isNull();
         }
         return switch (operator) {
             case "=" -> spellings.stream().anyMatch(spelling -> isEqual(spelling, isText));
@@ -96,8 +99,11 @@ public final class Comparison {
         };
     }
 
-    /** A code is not equal to its number: neither the postal code 01234, nor what a schema calls a text. */
+    /** A code is not equal to its number: neither the postal code 01234, nor the airport 0E8, nor what a schema calls a text. */
     private boolean isEqual(String spelling, boolean isText) {
+        if (operand.isNumber() && TEXT_WITH_EXPONENT.matcher(spelling).lookingAt()) {
+            return false;
+        }
         String text = unquoted(spelling);
         if (text.equals(operand.asText())) {
             return spelling.startsWith("\"") || !operand.isTextual();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.api.delivery.FilterCondition.AllOf;
 import io.tidemark.api.delivery.FilterCondition.AnyOf;
@@ -73,6 +74,10 @@ public final class EventFilter implements RecordFilter {
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
+
+    /** Python writes NaN and Infinity into its JSON. A subscription keeps Lambda's rule, for which that is a text. */
+    private static final JsonFactory JSON_OF_SEARCH =
+            JSON.rebuild().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
 
     private static final int MAX_CACHED = 1_000;
     private static final int BYTES_PER_CHAR = 100;
@@ -338,7 +343,7 @@ public final class EventFilter implements RecordFilter {
         if (!start.startsWith("{") && !start.startsWith("[") && !start.startsWith("\"")) {
             return Optional.of(text);
         }
-        try (JsonParser json = JSON.createParser(text)) {
+        try (JsonParser json = (isForSearch ? JSON_OF_SEARCH : JSON).createParser(text)) {
             Optional<String> string =
                     json.nextToken() == JsonToken.VALUE_STRING ? Optional.of(json.getText()) : Optional.empty();
             List<Search> searches =
@@ -368,10 +373,12 @@ public final class EventFilter implements RecordFilter {
             }
         } else {
             spend(STEPS_PER_COMPARISON / 10L * searches.size());
-            String value = json.currentToken() == JsonToken.VALUE_STRING ? quoted(json.getText()) : json.getText();
+            boolean isQuoted = json.currentToken() == JsonToken.VALUE_STRING || json.isNaN();
+            String value = isQuoted ? quoted(json.getText()) : json.getText();
+            ValueType meant = json.isNaN() ? ValueType.DOUBLE : type;
             for (Search search : searches) {
                 if (search.rest().isEmpty()) {
-                    compare(search.condition(), value, type, input.isShown(), found);
+                    compare(search.condition(), value, meant, input.isShown(), found);
                 }
             }
         }

@@ -9,9 +9,11 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.Decoded;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.record.RecordPart;
+import io.tidemark.schemas.record.ValueType;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Selects the records of one page by the parameter {@code key}. Thread-safe. */
 public final class KeyFilter implements RecordFilter {
@@ -61,7 +63,7 @@ public final class KeyFilter implements RecordFilter {
                                 .flatMap(Decoded::json)
                                 .filter(decoded -> decoded.size() <= MAX_JSON_BYTES)
                                 .flatMap(decoded -> parse(decoded.utf8()))
-                                .filter(this::isWanted)
+                                .filter(decoded -> isWanted(decoded, decoder.typeOf(RecordPart.KEY, record)))
                                 .isPresent());
     }
 
@@ -83,17 +85,32 @@ public final class KeyFilter implements RecordFilter {
     }
 
     /** Spaces, the order of fields and the spelling of numbers do not count. A string needs no quotes. */
-    private boolean isWanted(JsonNode decoded) {
+    private boolean isWanted(JsonNode decoded, ValueType type) {
         return typed.equals(decoded.textValue())
-                || json.filter(wanted -> wanted.equals(KeyFilter::compare, decoded))
-                        .isPresent();
+                || json.filter(wanted -> isSame(wanted, decoded, type)).isPresent();
     }
 
-    private static int compare(JsonNode one, JsonNode other) {
-        if (one.isNumber() && other.isNumber()) {
-            return one.decimalValue().compareTo(other.decimalValue());
+    /** The JSON of Protobuf shows an int64 as a text, and leaves out a field with its zero. */
+    private static boolean isSame(JsonNode wanted, JsonNode shown, ValueType type) {
+        if (wanted.isObject() && shown.isObject()) {
+            return shown.propertyStream().allMatch(field -> wanted.has(field.getKey()))
+                    && wanted.propertyStream().allMatch(field -> {
+                        ValueType inner = type.field(field.getKey());
+                        return shown.optional(field.getKey())
+                                .or(() -> inner.unset().flatMap(KeyFilter::parse))
+                                .filter(value -> isSame(field.getValue(), value, inner))
+                                .isPresent();
+                    });
         }
-        return one.equals(other) ? 0 : 1;
+        if (wanted.isArray() && shown.isArray() && wanted.size() == shown.size()) {
+            return IntStream.range(0, wanted.size()).allMatch(i -> isSame(wanted.get(i), shown.get(i), type.element()));
+        }
+        if (wanted.isNumber() && shown.isTextual()) {
+            return type.spellings('"' + shown.asText() + '"').contains(wanted.asText());
+        }
+        return (wanted.isNumber() && shown.isNumber())
+                ? wanted.decimalValue().compareTo(shown.decimalValue()) == 0
+                : wanted.equals(shown);
     }
 
     private static Optional<JsonNode> parse(String text) {

@@ -150,6 +150,16 @@ abstract class TypedFiltersTest {
         assertThat(deliver("{'a':[20000]}")).isEmpty();
     }
 
+    /** For Lambda it is a text, which meets each condition for JSON. */
+    @Test
+    void recordWithNanIsJsonOnlyForARead() {
+        produce("'type':'STRING'", "'{\\'a\\':1,\\'b\\':NaN}'");
+
+        assertThat(read("{'a':[1]}")).isEqualTo("0");
+        assertThat(read("{'a':[2]}")).isEmpty();
+        assertThat(deliver("{'a':[2]}")).isEqualTo("0");
+    }
+
     @Test
     void numericKeepsTheMeaningOfLambdaForATextWithoutASchema() {
         produce("'type':'JSON'", "{'price':'19.90'}");

@@ -154,6 +154,17 @@ public final class InputFile {
         return summary;
     }
 
+    /** Returns the field of a JSON object that has the array of records. */
+    public Optional<String> recordsField() {
+        return source.format() == InputFormat.JSON
+                ? JsonEnvelope.recordsField(
+                        source.beginning(),
+                        source.format(),
+                        source.options(),
+                        firstPass.times().spellings())
+                : Optional.empty();
+    }
+
     public Decision decision() {
         TimeParser times = firstPass.times();
         return new Decision(

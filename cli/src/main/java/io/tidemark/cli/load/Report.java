@@ -5,7 +5,7 @@ import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.input.FileBytes;
 import io.tidemark.cli.input.InputException;
-import io.tidemark.cli.input.InputFormat;
+import io.tidemark.cli.input.InputFile;
 import io.tidemark.cli.input.InputSummary;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -54,16 +54,22 @@ record Report(PrintWriter out, PrintWriter err) {
                     file.source().path(),
                     "the file runs backwards: its newest records come first. A topic keeps this order, so read --newest"
                             + " and compaction take the oldest value of a key for its last. Load the reversed file"
-                            + " into a new topic: " + reversal(summary.format()) + " | tidemark load TOPIC -");
+                            + " with the same options into a new topic: " + cure(file.content()));
         }
     }
 
     /** awk gives the last line an end, without which tac would join it to another. */
-    private static String reversal(InputFormat format) {
-        return switch (format) {
-            case CSV, TSV -> "(head -n 1 FILE; awk 'NR>1' FILE | tac)";
-            case JSON -> "jq reverse FILE";
-            default -> "awk 1 FILE | tac";
+    private static String cure(InputFile file) {
+        String load = " | tidemark load TOPIC -";
+        return switch (file.summary().format()) {
+            case CSV, TSV -> "(head -n 1 FILE; awk 'NR>1' FILE | tac)" + load;
+            case JSON ->
+                file.recordsField()
+                        .map(field -> field.matches("[\\w.-]+") ? field : "FIELD")
+                        .map(field -> "jq '.\"" + field.replace(".", "\".\"") + "\" |= reverse' FILE" + load
+                                + " --records " + field)
+                        .orElse("jq -s 'flatten(1) | reverse' FILE" + load);
+            default -> "awk 1 FILE | tac" + load;
         };
     }
 

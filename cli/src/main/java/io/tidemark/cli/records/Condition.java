@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.delivery.Comparison;
 import io.tidemark.api.http.StrictJsonMapper;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,7 +24,7 @@ import picocli.CommandLine.TypeConversionException;
  */
 record Condition(String path, String operator, String typed) {
     private static final String STRING = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
-    private static final String OPERATOR = "==|!=|<=|>=|=|<|>";
+    private static final String OPERATOR = "==|!=|<>|<=|>=|=|<|>";
 
     /** A value can have the word "and" too. Only the last one before the next operator begins a condition. */
     private static final String NEXT = "(?:" + STRING + "\\s*|(?:(?!\\s(?:and|or)\\s)[^=!<>\"])++)(?:" + OPERATOR + ")";
@@ -31,6 +33,10 @@ record Condition(String path, String operator, String typed) {
             "\\G\\s*+(" + STRING + "|[^=!<>]++)\\s*(" + OPERATOR + ")(\\s*" + STRING + "|.*?)(?:\\s+(and|or)\\s+(?="
                     + NEXT + ")|\\s*\\z)",
             Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
+    /** A value in other quotes, with the rest of an operator, or with a second condition. Some values are like that. */
+    private static final Pattern LOOKS_LIKE_SYNTAX =
+            Pattern.compile("['‘“].*['’”]|[=<>].*|(?>.*?(?:[\\s,;|]|&&)).*[=<>].*", Pattern.DOTALL);
+
     private static final Pattern PART_AND_FIELD = Pattern.compile("(key|value|headers)\\.(.+)");
     private static final Pattern INDEX = Pattern.compile("\\[(\\d*|\\*)]");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -54,8 +60,9 @@ record Condition(String path, String operator, String typed) {
 
     private static Condition of(MatchResult typed) {
         String name = typed.group(1).strip();
-        Condition condition = new Condition(
-                textOf(name), typed.group(2).replace("==", "="), typed.group(3).strip());
+        String operator = typed.group(2).replace("==", "=").replace("<>", "!=");
+        Condition condition =
+                new Condition(textOf(name), operator, typed.group(3).strip());
         if ("or".equalsIgnoreCase(typed.group(4))) {
             throw new TypeConversionException("a record must meet all conditions, so there is no \"or\". --filters"
                     + " takes alternatives, and a value with this word needs double quotes");
@@ -83,8 +90,19 @@ record Condition(String path, String operator, String typed) {
         return textOf(typed);
     }
 
+    Optional<String> warning() {
+        return Optional.of("in the condition for " + path + ", the value is " + typed + ". Write \"and\" between"
+                        + " conditions, one of = != < <= > >= in each, and only double quotes around a value")
+                .filter(any ->
+                        text().equals(typed) && LOOKS_LIKE_SYNTAX.matcher(typed).matches());
+    }
+
+    /** Beside JSON, this takes {@code True} and {@code .5}. */
     private JsonNode value() {
-        JsonNode json = StrictJsonMapper.isJson(typed, 0) ? StrictJsonMapper.read(typed) : NODES.objectNode();
+        String literal = typed.matches("(?i)true|false")
+                ? typed.toLowerCase(Locale.ROOT)
+                : typed.replaceFirst("(?<=^-?)\\.", "0.");
+        JsonNode json = StrictJsonMapper.isJson(literal, 0) ? StrictJsonMapper.read(literal) : NODES.objectNode();
         return json.isContainerNode() ? TextNode.valueOf(typed) : json;
     }
 
@@ -95,15 +113,37 @@ record Condition(String path, String operator, String typed) {
 
     private ArrayNode allowed() {
         JsonNode value = value();
-        boolean hasOneSpelling = value.isNull() || (value.isTextual() && !Comparison.isTime(value.asText()));
         ArrayNode allowed = NODES.arrayNode();
-        if (operator.equals("=") && hasOneSpelling) {
-            return allowed.addAll(meanings());
+        if (operator.equals("=") && value.isTextual() && !Comparison.isTime(value.asText())) {
+            return allowed.add(value);
         }
         ArrayNode pairs = allowed.addObject().putArray(Comparison.NAME);
         (operator.equals("!=") ? meanings() : List.of(value))
                 .forEach(meaning -> pairs.add(operator).add(meaning));
+        if (operator.equals("=") && value.isNull()) {
+            allowed.addNull();
+        }
         return operator.equals("=") ? allowed.add(text()) : allowed;
+    }
+
+    /** Returns lists that must all be met. A lower bound joins each upper one, so one element must lie between them. */
+    private List<ArrayNode> allowedAmong(List<Condition> all) {
+        List<Condition> opposite = all.stream()
+                .filter(other -> other.path.equals(path) && (operator + other.operator).matches("<=?>=?|>=?<=?"))
+                .toList();
+        if (opposite.isEmpty()) {
+            return List.of(allowed());
+        }
+        return opposite.stream()
+                .filter(upper -> operator.startsWith(">"))
+                .map(upper -> {
+                    ArrayNode allowed = allowed();
+                    allowed.withArray("/0/" + Comparison.NAME)
+                            .add(upper.operator)
+                            .add(upper.value());
+                    return allowed;
+                })
+                .toList();
     }
 
     /** Returns lists that must all be met, for releases up to 0.6.0. These have only the operators of Lambda. */
@@ -145,9 +185,9 @@ record Condition(String path, String operator, String typed) {
     }
 
     /** Returns filters for the records that meet this condition, and also match one of these filters, if there are any. */
-    ArrayNode and(ArrayNode filters, boolean apiCompares) {
+    ArrayNode and(ArrayNode filters, List<Condition> conditions, boolean apiCompares) {
         ArrayNode all = filters;
-        for (ArrayNode allowed : apiCompares ? List.of(allowed()) : allowedByLambda()) {
+        for (ArrayNode allowed : apiCompares ? allowedAmong(conditions) : allowedByLambda()) {
             ObjectNode pattern = pattern(path, allowed);
             all = NODES.arrayNode().add(all.isEmpty() ? pattern : pattern.set("$or", all));
         }

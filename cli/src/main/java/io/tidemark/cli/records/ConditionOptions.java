@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.api.delivery.Comparison;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.client.ApiRefusal;
+import io.tidemark.cli.client.Terminal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,6 +63,12 @@ final class ConditionOptions {
         }
     }
 
+    void warnOfMistakes() {
+        conditions()
+                .flatMap(condition -> condition.warning().stream())
+                .forEach(warning -> spec.commandLine().getErr().println("tidemark: " + Terminal.safe(warning)));
+    }
+
     /** Returns the parameters of the API for these options; none if they select all records. */
     Map<String, String> parameters() {
         Map<String, String> parameters = new LinkedHashMap<>();
@@ -95,7 +102,7 @@ final class ConditionOptions {
         keyCondition().ifPresent(others::remove);
         ArrayNode all = filters.patterns();
         for (Condition condition : others) {
-            all = condition.and(all, apiCompares);
+            all = condition.and(all, others, apiCompares);
         }
         return all;
     }

@@ -69,6 +69,8 @@ public final class HistogramCommand implements Runnable {
 
     @Override
     public void run() {
+        filter.warnOfMistakes();
+        conditions.warnOfMistakes();
         List<JsonNode> rows = new ArrayList<>();
         count().path("data").forEach(rows::add);
         if (newest) {

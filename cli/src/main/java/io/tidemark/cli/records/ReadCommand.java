@@ -109,6 +109,8 @@ public final class ReadCommand implements Runnable {
 
     @Override
     public void run() {
+        filter.warnOfMistakes();
+        conditions.warnOfMistakes();
         if (limit < 1) {
             throw new ParameterException(spec.commandLine(), "--limit must be 1 or more");
         }

@@ -54,6 +54,7 @@ public final class TailCommand implements Runnable {
 
     @Override
     public void run() {
+        filter.warnOfMistakes();
         if (count < 0 || count > MAX_RECORDS) {
             throw new ParameterException(
                     spec.commandLine(), "-n must be from 0 to 100000. For more records, use tidemark read");

@@ -44,6 +44,12 @@ final class TextFilter {
         return !searchesHere.get();
     }
 
+    void warnOfMistakes() {
+        if (ignoresCase && grep.isEmpty()) {
+            spec.commandLine().getErr().println("tidemark: -i applies only to --grep, so it has no effect here");
+        }
+    }
+
     /** Returns what to try if nothing was found. */
     Optional<String> advice() {
         return grep.map(text -> "No records have this text."

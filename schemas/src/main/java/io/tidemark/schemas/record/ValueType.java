@@ -22,6 +22,8 @@ public final class ValueType {
     /** The type of a value without a schema. */
     public static final ValueType ANY = new ValueType(Shape.Scalar.JSON, Optional.empty());
 
+    public static final ValueType DOUBLE = of(Shape.Scalar.DOUBLE);
+
     private static final Pattern DIGITS = Pattern.compile("-?\\d{1,20}");
 
     /** Numbers beyond any double. NaN is above all numbers, as in the SQL of DuckDB and Spark. */

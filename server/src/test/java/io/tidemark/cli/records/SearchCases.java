@@ -5,18 +5,23 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The searches that the commands and the web page must answer alike. In JSON and in the cases, ' stands for ". */
+/**
+ * The searches that the commands and the web page must answer alike. In JSON and in the cases, ' stands for ", and ` for '.
+ */
 public final class SearchCases {
     private static final Instant DAY = Instant.parse("2026-05-20T00:00:00Z");
 
     /**
      * @param typed into the search box, or as the value of {@code --where}
      * @param answer the offsets, or a part of the reason why there are none
+     * @param warning a part of it, or empty if there must be none
      * @param options of the command, where they are not just {@code --where}
      */
-    public record Case(String topic, String typed, String answer, List<String> options) {
+    public record Case(String topic, String typed, String answer, String warning, List<String> options) {
         public boolean isEmpty() {
             return !Character.isDigit(answer.charAt(0));
         }
@@ -46,7 +51,7 @@ public final class SearchCases {
         shop    | value.key=1                       | 4
         shop    | value=city=Oslo                   | 3
         shop    | 'sum': 5                          | 0         | --grep='sum': 5 | --grep-in=all
-        shop    | key=k0 Oslo sum>5                 | 2         | --key=k0 | --grep=Oslo | --where=sum>5
+        shop    | key='k0' Oslo sum>5               | 2         | --key=k0 | --grep=Oslo | --where=sum>5
         shop    | Oslo sum>5                        | 2         | --grep=Oslo | --where=sum>5
         shop    | sum>5 and Oslo                    | 2         | --grep=Oslo | --where=sum>5
         shop    | 'city=Oslo'                       | 3         | --grep=city=Oslo
@@ -55,6 +60,56 @@ public final class SearchCases {
         shop    | city>5                            | The field city is a text, such as 'a=b+c'
         shop    | city>5 and nothing=1              | No recent record has the field nothing.
         shop    | sum>1000                          | -
+        shop    | city='Oslo' 20                    | 2         | --where=city=Oslo | --grep=20
+        shop    | city=Oslo '20'                    | 2         | --where=city=Oslo | --grep=20
+        shop    | city=Oslo 20                      | -
+        shop    | city<>Oslo                        | 1 4
+        shop    | city != `Oslo`                    | 0 1 2 4 ! the value is `Oslo`
+        shop    | city=`New York`                   | - ! the value is `New York`
+        shop    | city!='`Oslo`'                    | 0 1 2 4
+        shop    | sum=>8                            | - ! the value is >8
+        shop    | city!==Oslo                       | 0 1 2 4 ! the value is =Oslo
+        shop    | city=Oslo&&sum=5                  | - ! the value is Oslo&&sum=5
+        shop    | city=Oslo,sum=5                   | - ! the value is Oslo,sum=5
+        shop    | city=Oslo && sum=5                | 0         | --where=city=Oslo and sum=5
+        shop    | city=Oslo, sum>1, paid=true       | 0         | --where=city=Oslo and sum>1 and paid=true
+        shop    | paid=False                        | 1
+        shop    | paid!=True                        | 1
+        odd     | url=/p?a=1&b=2                    | 0
+        odd     | name=O`Brien                      | 0
+        odd     | name=`Tis`                        | 1 ! the value is `Tis`
+        odd     | c>30 and c<31                     | 1
+        odd     | c<200 and c>0 and c<=31 and c>=30 | 1
+        odd     | c=1 and c=100                     | 0
+        odd     | level=error                       | 0 1 2
+        odd     | rate>.15                          | 1 2
+        odd     | rate=.1                           | 0
+        odd     | rate=NaN                          | 1
+        odd     | low<-.5                           | 2
+        odd     | iata=0E0                          | 0
+        odd     | iata!=0E0                         | 1 2
+        odd     | iata=0                            | -
+        odd     | iata>999                          | 2
+        odd     | speed!=200                        | 2
+        odd     | speed!=2026-05-20                 | 0 2
+        odd     | speed!=fast                       | 0 1 2
+        odd     | speed!=null                       | 0 2
+        odd     | speed=null                        | 1
+        odd     | speed=                            | 1
+        games   | team=Manchester United            | 0
+        games   | team!=Manchester United and n<3   | 1 2
+        games   | Home Town=Old Trafford            | 0
+        games   | n=0 and Home Town=Old Trafford    | 0
+        proto   | note!=7                           | 0 1 2
+        proto   | note=null                         | -
+        keys    | key={'id':2,'shard':3}            | 0
+        keys    | key={'id':'2','shard':3}          | 0
+        keys    | key={'id':1,'shard':0}            | 1
+        keys    | key={'id':1}                      | 1
+        keys    | key={'id':0,'shard':3}            | 2
+        keys    | key={'id':'0','shard':3}          | 2
+        keys    | key={'id':2}                      | -
+        keys    | key={'id':1,'other':0}            | -
         rows    | price>10                          | 0 2
         rows    | price=5                           | 1
         rows    | price='5'                         | -
@@ -93,15 +148,17 @@ public final class SearchCases {
 
     private SearchCases() {}
 
-    /** An answer of {@code -} means that nothing is found, and that no reason is true. */
+    /** An answer of {@code -} means that nothing is found, and that no reason is true. A warning follows a "!". */
     public static Stream<Case> all() {
         return CASES.replace('\'', '"')
+                .replace('`', '\'')
                 .lines()
                 .map(line -> List.of(line.split(" *\\| *", -1)))
                 .map(cells -> new Case(
                         cells.get(0),
                         cells.get(1),
-                        cells.get(2),
+                        cells.get(2).replaceFirst(" ! .*", ""),
+                        cells.get(2).replaceFirst(".*?( ! |$)", ""),
                         cells.size() > 3 ? cells.subList(3, cells.size()) : List.of("--where=" + cells.get(1))));
     }
 
@@ -138,6 +195,31 @@ public final class SearchCases {
                 payment.formatted("{'cents':250,'paid':true}"),
                 payment.formatted("{'cents':50,'paid':false}"),
                 payment.formatted("{}"));
+        create(
+                post,
+                "odd",
+                Stream.of(
+                                "'c':[1,100],'rate':0.1,'iata':'0E0','speed':'200','url':'/p?a=1&b=2','name':'O`Brien'",
+                                "'c':[1,30.5],'rate':NaN,'iata':'0E8','speed':'','name':'`Tis`'",
+                                "'low':-Infinity,'rate':Infinity,'iata':'1e3','speed':'90'")
+                        .map(fields -> "{'level':'error'," + fields + "}")
+                        .map(value -> text(value.replace("'", "\\'").replace("`", "\\u0027")))
+                        .toArray(String[]::new));
+        // The newest 100 records have neither the first team nor its town.
+        create(post, "games", json("{'n':0,'team':'Manchester United','Home Town':'Old Trafford'}"));
+        post.accept(
+                "topics/games/records:batch",
+                IntStream.rangeClosed(1, 100)
+                        .mapToObj(
+                                n -> "{'id':'%d','value':%s}".formatted(n, json("{'n':" + n + ",'team':'Manchester'}")))
+                        .collect(Collectors.joining(",", "{'entries':[", "]}")));
+        create(post, "keys");
+        for (String key : List.of("{'id':2,'shard':3}", "{'id':1}", "{'shard':3}")) {
+            post.accept(
+                    "topics/keys/records",
+                    "{'key':{'type':'PROTOBUF','data':" + key
+                            + ",'schema':'syntax = \\'proto3\\'; message K { int64 id = 1; int32 shard = 2; }'}}");
+        }
         create(post, "lines", text("12:00 level=error"));
         create(post, "nothing");
         create(post, "longs");

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Tests that the commands find what is there, or say why not. */
@@ -48,6 +49,27 @@ class SearchCommandsIT {
         if (search.isEmpty()) {
             assertThat(result.err()).contains(search.answer().equals("-") ? "No records match." : search.answer());
         }
+        assertThat(result.err()).contains(search.warning());
+        assertThat(result.err().contains("the value is"))
+                .isEqualTo(!search.warning().isEmpty());
+    }
+
+    /** The page takes these for two conditions. For the command, they have always been one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Oslo sum=5", "Oslo && sum=5", "Oslo, sum=5", "\"Oslo\" || sum>5"})
+    void valueThatLooksLikeASecondConditionGetsAWarningInAPipe(String value) {
+        for (String command : List.of("read", "histogram")) {
+            assertThat(run(command, "shop", "--where=city!=" + value).err())
+                    .hasLineCount(1)
+                    .contains("the value is " + value, "\"and\" between conditions");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "histogram", "tail"})
+    void ignoreCaseWithoutATextGetsAWarning(String command) {
+        assertThat(run(command, "shop", "-i").err()).hasLineCount(1).contains("-i applies only to --grep");
+        assertThat(run(command, "shop", "-i", "--grep=oslo").err()).isEmpty();
     }
 
     @ParameterizedTest
@@ -135,6 +157,24 @@ class SearchCommandsIT {
         assertThat(valueAtNoon("forwards").out()).contains("paid");
         assertThat(valueAtNoon("forwards").err()).isEmpty();
         assertThat(run("read", "forwards", "--newest").err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+        [%s,%s]                 ; --key=time        ; jq -s 'flatten(1) | reverse' FILE | tidemark load TOPIC -
+        {"a":{"b-c":[%s,%s]}}   ; --records=a.b-c   ; jq '."a"."b-c" |= reverse' FILE | tidemark load TOPIC - --records a.b-c
+        {"it's":[%s,%s]}        ; --records=it's    ; jq '."FIELD" |= reverse' FILE | tidemark load TOPIC - --records FIELD
+        """)
+    void cureForJsonReversesTheArrayOfTheRecords(String form, String option, String cure, @TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("states.json"),
+                form.formatted("{\"time\":\"2026-05-21T00:00:00Z\"}", "{\"time\":\"2026-05-20T00:00:00Z\"}"));
+
+        assertThat(run("load", "json", file.toString(), option, "--dry-run")
+                        .err()
+                        .strip())
+                .endsWith(cure);
     }
 
     @Test

@@ -26,7 +26,8 @@ class FindPageIT extends PageWithLogins {
 
     @BeforeAll
     void createTopics() {
-        SearchCases.createTopics((path, body) -> admin.json("POST", path, body));
+        SearchCases.createTopics((path, body) ->
+                assertThat(admin.send("POST", path, body).statusCode()).isBetween(200, 207));
     }
 
     @ParameterizedTest
@@ -47,6 +48,33 @@ class FindPageIT extends PageWithLogins {
         } else {
             user.sees(STATUS, search.answer());
         }
+        String reading = String.join(" ", user.texts(".conditions"));
+        assertThat(reading).contains(search.warning());
+        assertThat(reading.contains("the value is")).isEqualTo(!search.warning().isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        city=Oslo 20        | city=Oslo "20"        | 2
+        key=k0 20 sum>5     | key=k0 sum>5 "20"     | 2
+        """)
+    void wordsBesideAConditionBecomeATextWithAClick(String typed, String other, String offsets) {
+        open(ADMIN, "topics/shop");
+        user.fill("Search", typed);
+        user.sees(STATUS, "No records here.");
+        user.sees(".conditions button", other);
+
+        browser.click(".conditions button");
+
+        seesOffsets(offsets);
+    }
+
+    @Test
+    void ignoreCaseWithoutATextGetsAWarning() throws IOException {
+        open(ADMIN, "topics/shop?search=city%3Dnew+york&ignore_case=true");
+
+        user.sees(".conditions", "Ignore case applies only to a text");
+        user.looksAt("other-reading");
     }
 
     /** The page shows a reason later than the empty table, so a test cannot wait for none. */
@@ -65,7 +93,7 @@ class FindPageIT extends PageWithLogins {
         open(ADMIN, "topics/rows?search=Origin+State%3DNew+York");
 
         seesOffsets("1");
-        assertThat(user.texts(".conditions code")).containsExactly("Origin State=New York");
+        assertThat(user.texts(".conditions span > code")).containsExactly("Origin State=New York");
         user.looksAt("name-with-space");
 
         user.fill("Search", "b=1 or b=2");
