@@ -32,7 +32,7 @@ async function textOf(next: () => Promise<{ done?: boolean; value?: Uint8Array }
       throw new RangeError("The answer is too large.");
     }
   }
-  // One call decodes ten times as fast as a stream.
+  // One call decodes faster than a stream.
   const whole = new Uint8Array(size);
   chunks.reduce((at, chunk) => (whole.set(chunk, at), at + chunk.length), 0);
   return new TextDecoder().decode(whole);
