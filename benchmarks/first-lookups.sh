@@ -23,7 +23,7 @@ cd "$(dirname "$0")/.."
 . benchmarks/kafka-tools.sh
 
 release=$(.ci/release-commit 0.4.0)
-# .ci/run-compatibility keeps the releases in the same place, so each is built once.
+# system-tests/compatibility/run keeps the releases in the same place, so each is built once.
 release_tree=target/compatibility/$release
 declare -A http=([ours]=19290 [peer]=19291) kafka=([ours]=19292 [peer]=19294)
 declare -A command=([ours]=./tidemark [peer]=$release_tree/tidemark)

@@ -33,7 +33,7 @@ for versions in modules/tidemark/examples/*/versions.tf ../localstack/stack/vers
     cmp modules/tidemark/versions.tf "$versions"
 done
 
-# Both stacks for emulators have the same endpoints. .ci/run-stack finds a service that is missing.
+# Both stacks for emulators have the same endpoints. system-tests/deployments/run finds a service that is missing.
 endpoints() {
     sed -n '/http_proxy/,/^  }/p' "$1"
 }

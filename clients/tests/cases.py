@@ -1,4 +1,4 @@
-"""One set of cases for the clients of all three languages. .ci/run-libraries runs it against each kind of host."""
+"""One set of cases for the clients of all three languages. clients/tests/run runs it against each kind of host."""
 
 import http.server
 import json

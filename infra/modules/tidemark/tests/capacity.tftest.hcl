@@ -1,4 +1,5 @@
-# Tests of fixed capacity. A mock does not know which changes replace a table: .ci/run-capacity asks the real provider.
+# Tests of fixed capacity. A mock does not know which changes replace a table:
+# system-tests/deployments/capacity.sh asks the real provider.
 mock_provider "aws" {
   source = "./tests/mocks"
 }

@@ -48,7 +48,8 @@ public final class TerraformDeploymentCheck {
             session.session("README.md");
             session.session("docs/http.md");
             session.behindGateway(
-                    "A client of the schema registry has failed", cluster -> List.of(".ci/run-schemas", cluster));
+                    "A client of the schema registry has failed",
+                    cluster -> List.of("system-tests/schema-clients/run", cluster));
         } finally {
             session.running.values().forEach(PackagedFunction::close);
         }

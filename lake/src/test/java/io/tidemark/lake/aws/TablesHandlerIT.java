@@ -102,7 +102,8 @@ final class TablesHandlerIT {
             if (e.statusCode() != NOT_IMPLEMENTED) {
                 throw e;
             }
-            System.err.println("NOT TESTED: tables in Glue. This emulator has no Glue; .ci/emulator.py has.");
+            System.err.println(
+                    "NOT TESTED: tables in Glue. This emulator has no Glue; system-tests/shared/emulator.py has.");
             abort("the emulator has no Glue");
         }
         createTopic();

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Signatures are tested by {@code .ci/run-signed}. */
+/** Signatures are tested by {@code system-tests/signed-commands/run}. */
 class ConnectionOptionsIT {
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();

@@ -43,7 +43,8 @@ class ShellScriptsTest {
     @Test
     void everyScriptHasValidSyntax() throws Exception {
         List<Path> scripts = Stream.concat(
-                        files("sh").stream(), Stream.of(ROOT.resolve(".ci/run"), ROOT.resolve(".ci/start-emulator")))
+                        files("sh").stream(),
+                        Stream.of(ROOT.resolve(".ci/run"), ROOT.resolve("system-tests/shared/start-emulator")))
                 .toList();
 
         assertThat(scripts).contains(ROOT.resolve("localstack/deploy.sh"), ROOT.resolve("localstack/smoke.sh"));

@@ -1,0 +1,292 @@
+"""Tests that each check of compatibility fails for a break, and accepts an addition."""
+
+from __future__ import annotations
+
+import subprocess
+import tempfile
+import unittest
+from collections.abc import Callable
+from pathlib import Path
+
+import check
+import client_api
+import flags
+import http_api
+import java_api
+import terraform
+from contract import Contract
+
+OPENAPI = """
+paths:
+  /topics:
+    post:
+      operationId: createTopic
+      parameters:
+        - {name: limit, in: query, schema: {type: integer, format: int64, default: 10}}
+      requestBody:
+        content:
+          application/json:
+            schema:
+              required: [name]
+              properties: {name: {type: string}, policy: {enum: [delete, compact]}}
+      responses:
+        "201":
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Topic"}
+components:
+  schemas:
+    Topic:
+      required: [size]
+      properties:
+        size: {type: number}
+        copies: {type: array, items: {$ref: "#/components/schemas/Topic"}}
+"""
+
+MODULE = """
+variable "runtime" {
+  type    = string
+  default = "java21"
+
+  validation {
+    condition = contains(["java17", "java21"], var.runtime)
+  }
+}
+
+variable "memory" {
+  type = object({
+    # in MB, for each function
+    fetch = optional(number, 1024)
+
+    admin = optional(list(string))
+  })
+  default = {}
+}
+
+output "url" {
+  value = aws_api.this.url
+}
+
+resource "aws_api" "this" {
+}
+"""
+
+HELP = """
+  local, server  serve the web page
+  audit          check the data
+---
+  -h, --help        print this and exit
+      --port=PORT   port for the web page
+      --in-memory   keep the data in memory
+"""
+
+JAVA = {
+    "Tidemark": """public class Tidemark {
+        public Result fetch(Request request, Store store) { return null; }
+        public java.util.List<String> names() { return null; }
+        public Internal prefetcher() { return null; }
+        public void restored() {}
+    }""",
+    "Request": "public record Request(long offset) {}",
+    "Result": "public sealed interface Result permits Batches {}",
+    "Batches": "public record Batches() implements Result { public int size() { return 0; } }",
+    "Store": "public interface Store { void put(); }",
+    "Internal": "public class Internal { public void run() {} }",
+}
+
+JAVA_TYPES = """# a comment
+io.tidemark.Batches
+io.tidemark.Request
+io.tidemark.Result
+io.tidemark.Store
+io.tidemark.Tidemark
+"""
+
+
+def changed(text: str, old: str, new: str) -> str:
+    assert old in text, old
+    return text.replace(old, new)
+
+
+def read_flags(text: str) -> Contract:
+    commands, options = text.split("---\n")
+    return flags.read(lambda words: options if words else commands)
+
+
+class CompatibilityTest(unittest.TestCase):
+    def check(self, read: Callable[[str], Contract], text: str, cases: list[tuple[str, str, str | None]]) -> None:
+        """Each case has an old text, the new text, and a part of the expected message or None."""
+        for old, new, message in cases:
+            with self.subTest(old=old, new=new):
+                breaks = read(text).broken_by(read(changed(text, old, new)))
+                if message is None:
+                    self.assertEqual(breaks, [])
+                else:
+                    self.assertIn(message, "\n".join(breaks))
+
+    def test_python_client(self) -> None:
+        self.check(
+            client_api.read_python,
+            check.sources(check.ROOT, "python/src/tidemark"),
+            [
+                ("def offsets_at(self,", "def offsets(self,", "python Topic.offsets_at"),
+                ("linger_ms: int = 20", "linger_ms: int = 5", "producer(linger_ms) = 20"),
+                ("def queue(self, group: str)", "def queue(self, name: str)", "Topic.queue(group)"),
+                ("def queue(self, group: str)", "def queue(self, group: str, size: int)", "newly required"),
+                ("self.refused = refused", "self.denied = refused", "WriteError.refused"),
+                ('    "Reject",\n', "", "python Reject"),
+                ("def queue(self, group: str)", "def queue(self, group: str, size: int = 1)", None),
+                ("def _is_visible(", "def _exists(", None),
+            ],
+        )
+
+    def test_typescript_client(self) -> None:
+        self.check(
+            client_api.read_typescript,
+            check.sources(check.ROOT, "typescript/src"),
+            [
+                ("async offsetsAt(", "async offsets(", "typescript Topic.offsetsAt"),
+                ("newestFirst?: boolean", "newestFirst?: string", "ReadOptions.newestFirst: boolean"),
+                ("newestFirst?: boolean", "newestFirst: boolean", "newestFirst is optional"),
+                ("  newestFirst?", "  order: string;\n  newestFirst?", "newly required"),
+                ("export { onRecords }", "export { onEvent }", "typescript onRecords"),
+                ("  newestFirst?", "  order?: string;\n  newestFirst?", None),
+                ("newestFirst?: boolean", "newestFirst?: boolean | null", None),
+                ("get place()", "get where()", None),
+            ],
+        )
+
+    def test_http_api(self) -> None:
+        self.check(
+            http_api.read,
+            OPENAPI,
+            [
+                ("/topics:", "/logs:", "gone or changed: POST /topics\n"),
+                ("createTopic", "addTopic", "has the id createTopic"),
+                ("name: limit", "name: max", "query limit"),
+                ("int64", "int32", "limit accepts the type integer (int64)"),
+                ("default: 10", "default: 20", "has the default 10"),
+                ("in: query,", "in: query, required: true,", "newly required: POST /topics query limit"),
+                ("[name]", "[name, policy]", "newly required: POST /topics request application/json $.policy"),
+                ("[delete, compact]", "[delete]", 'can be "compact"'),
+                ('"201"', '"200"', "answer 201"),
+                ("size: {", "bytes: {", "$.size"),
+                ("type: number", "type: string", "$.size has the type number"),
+                ("type: number", 'type: [number, "null"]', "$.size has the type number"),
+                ("[size]", "[]", "$.size is always there"),
+                ("[name]", "[]", None),
+                ("type: string", "type: [string, integer]", None),
+                ("policy: {", "owner: {required: [id]}, policy: {", None),
+                ('Topic"', 'Topic", description: a topic', None),
+            ],
+        )
+
+    def test_flags(self) -> None:
+        self.check(
+            read_flags,
+            HELP,
+            [
+                ("--port=", "--http-port=", "tidemark local --port PORT"),
+                ("=PORT", "=URL", "tidemark local --port PORT"),
+                ("--in-memory ", "--in-memory=SIZE ", "tidemark local --in-memory"),
+                ("-h, ", "    ", "tidemark local -h"),
+                ("local, server", "server", "tidemark local\n"),
+                ("  audit ", "  check ", "tidemark audit\n"),
+                ("=PORT", " PORT", None),
+                ("in memory\n", "in memory\n      --new=N   another flag\n", None),
+            ],
+        )
+
+    def test_terraform(self) -> None:
+        moved = '"api" {\n}\n\nmoved {\n  from = aws_api.this\n  to   = aws_api.api'
+        self.check(
+            terraform.read,
+            MODULE,
+            [
+                ('"memory"', '"memory_mb"', "input memory\n"),
+                ("= string", "= number", "input runtime has the type string"),
+                ('= "java21"', '= "java25"', 'input runtime has the default "java21"'),
+                ('"java17", ', "", 'input runtime can be "java17"'),
+                ("  default = {}\n", "", "newly required: input memory"),
+                ("admin =", "other =", "input memory.admin\n"),
+                ("list(string)", "list(number)", "input memory.admin[] has the type string"),
+                ("1024", "512", "input memory.fetch has the default 1024"),
+                ("    admin", "    wake = number\n    admin", "newly required: input memory.wake"),
+                ('output "url"', 'output "address"', "output url"),
+                ("aws_api.this.url", "[aws_api.this.url]", "output url has the type of"),
+                ('"this" {', '"api" {', "resource aws_api.this"),
+                ('"this" {', moved, None),
+                ("    admin", "    wake = optional(number)\n    admin", None),
+                ("value = aws_api.this.url", "# same type as: aws_api.this.url\n  value = local.url", None),
+            ],
+        )
+
+    def test_java_breaks_are_found(self) -> None:
+        breaks = self.java_breaks(
+            ("Tidemark", "public void restored() {}", ""),
+            ("Tidemark", "List<String>", "List<Long>"),
+            ("Request", "long offset", "long offset, int limit"),
+            ("Batches", "int size", "long size"),
+            ("Store", "void put();", "void put(); void scan();"),
+        )
+        for expected in ("Tidemark.restored()", "Tidemark.names()", "Request(long)", "Batches.size()", "Store.scan()"):
+            self.assertIn(expected, "\n".join(breaks))
+
+    def test_java_additions_and_internal_changes_are_accepted(self) -> None:
+        breaks = self.java_breaks(
+            ("Tidemark", "public Internal prefetcher() { return null; }", "public void added() {}"),
+            ("Request", "offset) {}", "offset, int limit) { public Request(long offset) { this(offset, 1); } }"),
+            ("Store", "void put();", "void put(); default void scan() {}"),
+            ("Internal", "run", "start"),
+        )
+        self.assertEqual(breaks, [])
+
+    def test_java_type_that_becomes_reachable_fails_until_it_is_listed(self) -> None:
+        sources = java_with(("Batches", "public int size", "public Internal more() { return null; } public int size"))
+        with tempfile.TemporaryDirectory() as folder:
+            jar = build(Path(folder, "new"), sources)
+            (message,) = java_api.differences_from_list(jar, JAVA_TYPES)
+            self.assertRegex(message, r"^io\.tidemark\.Internal .* add it to system-tests/compatibility/java-types\.txt")
+            self.assertEqual(java_api.differences_from_list(jar, JAVA_TYPES + "io.tidemark.Internal\n"), [])
+
+    def test_listed_java_type_that_cannot_be_reached_fails(self) -> None:
+        with tempfile.TemporaryDirectory() as folder:
+            jar = build(Path(folder, "new"), java_with(("Tidemark", ", Store store", "")))
+            (message,) = java_api.differences_from_list(jar, JAVA_TYPES)
+            self.assertIn("io.tidemark.Store can no longer be reached", message)
+
+    def test_only_the_full_check_compares_with_older_releases(self) -> None:
+        listing = "# oldest first\n1 v1 upgrade-only\n2 v2\n\n3 v3\n"
+        self.assertEqual(check.releases_to_compare(listing, full=False), ["3"])
+        self.assertEqual(check.releases_to_compare(listing, full=True), ["2", "3"])
+
+    def test_list_of_releases_with_an_unknown_mark_or_nothing_to_compare_is_refused(self) -> None:
+        for listing in ("1 v1\n2 v2 new\n", "1 v1\n2\n", "1 v1 upgrade-only\n"):
+            with self.subTest(listing=listing), self.assertRaisesRegex(SystemExit, "releases.txt"):
+                check.releases_to_compare(listing, full=False)
+
+    def java_breaks(self, *changes: tuple[str, str, str]) -> list[str]:
+        with tempfile.TemporaryDirectory() as folder:
+            return java_api.breaks(build(Path(folder, "old"), JAVA), build(Path(folder, "new"), java_with(*changes)))
+
+
+def java_with(*changes: tuple[str, str, str]) -> dict[str, str]:
+    """Returns the Java sources with changes. Each has the name of a type, an old text and the new text."""
+    sources = dict(JAVA)
+    for name, old, new in changes:
+        sources[name] = changed(sources[name], old, new)
+    return sources
+
+
+def build(folder: Path, sources: dict[str, str]) -> Path:
+    folder.mkdir()
+    for name, source in sources.items():
+        (folder / f"{name}.java").write_text(f"package io.tidemark; {source}", encoding="utf-8")
+    javac = [java_api.tool("javac"), "-J-XX:TieredStopAtLevel=1", "-d", ".", *(f"{name}.java" for name in sources)]
+    subprocess.run(javac, cwd=folder, check=True)
+    subprocess.run([java_api.tool("jar"), "-cf", "all.jar", "io"], cwd=folder, check=True)
+    return folder / "all.jar"
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# Runs the scripts of localstack/README.md on the emulator. Start it with: system-tests/deployments/run localstack
+#
+# It takes them from the built archive, so that each run has its own Terraform state, and the archive lacks none of their
+# files.
+set -euo pipefail
+directory=$(mktemp -d)
+trap 'rm -rf "$directory"' EXIT
+tar -xzf server/target/tidemark-*.tar.gz --strip-components=1 -C "$directory"
+ln -s "$PWD/functions/target" "$directory/functions/target"
+
+check=$PWD/system-tests/deployments/localstack-check.py
+git archive -o "$directory/0.6.0.tar" "$(.ci/release-commit 0.6.0)" localstack
+cd "$directory"
+# 123456789012 is moto's account.
+export TF_VAR_subscriber_functions='["arn:aws:lambda:us-east-1:123456789012:function:billing"]'
+deploy_and_check() {
+    localstack/deploy.sh "$TIDEMARK_TEST_ENDPOINT" | tee deployed
+    "$check" "$TIDEMARK_TEST_ENDPOINT" "$(sed -n '$s/^export TIDEMARK_URL=//p' deployed)"
+}
+deploy_and_check
+localstack/smoke.sh "$TIDEMARK_TEST_ENDPOINT" local
+
+# The stack of release 0.6.0 has alarms. They must go without being read, because on LocalStack that would hang.
+tar -cf today.tar localstack/deploy.sh localstack/stack/*.tf
+tar -xf 0.6.0.tar
+localstack/deploy.sh "$TIDEMARK_TEST_ENDPOINT"
+tar -xf today.tar
+TF_LOG=debug TF_LOG_PATH=$PWD/calls deploy_and_check
+if ! grep -qE 'rpc.method=(SNS/)?DeleteTopic' calls || grep -qE 'rpc.method=(CloudWatch/)?DescribeAlarms' calls; then
+    echo "localstack: Terraform must delete the topic of the alarms, and must not read an alarm" >&2
+    exit 1
+fi
+localstack/deploy.sh "$TIDEMARK_TEST_ENDPOINT" destroy
