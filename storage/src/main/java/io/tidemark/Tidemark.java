@@ -94,6 +94,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -423,7 +424,18 @@ public final class Tidemark {
      *     that follows gets only the records that are appended from now on.
      */
     public ResultOrError<RangePage> readRange(RangeQuery query, Optional<String> pageToken, PageLimits limits) {
-        return ranges.read(query, pageToken, limits);
+        return readRange(query, pageToken, limits, bytes -> {});
+    }
+
+    /**
+     * Works like {@link #readRange(RangeQuery, Optional, PageLimits)}, and tells how much it searches.
+     *
+     * @param searched gets the sizes of the stored batches that the call has searched, on any thread. For a query without
+     *     a text or filter, these are only the batches that gave no record.
+     */
+    public ResultOrError<RangePage> readRange(
+            RangeQuery query, Optional<String> pageToken, PageLimits limits, LongConsumer searched) {
+        return ranges.read(query, pageToken, limits, searched);
     }
 
     /**
@@ -442,7 +454,21 @@ public final class Tidemark {
      */
     public ResultOrError<Histogram> histogram(
             RangeQuery query, int buckets, Optional<String> pageToken, RequestDeadline deadline) {
-        return ranges.histogram(query, buckets, pageToken, deadline);
+        return histogram(query, buckets, pageToken, deadline, bytes -> {});
+    }
+
+    /**
+     * Works like {@link #histogram(RangeQuery, int, Optional, RequestDeadline)}, and tells how much it reads.
+     *
+     * @param searched gets the sizes of the stored batches that the call has read, on any thread
+     */
+    public ResultOrError<Histogram> histogram(
+            RangeQuery query,
+            int buckets,
+            Optional<String> pageToken,
+            RequestDeadline deadline,
+            LongConsumer searched) {
+        return ranges.histogram(query, buckets, pageToken, deadline, searched);
     }
 
     /** Returns the object that reads batches in the background, for {@link #fetch(List, int, IntFunction)}. */

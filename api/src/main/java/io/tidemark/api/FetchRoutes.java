@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -77,15 +78,19 @@ final class FetchRoutes {
         Instant end = service.clock().instant().plus(wait);
         Supplier<Optional<RecordFilter>> search =
                 () -> RecordSearch.of(request.query(), service.schemas().lookup());
-        FirstFetch first = firstFetch(
-                request, isServer ? Duration.ZERO : wait, search.get().isPresent() ? Long.MAX_VALUE : limit);
+        boolean isSearch = search.get().isPresent();
+        LongConsumer searched = isSearch ? request.invocation().beginSearch() : bytes -> {};
+        FirstFetch first = firstFetch(request, isServer ? Duration.ZERO : wait, isSearch ? Long.MAX_VALUE : limit);
         FetchRequest fetch = first.request();
-        Function<FetchedBatches, ApiReply> encode = fetched -> request.answerType() == MediaType.OCTETS
-                ? binary(fetch, fetched)
-                : json(
-                        fetched,
-                        FetchedRecordsJson.of(
-                                fetch, fetched, form, service.schemas().lookup(), limit, search.get()));
+        Function<FetchedBatches, ApiReply> encode = fetched -> {
+            searched.accept(fetched.sizeBytes());
+            return request.answerType() == MediaType.OCTETS
+                    ? binary(fetch, fetched)
+                    : json(
+                            fetched,
+                            FetchedRecordsJson.of(
+                                    fetch, fetched, form, service.schemas().lookup(), limit, search.get()));
+        };
         return isServer ? poll(request, fetch, first.result(), encode, end) : reply(request, first.result(), encode);
     }
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** Sends the pages of a time range as server-sent events. Each page ends with a checkpoint, whose id is the token. */
@@ -33,13 +34,20 @@ final class RangeEventStream {
     private final RangeSelection selection;
     private final int pageRecords;
     private final Supplier<RangePageJson> pages;
+    private final LongConsumer searched;
 
-    RangeEventStream(Tidemark tidemark, Supplier<RangeQuery> queries, int pageRecords, Supplier<RangePageJson> pages) {
+    RangeEventStream(
+            Tidemark tidemark,
+            Supplier<RangeQuery> queries,
+            int pageRecords,
+            Supplier<RangePageJson> pages,
+            LongConsumer searched) {
         this.tidemark = tidemark;
         this.queries = queries;
         this.selection = queries.get().selection();
         this.pageRecords = pageRecords;
         this.pages = pages;
+        this.searched = searched;
     }
 
     ApiReply start(Optional<String> token) {
@@ -52,7 +60,7 @@ final class RangeEventStream {
 
     private ResultOrError<ApiReply> read(Optional<String> token) {
         RangePageJson json = pages.get();
-        return tidemark.readRange(queries.get(), token, json.limits(pageRecords, RequestDeadline.NONE))
+        return tidemark.readRange(queries.get(), token, json.limits(pageRecords, RequestDeadline.NONE), searched)
                 .map(page -> send(page, json));
     }
 

@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** HTTP operations that read and count the records of a topic between two times. */
@@ -97,20 +98,22 @@ final class TimeRangeRoutes {
                 .orElse(Integer.MAX_VALUE);
         Duration maxWait = maxWait(request, parameters, follows);
         Optional<String> token = parameters.text("page_token");
+        FunctionInvocation invocation = request.invocation();
+        LongConsumer searched = invocation.beginSearch();
         if (isStream) {
-            return new RangeEventStream(tidemark, queries, limit, () -> new RangePageJson(form, schemas))
+            return new RangeEventStream(tidemark, queries, limit, () -> new RangePageJson(form, schemas), searched)
                     .start(request.header("last-event-id")
                             .filter(id -> !id.isEmpty())
                             .or(() -> token));
         }
-        FunctionInvocation invocation = request.invocation();
         boolean isBinary = request.answerType() == MediaType.OCTETS;
         ApiReply reply = new RangePoll(service, selection, invocation, isServer, maxWait, next -> {
                     RangePageJson json = new RangePageJson(form, schemas);
                     PageLimits limits = isBinary
                             ? BinaryRangePage.limits(limit, invocation.deadline())
                             : json.limits(limit, invocation.deadline());
-                    RangePage found = HttpErrorConverter.valueOf(tidemark.readRange(queries.get(), next, limits));
+                    RangePage found =
+                            HttpErrorConverter.valueOf(tidemark.readRange(queries.get(), next, limits, searched));
                     invocation.add(InvocationMetric.RECORDS, found.records().size());
                     return new RangePoll.Answer(
                             found,
@@ -163,7 +166,8 @@ final class TimeRangeRoutes {
                 query(parameters, selection(request, parameters), RangeQuery.Order.PARTITION, /* follows= */ false),
                 (int) buckets,
                 parameters.text("page_token"),
-                request.invocation().deadline()));
+                request.invocation().deadline(),
+                request.invocation().beginSearch()));
         ObjectNode json =
                 StrictJsonMapper.object().put("kind", "KafkaRecordHistogram").put("exact", histogram.isExact());
         histogram.nextToken().ifPresent(token -> json.put("next_page_token", token));

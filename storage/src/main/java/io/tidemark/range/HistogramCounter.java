@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /** Counts the matches of a query in buckets, for one page of a histogram. Used once. */
 final class HistogramCounter {
@@ -22,13 +23,14 @@ final class HistogramCounter {
     private final ReadBudget counting;
     private final ReadBudget estimating;
 
-    HistogramCounter(TopicSnapshots snapshots, RangeQuery query, RequestDeadline deadline, Clock clock) {
+    HistogramCounter(
+            TopicSnapshots snapshots, RangeQuery query, RequestDeadline deadline, LongConsumer searched, Clock clock) {
         this.snapshots = snapshots;
         this.query = query;
         this.selection = query.selection();
         this.partitions = selection.partitionsOf(snapshots.topic());
-        this.counting = new ReadBudget(clock, deadline, partitions.size(), COUNTING_TIME);
-        this.estimating = new ReadBudget(clock, deadline, partitions.size(), ReadBudget.MAX_TIME);
+        this.counting = new ReadBudget(clock, deadline, partitions.size(), COUNTING_TIME, searched);
+        this.estimating = new ReadBudget(clock, deadline, partitions.size(), ReadBudget.MAX_TIME, searched);
     }
 
     Histogram firstPage(int buckets) {

@@ -139,7 +139,9 @@ final class PartitionCounter {
             duty = Duty.ESTIMATE;
             return;
         }
-        budget.spend(BatchLoader.sizeBytes(ranges));
+        long bytes = BatchLoader.sizeBytes(ranges);
+        budget.spend(bytes);
+        budget.reportSearched(bytes);
         if (stretch.visit(
                 ranges, stretch.offsets(), query.selection().isolation(), maxRecordBytes, this::countRecord)) {
             next = Math.min(

@@ -258,15 +258,22 @@ final class PartitionScanner {
     }
 
     private void read(LogStretch current, boolean isFirst) {
-        budget.spend(BatchLoader.sizeBytes(candidates));
+        long bytes = BatchLoader.sizeBytes(candidates);
+        budget.spend(bytes);
         Offsets before = unread;
-        if (!current.visit(
+        int foundBefore = found.size();
+        boolean hasSeenAll = current.visit(
                 candidates,
                 unread,
                 query.selection().isolation(),
                 limits.maxBytes(),
                 (batch, record, isTooLarge) -> (unread.equals(before) || !budget.mustStopTesting(query))
-                        && test(current, batch, record, isTooLarge, isFirst))) {
+                        && test(current, batch, record, isTooLarge, isFirst));
+        // A read by time alone also searches, if batches span its times but have no record of them.
+        if (query.testsContent() || (hasSeenAll && found.size() == foundBefore)) {
+            budget.reportSearched(bytes);
+        }
+        if (!hasSeenAll) {
             candidates.removeIf(range -> !unread.overlaps(range.baseOffset(), range.lastOffset()));
             return;
         }

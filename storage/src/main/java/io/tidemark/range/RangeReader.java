@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -32,12 +33,18 @@ final class RangeReader {
     /** The time of the newest append that a head of this page shows. */
     private final LongAccumulator lastAppendMs = new LongAccumulator(Math::max, 0);
 
-    RangeReader(TopicSnapshots snapshots, RangeQuery query, PageLimits limits, RuntimeEnvironment environment) {
+    RangeReader(
+            TopicSnapshots snapshots,
+            RangeQuery query,
+            PageLimits limits,
+            LongConsumer searched,
+            RuntimeEnvironment environment) {
         this.snapshots = snapshots;
         this.query = query;
         this.limits = limits;
         this.partitions = query.selection().partitionsOf(snapshots.topic());
-        this.budget = new ReadBudget(environment.clock(), limits.deadline(), partitions.size(), ReadBudget.MAX_TIME);
+        this.budget = new ReadBudget(
+                environment.clock(), limits.deadline(), partitions.size(), ReadBudget.MAX_TIME, searched);
         this.emptyRecordBytes = limits.sizeOf().applyAsLong(StoredRecord.withoutContent(0, 0));
         this.matcher = new RecordMatcher(query, limits.maxBytes());
         this.environment = environment;

@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
 /** Limits the time and the bytes that one call spends on reading. Thread-safe. */
 final class ReadBudget {
@@ -19,16 +20,23 @@ final class ReadBudget {
     private final Instant end;
     private final RequestDeadline deadline;
     private final AtomicLong bytesLeft;
+    private final LongConsumer searched;
 
-    ReadBudget(Clock clock, RequestDeadline deadline, int partitions, Duration time) {
+    ReadBudget(Clock clock, RequestDeadline deadline, int partitions, Duration time, LongConsumer searched) {
         this.clock = clock;
         this.end = clock.instant().plus(time);
         this.deadline = deadline;
         this.bytesLeft = new AtomicLong(BASE_BYTES + (long) partitions * LogSegment.BLOCK_SIZE_BYTES);
+        this.searched = searched;
     }
 
     void spend(long bytes) {
         bytesLeft.addAndGet(-bytes);
+    }
+
+    /** Tells the caller of bytes that were read, and that the size of the answer does not show. */
+    void reportSearched(long bytes) {
+        searched.accept(bytes);
     }
 
     boolean isUsedUp() {

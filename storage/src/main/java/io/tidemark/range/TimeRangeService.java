@@ -9,6 +9,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /** Reads and counts the records of a topic between two times. Thread-safe. */
 public final class TimeRangeService {
@@ -23,9 +24,10 @@ public final class TimeRangeService {
     }
 
     /** See {@link io.tidemark.Tidemark#readRange}. */
-    public ResultOrError<RangePage> read(RangeQuery query, Optional<String> pageToken, PageLimits limits) {
+    public ResultOrError<RangePage> read(
+            RangeQuery query, Optional<String> pageToken, PageLimits limits, LongConsumer searched) {
         return withTopic(query.selection(), snapshots -> {
-            RangeReader pages = new RangeReader(snapshots, query, limits, environment);
+            RangeReader pages = new RangeReader(snapshots, query, limits, searched, environment);
             if (pageToken.equals(Optional.of(PageToken.LATEST))) {
                 return ResultOrError.of(pages.pageAtEnd());
             }
@@ -38,14 +40,18 @@ public final class TimeRangeService {
 
     /** See {@link io.tidemark.Tidemark#histogram}. */
     public ResultOrError<Histogram> histogram(
-            RangeQuery query, int buckets, Optional<String> pageToken, RequestDeadline deadline) {
+            RangeQuery query,
+            int buckets,
+            Optional<String> pageToken,
+            RequestDeadline deadline,
+            LongConsumer searched) {
         if (buckets < 1 || buckets > Histogram.MAX_BUCKETS) {
             return ResultOrError.failure(
                     KafkaError.INVALID_REQUEST,
                     "A histogram can have 1 to " + Histogram.MAX_BUCKETS + " buckets, not " + buckets + ".");
         }
         return withTopic(query.selection(), snapshots -> {
-            HistogramCounter pages = new HistogramCounter(snapshots, query, deadline, environment.clock());
+            HistogramCounter pages = new HistogramCounter(snapshots, query, deadline, searched, environment.clock());
             return pageToken.isEmpty()
                     ? ResultOrError.of(pages.firstPage(buckets))
                     : PageToken.decode(snapshots.topic(), query, buckets, pageToken.get())

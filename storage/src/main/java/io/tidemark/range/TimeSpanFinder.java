@@ -68,6 +68,7 @@ final class TimeSpanFinder {
         ranges.sort(OLDEST_FIRST);
         for (UnreadRange unread : ranges) {
             LogStretch stretch = unread.stretch();
+            budget.reportSearched(unread.range().sizeBytes());
             if (!stretch.visit(
                     List.of(unread.range()),
                     stretch.offsets(),

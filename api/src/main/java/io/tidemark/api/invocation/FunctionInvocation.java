@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -25,10 +27,12 @@ public final class FunctionInvocation {
     private final Clock clock;
     private final Map<InvocationMetric, Long> counts = new EnumMap<>(InvocationMetric.class);
     private final Map<String, Long> errors = new TreeMap<>();
+    private final AtomicLong searchedBytes = new AtomicLong();
     private boolean isIdle;
     private List<Change> changes = List.of();
     private Optional<QueueLag> queueLag = Optional.empty();
     private Supplier<Duration> quotaPause = () -> Duration.ZERO;
+    private Runnable searchCheck = () -> {};
     private volatile Subject subject = new Subject("", Optional.empty(), Optional.empty());
 
     public FunctionInvocation(
@@ -114,6 +118,24 @@ public final class FunctionInvocation {
     /** Asks the host's quota for a turn to receive records. Returns zero, or else how long the caller must pause. */
     public Duration takeTurn() {
         return quotaPause.get();
+    }
+
+    public void setSearchCheck(Runnable check) {
+        searchCheck = check;
+    }
+
+    /**
+     * Begins to read stored records that the answer may not show. Any thread gives their bytes to the result, and the host
+     * counts them against the caller's quota for reading. Throws the error for status 429 if that quota is exceeded.
+     */
+    public LongConsumer beginSearch() {
+        searchCheck.run();
+        return searchedBytes::addAndGet;
+    }
+
+    /** Returns the bytes that were searched since the last call of this method. */
+    public long takeSearchedBytes() {
+        return searchedBytes.getAndSet(0);
     }
 
     /** Marks this invocation as idle, which means that it had nothing to do. No metrics are sent for it. */

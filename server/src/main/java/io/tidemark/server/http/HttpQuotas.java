@@ -5,6 +5,7 @@ import io.tidemark.api.http.HttpApi;
 import io.tidemark.api.http.HttpError;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.invocation.FunctionInvocation;
+import io.tidemark.api.route.MediaType;
 import io.tidemark.server.quota.ClientQuotas;
 import io.tidemark.server.quota.QuotaCounter;
 import io.tidemark.server.quota.QuotaMeter;
@@ -13,8 +14,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
-/** Counts the bodies with records against their user's quotas, and refuses requests during a throttle time. */
+/**
+ * Counts the bodies with records, and the bytes that a request searches, against their user's quotas. Refuses requests
+ * during a throttle time.
+ */
 record HttpQuotas(ClientQuotas quotas, ServerEnvironment environment) {
     /** All HTTP requests have this client id. */
     private static final String CLIENT_ID = "http";
@@ -24,21 +29,34 @@ record HttpQuotas(ClientQuotas quotas, ServerEnvironment environment) {
 
     void addTo(HttpApi api) {
         api.decorate(HttpTraffic::isWrite, handler -> request -> {
+            FunctionInvocation call = request.invocation();
             quotas.whenCurrent().join();
-            counter(quotas.writes(), request.invocation())
+            counter(quotas.writes(), call)
                     .ifPresent(counter -> refuseFor(counter.admit(request.body().size()), ClientQuotas.PRODUCER_RATE));
-            return handler.answer(request);
+            call.setSearchCheck(() -> requireReadTurn(call));
+            try {
+                return handler.answer(request);
+            } finally {
+                countRead(call, 0, 0);
+            }
         });
-        api.decorate(HttpTraffic::isRead, handler -> request -> {
-            refuseFor(takeReadTurn(request.invocation()), ClientQuotas.CONSUMER_RATE);
-            return counted(request.invocation(), handler.answer(request));
-        });
+        // These routes need a turn whether they search or not, so they have no check for a search.
+        api.decorate(
+                route -> HttpTraffic.isRead(route) || route.operationId().equals("getHistogram"),
+                handler -> request -> {
+                    requireReadTurn(request.invocation());
+                    return counted(request.invocation(), () -> handler.answer(request), 0);
+                });
         // A receive is never refused, because it also acknowledges and renews.
         api.decorate(route -> route.operationId().equals("receiveDeliveries"), handler -> request -> {
             FunctionInvocation call = request.invocation();
             call.setQuotaPause(() -> Duration.ofMillis(Math.min(takeReadTurn(call), MAX_PAUSE_MS)));
-            return counted(call, handler.answer(request));
+            return counted(call, () -> handler.answer(request), 0);
         });
+    }
+
+    private void requireReadTurn(FunctionInvocation call) {
+        refuseFor(takeReadTurn(call), ClientQuotas.CONSUMER_RATE);
     }
 
     private int takeReadTurn(FunctionInvocation call) {
@@ -60,19 +78,47 @@ record HttpQuotas(ClientQuotas quotas, ServerEnvironment environment) {
         }
     }
 
-    /** Counts a reply and those that follow it. A stream has sent its status, so its next part waits instead. */
-    private ApiReply counted(FunctionInvocation call, ApiReply reply) {
-        boolean hasRecords = HttpTraffic.hasRecords(call, reply);
-        if (hasRecords) {
-            quotas.whenCurrent().join();
-            counter(quotas.reads(), call)
-                    .ifPresent(counter -> counter.count(reply.body().size()));
+    /**
+     * Counts a reply and those that follow it. A stream has sent its status, so its next part waits instead. It has no end,
+     * so each of its parts counts as a request.
+     *
+     * @param before what the earlier tries of a long poll have counted
+     */
+    private ApiReply counted(FunctionInvocation call, Supplier<ApiReply> work, long before) {
+        ApiReply reply;
+        try {
+            reply = work.get();
+        } catch (RuntimeException e) {
+            countRead(call, 0, before);
+            throw e;
         }
+        long bytes = countRead(
+                call, HttpTraffic.hasRecords(call, reply) ? reply.body().size() : 0, before);
+        boolean isStream = reply.is(MediaType.EVENTS);
         return reply.next()
                 .map(next -> reply.followedBy(
-                        notBefore(next.due(), hasRecords ? readWaitMs(call) : 0),
-                        () -> counted(call, next.reply().get())))
+                        notBefore(next.due(), isStream ? readWaitMs(call) : 0),
+                        () -> counted(call, next.reply(), isStream ? 0 : before + bytes)))
                 .orElse(reply);
+    }
+
+    /**
+     * Counts the answer or the searched bytes, whichever is more, and returns that number. A search counts for at most ten
+     * seconds of the quota, because its user cannot choose how much it reads.
+     */
+    private long countRead(FunctionInvocation call, long answerBytes, long before) {
+        long searchedBytes = call.takeSearchedBytes();
+        if (answerBytes == 0 && searchedBytes == 0) {
+            return 0;
+        }
+        quotas.whenCurrent().join();
+        return counter(quotas.reads(), call)
+                .map(counter -> {
+                    long bytes = Math.max(answerBytes, Math.min(searchedBytes, counter.windowBytes() - before));
+                    counter.count(bytes);
+                    return bytes;
+                })
+                .orElse(0L);
     }
 
     private CompletableFuture<?> notBefore(CompletableFuture<?> due, int waitMs) {

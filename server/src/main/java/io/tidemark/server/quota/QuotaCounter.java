@@ -54,6 +54,11 @@ public final class QuotaCounter {
         }
     }
 
+    /** Returns the bytes that the quota allows in Kafka's window, which are those of ten seconds. */
+    public synchronized long windowBytes() {
+        return (long) ((double) limit * WINDOW_SECONDS);
+    }
+
     /** Counts bytes if it is their turn. Returns {@link #takeTurn}. */
     public synchronized int admit(long bytes) {
         int waitMs = takeTurn();

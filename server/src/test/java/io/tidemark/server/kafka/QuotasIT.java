@@ -66,6 +66,16 @@ final class QuotasIT {
         orders = data.name("other");
         admin.json("POST", "topics/" + orders + "/records", RECORD);
         admin.json("POST", "topics/" + orders + "/records", RECORD);
+        admin.json(
+                "POST",
+                "topics",
+                "{'topic_name':'unsorted','partitions_count':1,'configs':[{'name':'retention.ms','value':'-1'}]}");
+        String entry = "{'id':'%2$.1s','timestamp':'2020-09-13T12:26:%1$dZ','value':{'type':'STRING','data':'%2$s'}}";
+        admin.send(
+                "POST",
+                "topics/unsorted/records:batch",
+                "{'entries':[%s,%s]}"
+                        .formatted(entry.formatted(40, "x".repeat(BYTES)), entry.formatted(50, "y".repeat(BYTES))));
     }
 
     @AfterAll
@@ -266,6 +276,41 @@ final class QuotasIT {
             setQuota("sharer", "consumer_byte_rate", "null");
             assertThat(consumer.fetch(consumer.fetching(1, 1))).containsExactly("0: 1-1 x1");
         }
+    }
+
+    /** The quota allows 10,000 bytes at once. Each request reads at least 40,000, and answers with some hundred. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "records?search=tea",
+                "records?contains=tea&order=newest",
+                "records?key=tea",
+                "records?filters=%5B%7B%22key%22%3A%5B%22tea%22%5D%7D%5D",
+                "records?search=tea&follow=true&max_wait_ms=1",
+                "records?from=2020-09-13T12:26:41Z&to=2020-09-13T12:26:42Z",
+                "partitions/0/records?offset=0&search=tea",
+                "histogram?search=tea",
+                "histogram?buckets=2"
+            })
+    void requestThatReadsMuchCountsAsTenSecondsOfTheQuota(String read) {
+        String name = "searcher" + read.hashCode();
+        SecureHttpClient http = user(name, "consumer_byte_rate", 1_000);
+        String path = "topics/unsorted/" + read;
+
+        assertThat(http.get(path).statusCode()).isEqualTo(200);
+        assertThat(throttledMs(name)).isZero();
+        assertThat(http.get(path).statusCode()).isEqualTo(200);
+        assertThat(throttledMs(name)).isBetween(9_000L, 10_000L);
+        assertThat(http.get(path).statusCode()).isEqualTo(429);
+    }
+
+    private static long throttledMs(String user) {
+        return admin.json("GET", "quotas", "")
+                .path("throttled")
+                .valueStream()
+                .filter(each -> each.path("user_name").asText().equals(user))
+                .mapToLong(each -> each.path("throttled_ms").asLong())
+                .sum();
     }
 
     @ParameterizedTest
