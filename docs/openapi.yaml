@@ -662,6 +662,23 @@ paths:
       description: |
         The route for programs: body and answer are one JSON document each. A record is stored only if its id is among
         the `successes`. Batches, errors and retries are as for `POST …/records`.
+
+        With a `condition`, the entries are one batch for one partition: all are among the `successes`, or all among the
+        `failures`. On a server, the caller also needs the right to read the topic. These answers are for the whole
+        request. Only after 50303 can its records be stored:
+
+        | code | meaning | what to do |
+        |---|---|---|
+        | 41200 | the record at `offset` counts | read again, and decide again |
+        | 40901 | the check has read as much as one page of a search; no record below `offset` counts | send the same entries with that offset, which is always higher |
+        | 40902 | the topic has another id | read again |
+        | 41601 | the partition ends at `offset`, below that of the condition | read again |
+        | 41602 | the partition begins at `offset`, above that of the condition | read again |
+        | 50301 | the record at `offset` may count, but a transaction at or before it is open | send the same request |
+        | 50302 | other writes came first 20 times, or the time ran out | send the same request |
+        | 50303 | the outcome is unknown; `kafka_error` is REQUEST_TIMED_OUT | send the same request with the same idempotency key |
+
+        A repeated request gets its first offsets, whatever its condition. A refused one does not use up its idempotency key.
       parameters:
         - $ref: "#/components/parameters/idempotency_key"
         - $ref: "#/components/parameters/producer_id"
@@ -685,8 +702,11 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/ConditionRefused"}
+        "412": {$ref: "#/components/responses/ConditionRefused"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMediaType"}
+        "416": {$ref: "#/components/responses/ConditionRefused"}
         "422": {$ref: "#/components/responses/Unprocessable"}
         default: {$ref: "#/components/responses/Error"}
   /v3/clusters/{cluster_id}/topics/{topic_name}/values:
@@ -3199,6 +3219,12 @@ components:
         application/json:
           schema:
             $ref: "#/components/schemas/Problem"
+    ConditionRefused:
+      description: nothing was stored because of the condition; the description of the operation lists the codes
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Problem"
     TooLarge:
       description: the body, a batch or a record is larger than the limit in the message
       content:
@@ -3730,6 +3756,8 @@ components:
           $ref: "#/components/schemas/KafkaError"
         kafka_error_code: {type: integer}
         error: {type: object, description: "only below `/iceberg`: the error in the form of Iceberg"}
+        partition_id: {type: integer, format: int32, description: "only from the check of a `condition`, with `offset`"}
+        offset: {type: integer, format: int64}
         record_errors:
           description: the invalid records of a rejected batch
           type: array
@@ -4802,7 +4830,44 @@ components:
                 minLength: 1
                 maxLength: 80
             unevaluatedProperties: false
+        condition:
+          $ref: "#/components/schemas/WriteCondition"
       unevaluatedProperties: false
+    WriteCondition:
+      description: |
+        The entries are stored only if their partition has no record at or after an offset. Markers and aborted records do
+        not count. Give either `end_offsets` or `end_offset`. A producer id or a transaction cannot have a condition.
+
+        The entries choose their partition as always. With several partitions, each entry needs a key or a `partition_id`.
+        After partitions were added to the topic, a key alone is enough only if `end_offsets` has one partition, or all.
+      type: object
+      required: [scope]
+      properties:
+        scope:
+          description: |
+            With `key`, only records with a key of these entries count. Keys are compared as stored bytes, so each entry
+            needs a key without a schema.
+          type: string
+          enum: [key, partition]
+        end_offsets:
+          description: as a read gives them; must have the partition of the entries
+          type: array
+          minItems: 1
+          maxItems: 1000
+          items:
+            $ref: "#/components/schemas/EndOffset"
+        end_offset: {type: integer, format: int64, minimum: 0, description: the offset for whichever partition the entries go to}
+        topic_id: {type: string, format: uuid, description: refuses a topic that was deleted and created again}
+      additionalProperties: false
+    EndOffset:
+      type: object
+      required: [partition_id, offset]
+      properties:
+        partition_id:
+          $ref: "#/components/schemas/PartitionId"
+        offset:
+          $ref: "#/components/schemas/Offset"
+      additionalProperties: false
     PayloadReport:
       type: object
       required: [type, size]
@@ -5048,6 +5113,22 @@ components:
       required: [kind, data]
       properties:
         kind: {const: KafkaRecordPage}
+        topic_id: {type: string, format: uuid, description: only on the first page}
+        end_offsets:
+          description: |
+            Only on the first page, and not in an event stream: where each selected partition ended when the read began. With `read_committed`, that is
+            the last stable offset. The read has returned each matching record below them after its last page, or with
+            `follow` after a page with `caught_up`. Only a read with `follow` returns records at or above them. They say
+            nothing about records that `from`, `to` or a search leave out. A read from `latest` begins at them, and returns
+            no record below them.
+          type: array
+          items:
+            $ref: "#/components/schemas/EndOffset"
+        page_token:
+          description: |
+            Only on the first page of a read with `follow` and without a token. It gives this page again. Records that were
+            deleted meanwhile are then in `lost`.
+          type: string
         next_page_token:
           description: absent only after the last page
           type: string

@@ -28,6 +28,7 @@ PLUMBING = (
     "prefetcher()",
     "memoryPools()",
     "userKeys()",
+    "conditionalWrites()",
     "servers()",
     "quotas()",
     "internalTopicWriter()",

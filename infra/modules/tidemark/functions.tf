@@ -13,8 +13,8 @@ locals {
       description = "Appends records to partitions"
       timeout_s   = 25
       concurrency = -1
-      items       = ["dynamodb:GetItem", "dynamodb:Query", "dynamodb:PutItem", "dynamodb:UpdateItem"]
-      # For a repeated request, the function reads the timestamps of the stored records.
+      items       = ["dynamodb:GetItem", "dynamodb:BatchGetItem", "dynamodb:Query", "dynamodb:PutItem", "dynamodb:UpdateItem"]
+      # The function reads stored records for a repeated request, and to check a condition.
       objects = { data = ["s3:GetObject", "s3:PutObject"], segments = ["s3:GetObject"] }
       lists   = true
       extra   = []

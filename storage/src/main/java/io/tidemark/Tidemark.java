@@ -49,6 +49,7 @@ import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.produce.BatchAppendResult;
 import io.tidemark.produce.BatchProduceService;
+import io.tidemark.produce.ConditionalProduceService;
 import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.ProduceRequest;
@@ -57,6 +58,7 @@ import io.tidemark.produce.RecordProduceService;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.queue.QueueService;
 import io.tidemark.queuefunction.QueueFunctionService;
+import io.tidemark.range.ConflictSearch;
 import io.tidemark.range.Histogram;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
@@ -117,6 +119,7 @@ public final class Tidemark {
     private final AddPartitionsToTxnService addPartitions;
     private final BatchProduceService append;
     private final RecordProduceService appendRecords;
+    private final ConditionalProduceService conditionalWrites;
     private final UserIdempotencyKeys userKeys;
     private final ListOffsetsService listOffsets;
     private final TimeRangeService ranges;
@@ -178,6 +181,11 @@ public final class Tidemark {
                 environment.clock());
         IdleProducerStore idleProducers = new IdleProducerStore(heads, environment.executor());
         this.appendRecords = new RecordProduceService(append, partitions, partitionReader, idleProducers, environment);
+        this.conditionalWrites = new ConditionalProduceService(
+                appendRecords,
+                partitions,
+                ConflictSearch.factory(partitionReader, environment.clock()),
+                partition -> appendListener.accept(partition));
         this.userKeys = new UserIdempotencyKeys(partitions, partitionReader, idleProducers, environment.executor());
         Executor lookups = objects.isLocal() ? ParallelTaskRunner.CALLER : environment.executor();
         this.listOffsets = new ListOffsetsService(partitions, partitionReader, lookups, environment.sleeper());
@@ -316,6 +324,11 @@ public final class Tidemark {
                 answer -> answer.map(record -> appended.add(new TopicPartition(request.topic(), record.partition()))));
         appended.forEach(appendListener);
         return answers;
+    }
+
+    /** Returns the object that appends records on a condition. It is internal, and may change. */
+    public ConditionalProduceService conditionalWrites() {
+        return conditionalWrites;
     }
 
     /**

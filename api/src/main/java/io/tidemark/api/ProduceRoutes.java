@@ -13,12 +13,15 @@ import io.tidemark.api.invocation.InvocationMetric;
 import io.tidemark.api.json.IdempotenceAndTransactionFields;
 import io.tidemark.api.json.ProduceReplyJson;
 import io.tidemark.api.json.ProduceRequestJson;
+import io.tidemark.api.json.WriteConditionJson;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.produce.ConditionalWriteOutcome;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRecordsRequest;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.produce.RecordAppendResult;
 import io.tidemark.produce.RetentionWarnings;
+import io.tidemark.produce.WriteCondition;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
@@ -32,6 +35,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -78,9 +82,33 @@ final class ProduceRoutes {
         try (ProduceEncoder encoder = new ProduceEncoder(service, request, isServer)) {
             ProduceRequestJson body =
                     ProduceRequestJson.readBatch(request, service.clock().millis(), encoder);
+            if (body.condition().isPresent()) {
+                return conditionalBatch(request, body, body.condition().get());
+            }
             var answers = produce(request, body, topic);
             return ApiReply.json(MULTI_STATUS, replyJson(topic, answers).batch(body, answers));
         }
+    }
+
+    /** The answer tells what is in the log, so the caller must be allowed to read, and the check counts as a search. */
+    private ApiReply conditionalBatch(ApiRequest request, ProduceRequestJson body, WriteCondition condition) {
+        TopicName topic = request.topic();
+        FunctionInvocation invocation = request.invocation();
+        request.permissions().require(AclOperation.READ, ResourceType.TOPIC, topic.value());
+        LongConsumer searched = invocation.beginSearch();
+        ResultOrError<ProduceRecordsRequest> own = withOwnKey(
+                body.toRequest(topic).within(invocation.deadline()),
+                invocation.context().caller());
+        ConditionalWriteOutcome outcome = own instanceof ResultOrError.Failure<ProduceRecordsRequest> refused
+                ? new ConditionalWriteOutcome.Results(
+                        Collections.nCopies(body.records().size(), ResultOrError.failure(refused.details())))
+                : service.tidemark().conditionalWrites().produce(HttpErrorConverter.valueOf(own), condition, searched);
+        if (outcome instanceof ConditionalWriteOutcome.Unmet unmet) {
+            return WriteConditionJson.reply(unmet);
+        }
+        var answers = WriteConditionJson.resultsOf(outcome);
+        count(invocation, answers);
+        return ApiReply.json(MULTI_STATUS, replyJson(topic, answers).batch(body, answers));
     }
 
     /** Unlike the routes for several records, this one answers with status 200 only if the record is in the log. */
@@ -145,12 +173,16 @@ final class ProduceRoutes {
     }
 
     private List<ResultOrError<RecordAppendResult>> append(ProduceRecordsRequest records, Caller caller) {
-        ResultOrError<ProduceRecordsRequest> own = caller.hasLogin()
-                ? service.tidemark().userKeys().forUser(caller.name(), records)
-                : ResultOrError.of(records);
+        ResultOrError<ProduceRecordsRequest> own = withOwnKey(records, caller);
         return own instanceof ResultOrError.Failure<ProduceRecordsRequest> refused
                 ? Collections.nCopies(records.records().size(), ResultOrError.failure(refused.details()))
                 : service.tidemark().produceRecords(HttpErrorConverter.valueOf(own));
+    }
+
+    private ResultOrError<ProduceRecordsRequest> withOwnKey(ProduceRecordsRequest records, Caller caller) {
+        return caller.hasLogin()
+                ? service.tidemark().userKeys().forUser(caller.name(), records)
+                : ResultOrError.of(records);
     }
 
     private static void requireWrite(ApiRequest request, Optional<String> transactionalId) {

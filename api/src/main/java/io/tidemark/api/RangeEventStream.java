@@ -68,12 +68,12 @@ final class RangeEventStream {
         EventStreamPart part = new EventStreamPart();
         page.records().forEach(record -> part.event("", json.record(record)));
         if (page.nextToken().isEmpty()) {
-            return part.event("event: end\nid: " + END + "\n", RangePageJson.progress(page, /* advisesPause= */ false))
+            return part.event("event: end\nid: " + END + "\n", RangePageJson.checkpoint(page))
                     .reply();
         }
         String token = page.nextToken().get();
         Map<Integer, Long> ends = page.caughtUp();
-        part.event("event: checkpoint\nid: " + token + "\n", RangePageJson.progress(page, /* advisesPause= */ false));
+        part.event("event: checkpoint\nid: " + token + "\n", RangePageJson.checkpoint(page));
         return ends.isEmpty()
                 ? part.thenAfter(Duration.ZERO, () -> next(token))
                 : part.thenAfter(

@@ -30,6 +30,9 @@ final class RangePoll {
 
     private boolean wasWoken;
 
+    /** What the first try has fixed, if the request begins a read. A later try is the client's first page, too. */
+    private Optional<RangePage.Start> start = Optional.empty();
+
     /** A page, and the function that writes it as a reply. */
     record Answer(RangePage page, Function<RangePage, ApiReply> writer) {}
 
@@ -63,8 +66,10 @@ final class RangePoll {
         // The wait of a long poll counts as the reader's pause.
         long pauseMs = page.retryAfter().toMillis();
         Duration retryAfter = Duration.ofMillis(Math.max(0, pauseMs - maxWait.toMillis()));
+        start = page.start().or(() -> start.map(first -> forLaterTry(first, token)));
         ApiReply reply = answer.writer()
-                .apply(new RangePage(page.records(), page.nextToken(), page.lost(), page.caughtUp(), retryAfter));
+                .apply(new RangePage(
+                        page.records(), page.nextToken(), page.lost(), page.caughtUp(), retryAfter, start));
         leftMs = Math.min(
                 leftMs, Duration.between(service.clock().instant(), end).toMillis());
         if (pauseMs == 0 || !page.lost().isEmpty() || leftMs <= 0) {
@@ -77,6 +82,12 @@ final class RangePoll {
         return wasWoken
                 ? after(RangeEventStream.GATHER_TIME.toMillis(), reply, () -> untilGrowth(page, reply))
                 : untilGrowth(page, reply);
+    }
+
+    /** The tries before it had nothing to report, so the token of a later try names the whole answer. */
+    private static RangePage.Start forLaterTry(RangePage.Start first, Optional<String> token) {
+        return new RangePage.Start(
+                first.topicId(), first.endOffsets(), first.token().flatMap(any -> token));
     }
 
     private ApiReply after(long pauseMs, ApiReply reply, Supplier<ApiReply> next) {

@@ -165,7 +165,9 @@ final class PartitionCreator {
     private boolean commit(TopicItem current, int partitionCount) {
         ItemUpdate.Builder update = ItemUpdate.builder();
         current.unchangedConditions().forEach(update::when);
-        update.set(TopicItem.PARTITIONS, ItemValue.of(partitionCount)).add(TopicItem.REVISION, 1);
+        update.set(TopicItem.PARTITIONS, ItemValue.of(partitionCount))
+                .set(TopicItem.GROWN, ItemValue.of(1))
+                .add(TopicItem.REVISION, 1);
         ItemKey key = TopicItem.key(current.topic().name());
         return items.update(key, update.build()) instanceof ConditionalWriteResult.Applied;
     }

@@ -33,6 +33,7 @@ public record TopicItem(Topic topic, long revision) {
     public static final AttributePath REVISION = AttributePath.of("revision");
     public static final AttributePath DELETING = AttributePath.of("deleting");
     public static final AttributePath PARTITIONS = AttributePath.of("partitions");
+    public static final AttributePath GROWN = AttributePath.of("grown");
 
     private static final AttributePath ID = AttributePath.of("id");
     private static final AttributePath DEFAULTS = AttributePath.of("defaults");
@@ -87,6 +88,9 @@ public record TopicItem(Topic topic, long revision) {
                 .set(REVISION, ItemValue.of(revision));
         configAttributes(topic.config()).forEach(item::set);
         topic.requestedReplicas().ifPresent(factor -> item.set(REPLICAS, ItemValue.of(factor)));
+        if (topic.hasGrown()) {
+            item.set(GROWN, ItemValue.of(1));
+        }
         return topic.deleting() ? item.set(DELETING, ItemValue.of(1)).build() : item.build();
     }
 
@@ -126,7 +130,8 @@ public record TopicItem(Topic topic, long revision) {
                 decodeConfig(attributes),
                 Instant.ofEpochMilli(attributes.number(CREATED)),
                 item.attribute(DELETING.attribute()).isPresent(),
-                item.attribute(REPLICAS.attribute()).map(present -> Math.toIntExact(attributes.number(REPLICAS))));
+                item.attribute(REPLICAS.attribute()).map(present -> Math.toIntExact(attributes.number(REPLICAS))),
+                item.attribute(GROWN.attribute()).isPresent());
         return new TopicItem(topic, attributes.number(REVISION));
     }
 

@@ -41,6 +41,10 @@ sealed interface AppendDecision {
     KafkaErrorDetails OTHER_LEADER = new KafkaErrorDetails(
             KafkaError.FENCED_LEADER_EPOCH, "Another server leads this partition now. Nothing was appended.");
 
+    /** The batch's {@link ConditionCheck} has the details. */
+    KafkaErrorDetails CONDITION_UNMET =
+            new KafkaErrorDetails(KafkaError.INVALID_REQUEST, "The check of the condition has refused the batch.");
+
     /**
      * Append the batch.
      *
@@ -98,7 +102,9 @@ sealed interface AppendDecision {
         /** Store the batch again, because its object is so old that maintenance may have deleted it as an orphan. */
         NEW_OBJECT,
         /** Move idle producers from the head to separate items, because the head has reached its producer limit. */
-        FEWER_PRODUCERS
+        FEWER_PRODUCERS,
+        /** Go on with the batch's {@link ConditionCheck}, because it has not reached the high watermark of this head. */
+        CHECKED_CONDITION
     }
 
     /**
@@ -107,6 +113,22 @@ sealed interface AppendDecision {
      * such a decision.
      */
     static AppendDecision decide(CachedHead seen, PendingBatch batch) {
+        // The condition comes last. Otherwise a repeated request would conflict with its own records.
+        AppendDecision decision = decideWithoutCondition(seen, batch);
+        if (!(decision instanceof Append) || batch.condition().isEmpty()) {
+            return decision;
+        }
+        ConditionCheck condition = batch.condition().get();
+        if (condition.unmet().isPresent()) {
+            return new Reject(CONDITION_UNMET);
+        }
+        if (condition.checkedUpTo() == seen.head().offsets().high()) {
+            return decision;
+        }
+        return seen.isNewerThan(batch.staleUntil()) ? Prerequisite.CHECKED_CONDITION : Prerequisite.NEWER_HEAD;
+    }
+
+    private static AppendDecision decideWithoutCondition(CachedHead seen, PendingBatch batch) {
         boolean hasOtherLeader = batch.leaderToken().isPresent()
                 && !batch.leaderToken().equals(seen.head().fencing().leaderToken());
         if (hasOtherLeader) {

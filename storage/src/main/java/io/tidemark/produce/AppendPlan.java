@@ -174,9 +174,10 @@ final class AppendPlan {
             // move raises OFFLOADED_BELOW above the cached high watermark, so this extra condition detects it.
             update.when(ItemCondition.atMost(PartitionHead.OFFLOADED_BELOW, high));
         }
-        if (needsExactOffsets) {
+        if (needsExactOffsets || batches.get(0).condition().isPresent()) {
             // This update appends several batches of one producer, and stores their offsets in the producer's state.
             // The offsets come from the cached high watermark. So the update must fail if another append comes first.
+            // So must that of a batch with a condition, which is alone, and is checked only up to this high watermark.
             update.when(ItemCondition.atMost(PartitionHead.HIGH, high));
         }
         // Only one server, the leader, may append to a partition of an internal topic. Make the update fail if the

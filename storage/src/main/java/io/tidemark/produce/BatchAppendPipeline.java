@@ -112,6 +112,20 @@ final class BatchAppendPipeline {
         store(unanswered(batches));
     }
 
+    /**
+     * Takes a batch with a condition through all stages on this thread, until it has a result. It joins no flush, because
+     * the other batches there would wait for its check.
+     */
+    void appendOnCondition(PendingBatch batch, ConditionCheck condition) {
+        batch.setCondition(condition);
+        batch.arrived(heads.nextLogicalTime(), Optional.empty());
+        batch.guard(() -> {
+            decideAgain(batch, new ThrottlingPauses(environment));
+            store(unanswered(List.of(batch)));
+            commitAlone(batch);
+        });
+    }
+
     /** If one partition knows that a request reuses an idempotency key, its other partitions refuse it too. */
     private static void refuseReusedKeys(List<PendingBatch> batches) {
         ResultOrError<BatchAppendResult> refusal = ResultOrError.failure(IdempotencyKey.REUSED);
@@ -194,7 +208,12 @@ final class BatchAppendPipeline {
             if (decision == Prerequisite.TRANSACTION) {
                 return Optional.of(new UnconfirmedTransaction(batch, seen.get().head()));
             }
-            follow(decision, seen.get().head(), batch);
+            if (decision != Prerequisite.CHECKED_CONDITION) {
+                follow(decision, seen.get().head(), batch);
+            } else if (batch.condition().orElseThrow().checkPart(seen.get().head())) {
+                // The head of a busy partition has moved again. The appender checks that rest in the partition's turn.
+                return Optional.empty();
+            }
         }
         return Optional.empty();
     }
@@ -337,7 +356,9 @@ final class BatchAppendPipeline {
             batch.fail(TOO_LATE);
         } else if (outcome == Outcome.NotConfirmed.GAVE_UP) {
             batch.fail(GAVE_UP);
-        } else if (batch.content().producer().isEmpty() || batch.leaderToken().isPresent()) {
+        } else if (batch.content().producer().isEmpty()
+                || batch.leaderToken().isPresent()
+                || batch.condition().isPresent()) {
             batch.answer(ResultOrError.failure(BatchAppendResult.OUTCOME_UNKNOWN));
         } else {
             // The append may or may not have happened. The batch is idempotent, so it is safe to try again.

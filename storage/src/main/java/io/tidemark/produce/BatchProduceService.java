@@ -57,6 +57,7 @@ public final class BatchProduceService {
     private final TopicAndPartitionFinder partitions;
     private final BatchValidator validator;
     private final FailedBatches failed = new FailedBatches();
+    private final BatchAppendPipeline pipeline;
     private final FlushQueue queue;
     private final TransactionPartitionAdder partitionAdder;
     private final RuntimeEnvironment environment;
@@ -71,12 +72,8 @@ public final class BatchProduceService {
             RuntimeEnvironment environment) {
         this.partitions = partitions;
         this.validator = new BatchValidator(ProduceLimits.MAX_APPENDED_INFLATED_BYTES);
-        this.queue = new FlushQueue(
-                new BatchAppendPipeline(objects, partitions, tails, partitionAdder, environment),
-                failed,
-                tails.heads(),
-                objects.isLocal(),
-                environment);
+        this.pipeline = new BatchAppendPipeline(objects, partitions, tails, partitionAdder, environment);
+        this.queue = new FlushQueue(pipeline, failed, tails.heads(), objects.isLocal(), environment);
         this.partitionAdder = partitionAdder;
         this.environment = environment;
         this.retentionWarnings = new RetentionWarnings(environment.clock());
@@ -267,5 +264,11 @@ public final class BatchProduceService {
         QueuedRequest request = new QueuedRequest(validated, Optional.empty());
         queue.add(request, source);
         return () -> queue.await(request);
+    }
+
+    /** Appends a valid batch if its condition is true. */
+    ResultOrError<BatchAppendResult> appendOnCondition(PendingBatch batch, ConditionCheck condition) {
+        pipeline.appendOnCondition(batch, condition);
+        return batch.answer().orElseThrow();
     }
 }

@@ -105,10 +105,16 @@ final class GroupCommitAppender {
                 .getOrPut(
                         partition,
                         () -> new ConcurrentWriteBatcher<>(
-                                new ConcurrentWriteBatcher.CommitLimits<>(1, List::size, MAX_GROUP),
+                                new ConcurrentWriteBatcher.CommitLimits<>(
+                                        1, GroupCommitAppender::sizeInGroup, MAX_GROUP),
                                 environment.sleeper()::await,
                                 callers -> run(partition, callers)))
                 .run(batches);
+    }
+
+    /** A batch with a condition fills a group. So no neighbour gets between its check and its append. */
+    private static int sizeInGroup(List<PendingBatch> batches) {
+        return batches.get(0).condition().isPresent() ? MAX_GROUP : batches.size();
     }
 
     private List<Supplier<List<Supplier<Outcome>>>> run(PartitionId partition, List<List<PendingBatch>> callers) {
@@ -192,9 +198,23 @@ final class GroupCommitAppender {
                 failures = 0;
                 return;
             }
+            left.get(0).condition().ifPresent(condition -> checkLastPart(left.get(0), condition, head.get()));
             AppendPlan plan = plan(head.get());
             if (!plan.batches().isEmpty()) {
                 send(plan, head.get().head());
+            }
+        }
+
+        /**
+         * Checks what was appended while the batch waited for its turn. No append of this process can overtake it now,
+         * because they all wait. For the same reason it gets only one part: if another process has overtaken it, or the
+         * part does not reach the end, it goes on outside the turn.
+         */
+        private void checkLastPart(PendingBatch batch, ConditionCheck condition, CachedHead head) {
+            if (conflicts == 0
+                    && !outcomes.containsKey(batch)
+                    && AppendDecision.decide(head, batch) == AppendDecision.Prerequisite.CHECKED_CONDITION) {
+                condition.checkPart(head.head());
             }
         }
 

@@ -23,6 +23,7 @@ final class PartitionRecords {
             "The record was not stored, because an earlier record for its partition has failed. Send it again.");
 
     private final int partition;
+    private final boolean isOneBatch;
     private final Map<Integer, ResultOrError<RecordAppendResult>> answers = new HashMap<>();
 
     /** The records that have no answer yet. */
@@ -32,8 +33,14 @@ final class PartitionRecords {
 
     private record IndexedRecord(int requestIndex, NewRecord newRecord) {}
 
-    PartitionRecords(int partition) {
+    /** @param isOneBatch whether the records must be stored together or not at all */
+    PartitionRecords(int partition, boolean isOneBatch) {
         this.partition = partition;
+        this.isOneBatch = isOneBatch;
+    }
+
+    boolean isOneBatch() {
+        return isOneBatch;
     }
 
     int partition() {

@@ -34,6 +34,7 @@ final class PendingBatch {
     private OffloadedState offloaded = new OffloadedState(0, Optional.empty());
     private Optional<ConfirmedTransaction> confirmed = Optional.empty();
     private Optional<ProducerAndTransactionNumber> firstSeenTransaction;
+    private Optional<ConditionCheck> condition = Optional.empty();
     private Runnable onThrottled = () -> {};
     private boolean isSentAgain;
     private boolean outcomeUnknown;
@@ -184,6 +185,15 @@ final class PendingBatch {
     /** Returns the error with which this batch must fail, because its producer's previous batch has failed. */
     Optional<KafkaErrorDetails> inheritedError() {
         return queuePosition.flatMap(ProducerBatchOrderEnforcer.QueuePosition::inheritedError);
+    }
+
+    /** Returns the check of the batch's {@link WriteCondition}, if it has one. */
+    Optional<ConditionCheck> condition() {
+        return condition;
+    }
+
+    void setCondition(ConditionCheck check) {
+        condition = Optional.of(check);
     }
 
     Optional<BatchReference.InObject> reference() {

@@ -1,6 +1,7 @@
 package io.tidemark.produce;
 
 import io.tidemark.partition.IdleProducerStore;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.TopicAndPartitionFinder;
@@ -103,15 +104,30 @@ public final class RecordProduceService {
         List<ResultOrError<BatchAppendResult>> produced =
                 append.begin(batches, Optional.empty()).get();
         for (int i = 0; i < groups.size(); i++) {
-            PartitionRecords group = groups.get(i);
-            ResultOrError<PendingBatch> pending = batches.get(i);
-            ResultOrError<IntFunction<RecordAppendResult>> results =
-                    produced.get(i).then(stored -> pending.then(batch -> results(batch, stored, group.part())));
-            if (results instanceof ResultOrError.Failure<?> failure) {
-                group.partFailed(failure.details());
-            } else {
-                group.partStored(((ResultOrError.Success<IntFunction<RecordAppendResult>>) results).value());
-            }
+            answerPart(groups.get(i), batches.get(i), produced.get(i));
+        }
+    }
+
+    /** Appends all records to one partition as one batch, if the check allows it. */
+    List<ResultOrError<RecordAppendResult>> produceOnCondition(
+            ProduceRecordsRequest request, Topic topic, int partition, ConditionCheck condition) {
+        PartitionRecords group = new PartitionRecords(partition, /* isOneBatch= */ true);
+        for (int i = 0; i < request.records().size(); i++) {
+            group.add(i, request.records().get(i).record());
+        }
+        ResultOrError<PendingBatch> pending = batch(request, topic, group);
+        answerPart(group, pending, pending.then(batch -> append.appendOnCondition(batch, condition)));
+        return List.copyOf(new TreeMap<>(group.answers()).values());
+    }
+
+    private void answerPart(
+            PartitionRecords group, ResultOrError<PendingBatch> pending, ResultOrError<BatchAppendResult> produced) {
+        ResultOrError<IntFunction<RecordAppendResult>> results =
+                produced.then(stored -> pending.then(batch -> results(batch, stored, group.part())));
+        if (results instanceof ResultOrError.Failure<?> failure) {
+            group.partFailed(failure.details());
+        } else {
+            group.partStored(((ResultOrError.Success<IntFunction<RecordAppendResult>>) results).value());
         }
     }
 
@@ -149,11 +165,13 @@ public final class RecordProduceService {
 
     private List<PartitionRecords> grouped(ProduceRecordsRequest request, Topic topic) {
         int keyless = keylessPartition(request, topic);
+        boolean isIdempotent = idAndSequence(request, topic).isPresent();
         Map<Integer, PartitionRecords> groups = new LinkedHashMap<>();
         for (int i = 0; i < request.records().size(); i++) {
             ProduceRecordsRequest.RecordWithPartition entry = request.records().get(i);
             int partition = entry.partition().orElseGet(() -> chosen(entry.record(), topic, keyless));
-            groups.computeIfAbsent(partition, PartitionRecords::new).add(i, entry.record());
+            groups.computeIfAbsent(partition, number -> new PartitionRecords(number, isIdempotent))
+                    .add(i, entry.record());
         }
         return List.copyOf(groups.values());
     }
@@ -183,6 +201,16 @@ public final class RecordProduceService {
                                 .map(content -> append.accept(name, found, content, client))));
     }
 
+    /** Returns the first of these partitions that has stored records under the request's idempotency key. */
+    Optional<Integer> findKey(ProduceRecordsRequest request, Topic topic, List<Integer> numbers) {
+        int index = ParallelTaskRunner.map(
+                        environment.executor(),
+                        numbers,
+                        number -> hasStoredUnderKey(request, topic, topic.partition(number)))
+                .indexOf(true);
+        return index < 0 ? Optional.empty() : Optional.of(numbers.get(index));
+    }
+
     /** Without this, the sender would take the records for not stored, and send them again under another key. */
     private boolean hasStoredUnderKey(ProduceRecordsRequest request, Topic topic, PartitionId partition) {
         return request.idempotencyKey()
@@ -195,9 +223,9 @@ public final class RecordProduceService {
     private ResultOrError<ValidatedBatch> prepare(ProduceRecordsRequest request, Topic topic, PartitionRecords group) {
         ResultOrError<ValidatedBatch> prepared = writePart(request, topic, group);
         // Build the batch again without its invalid records. One error lists only a limited number of them, so repeat
-        // until none is left. Skip this for an idempotent request: its batch must succeed or fail as a whole.
+        // until none is left. Skip this for a batch that must succeed or fail as a whole.
         while (prepared instanceof ResultOrError.Failure<ValidatedBatch> refused
-                && idAndSequence(request, topic).isEmpty()
+                && !group.isOneBatch()
                 && group.rejectInvalid(refused.details())) {
             prepared = writePart(request, topic, group);
         }
@@ -224,7 +252,7 @@ public final class RecordProduceService {
             count /= 2;
             prepared = write(request, topic, records.subList(0, count));
         }
-        if (count < records.size() && idAndSequence(request, topic).isPresent()) {
+        if (count < records.size() && group.isOneBatch()) {
             return ResultOrError.failure(KafkaError.MESSAGE_TOO_LARGE, whyNotOneBatch(request, topic, group, count));
         }
         group.limitPart(count);
@@ -247,7 +275,8 @@ public final class RecordProduceService {
         }
         return "Only the first " + fitting + " of the " + records.size() + " records for partition "
                 + group.partition() + " fit into one batch" + limit
-                + "Each fits alone. Send fewer: a request with an Idempotency-Key or a producer id is not split.";
+                + "Each fits alone. Send fewer: a request with an Idempotency-Key, a producer id or a condition is not"
+                + " split.";
     }
 
     private static boolean isTooLarge(ResultOrError<ValidatedBatch> prepared) {

@@ -1,5 +1,6 @@
 package io.tidemark.range;
 
+import io.tidemark.topic.TopicId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,20 +15,44 @@ import java.util.Optional;
  *     will begin, if the query follows them.
  * @param retryAfter how long a reader that follows should wait before it asks again. Zero unless the page has caught up
  *     and has no records.
+ * @param start only on the first page of a read
  */
 public record RangePage(
         List<RangeRecord> records,
         Optional<String> nextToken,
         List<LostOffsets> lost,
         Map<Integer, Long> caughtUp,
-        Duration retryAfter) {
+        Duration retryAfter,
+        Optional<Start> start) {
     /** The offsets from {@code from} up to, but not including, {@code to}. */
     public record LostOffsets(int partition, long from, long to) {}
+
+    /**
+     * What the first page has fixed.
+     *
+     * @param endOffsets where each selected partition ended for this reader. Only a read that follows passes them.
+     * @param token gives this page again, with what was deleted from it meanwhile; only if the read follows
+     */
+    public record Start(TopicId topicId, Map<Integer, Long> endOffsets, Optional<String> token) {
+        public Start {
+            endOffsets = Map.copyOf(endOffsets);
+        }
+    }
 
     public RangePage {
         records = List.copyOf(records);
         lost = List.copyOf(lost);
         caughtUp = Map.copyOf(caughtUp);
+    }
+
+    /** Creates a page that is not the first. */
+    public RangePage(
+            List<RangeRecord> records,
+            Optional<String> nextToken,
+            List<LostOffsets> lost,
+            Map<Integer, Long> caughtUp,
+            Duration retryAfter) {
+        this(records, nextToken, lost, caughtUp, retryAfter, Optional.empty());
     }
 
     /** Creates a page after which a reader need not wait. */

@@ -51,29 +51,46 @@ final class RangeReader {
     }
 
     RangePage firstPage() {
-        return page(snapshots.inParallel(partitions, partition -> startScanner(partition, Optional.empty())));
+        List<PartitionScanner> scanners =
+                snapshots.inParallel(partitions, partition -> startScanner(partition, Optional.empty()));
+        return page(scanners, Optional.of(start(scanners, query.follows())));
     }
 
     /** Returns an empty page. A query that follows goes on from it with the records that are appended later. */
     RangePage pageAtEnd() {
-        return page(snapshots.inParallel(
+        List<PartitionScanner> scanners = snapshots.inParallel(
                 partitions,
                 partition -> read(partition, snapshot -> {
                     long end = LogStretch.endOf(snapshot, query.selection().isolation());
                     long timeMs = query.selection().times().lowestMs();
                     return scanner(new PartitionCursor(partition, end, end, timeMs), Optional.of(snapshot));
-                })));
+                }));
+        return page(scanners, Optional.of(start(scanners, /* hasToken= */ false)));
+    }
+
+    /** Call this before the scanners have moved. */
+    private RangePage.Start start(List<PartitionScanner> scanners, boolean hasToken) {
+        List<PartitionCursor> cursors =
+                scanners.stream().map(PartitionScanner::cursor).toList();
+        return new RangePage.Start(
+                snapshots.topic().id(),
+                ends(cursors),
+                hasToken ? Optional.of(PageToken.encode(snapshots.topic(), query, cursors)) : Optional.empty());
     }
 
     RangePage nextPage(List<PartitionCursor> cursors) {
         if (!query.follows() || !cursors.stream().allMatch(PartitionCursor::isFinished)) {
-            return page(cursors.stream()
-                    .map(cursor -> scanner(cursor, Optional.empty()))
-                    .toList());
+            return page(
+                    cursors.stream()
+                            .map(cursor -> scanner(cursor, Optional.empty()))
+                            .toList(),
+                    Optional.empty());
         }
         Map<Integer, Long> ends = ends(cursors);
-        return page(snapshots.inParallel(
-                partitions, partition -> startScanner(partition, Optional.ofNullable(ends.get(partition)))));
+        return page(
+                snapshots.inParallel(
+                        partitions, partition -> startScanner(partition, Optional.ofNullable(ends.get(partition)))),
+                Optional.empty());
     }
 
     /** Fixes the end of a partition. Starts at the given offset, or else where the time index allows it. */
@@ -109,7 +126,7 @@ final class RangeReader {
         return new PartitionScanner(cursor, snapshot, fresh, query, matcher, limits, share, budget);
     }
 
-    private RangePage page(List<PartitionScanner> scanners) {
+    private RangePage page(List<PartitionScanner> scanners, Optional<RangePage.Start> start) {
         List<RangeRecord> records = new PageCollector(query, limits, budget, snapshots.executor()).collect(scanners);
         List<PartitionCursor> cursors = scanners.stream()
                 .map(PartitionScanner::cursor)
@@ -121,7 +138,8 @@ final class RangeReader {
                 cursors.isEmpty() ? Optional.empty() : Optional.of(PageToken.encode(snapshots.topic(), query, cursors)),
                 scanners.stream().flatMap(scanner -> scanner.lost().stream()).toList(),
                 caughtUp,
-                records.isEmpty() && !caughtUp.isEmpty() ? pause() : Duration.ZERO);
+                records.isEmpty() && !caughtUp.isEmpty() ? pause() : Duration.ZERO,
+                start);
     }
 
     private Duration pause() {

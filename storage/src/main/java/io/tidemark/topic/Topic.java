@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param deleting true if the deletion has started. Then clients cannot use the topic any more, and cannot create a new
  *     topic with the same name yet.
  * @param requestedReplicas the replication factor that a client has chosen, if any; see {@link #replicationFactor}
+ * @param hasGrown whether partitions were added, so that a key may have moved. Releases before 0.7.0 do not note that.
  */
 public record Topic(
         TopicName name,
@@ -19,7 +20,8 @@ public record Topic(
         TopicConfig config,
         Instant createdAt,
         boolean deleting,
-        Optional<Integer> requestedReplicas) {
+        Optional<Integer> requestedReplicas,
+        boolean hasGrown) {
     /** A higher replication factor is reported as this one. Each replica makes Kafka's Metadata response larger. */
     public static final int MAX_REPLICATION_FACTOR = 16;
 
@@ -29,6 +31,18 @@ public record Topic(
         }
     }
 
+    /** Creates a topic that has only its first partitions. */
+    public Topic(
+            TopicName name,
+            TopicId id,
+            int partitionCount,
+            TopicConfig config,
+            Instant createdAt,
+            boolean deleting,
+            Optional<Integer> requestedReplicas) {
+        this(name, id, partitionCount, config, createdAt, deleting, requestedReplicas, /* hasGrown= */ false);
+    }
+
     /** Creates a topic for which no client has chosen a replication factor. */
     public Topic(
             TopicName name, TopicId id, int partitionCount, TopicConfig config, Instant createdAt, boolean deleting) {
@@ -36,11 +50,12 @@ public record Topic(
     }
 
     public Topic withConfig(TopicConfig changed) {
-        return new Topic(name, id, partitionCount, changed, createdAt, deleting, requestedReplicas);
+        return new Topic(name, id, partitionCount, changed, createdAt, deleting, requestedReplicas, hasGrown);
     }
 
     public Topic withPartitions(int count) {
-        return new Topic(name, id, count, config, createdAt, deleting, requestedReplicas);
+        return new Topic(
+                name, id, count, config, createdAt, deleting, requestedReplicas, hasGrown || count > partitionCount);
     }
 
     /**

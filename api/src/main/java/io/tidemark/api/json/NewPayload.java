@@ -58,6 +58,10 @@ public record NewPayload(Optional<Bytes> bytes, ObjectNode description) {
                         Optional.empty(), description.put("type", type.orElse(RecordDataFormat.BINARY.name()))));
     }
 
+    boolean hasSchema() {
+        return description.has("schema_id");
+    }
+
     /** Writes the description and the size as a field of the produce response. */
     void write(JsonGenerator json, String name) throws IOException {
         json.writeObjectFieldStart(name);

@@ -6,6 +6,7 @@ import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.produce.ProduceRecordsRequest;
+import io.tidemark.produce.WriteCondition;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.topic.TopicName;
@@ -25,9 +26,13 @@ import java.util.stream.Stream;
  * </ul>
  *
  * @param ids the ids of the entries; empty for a stream, whose records have no ids
+ * @param condition only a list can have one
  */
 public record ProduceRequestJson(
-        List<NewRecordJson> records, List<String> ids, IdempotenceAndTransactionFields producer) {
+        List<NewRecordJson> records,
+        List<String> ids,
+        IdempotenceAndTransactionFields producer,
+        Optional<WriteCondition> condition) {
     private static final int MAX_ID_LENGTH = 80;
     private static final List<String> FIRST_RECORD_FIELDS =
             join(NewRecordJson.FIELDS, IdempotenceAndTransactionFields.FIELDS);
@@ -54,7 +59,8 @@ public record ProduceRequestJson(
                     : JsonFieldReader.of("Record " + (records.size() + 1), node, NewRecordJson.FIELDS);
             records.add(NewRecordJson.read(fields, nowMs, encoder));
         }
-        return new ProduceRequestJson(records, List.of(), IdempotenceAndTransactionFields.read(request, first));
+        return new ProduceRequestJson(
+                records, List.of(), IdempotenceAndTransactionFields.read(request, first), Optional.empty());
     }
 
     private static List<JsonNode> recordNodes(String body) {
@@ -74,7 +80,7 @@ public record ProduceRequestJson(
         JsonFieldReader body = JsonFieldReader.of(
                 "The body",
                 StrictJsonMapper.readWithRecords(request.text()),
-                join(List.of("entries"), IdempotenceAndTransactionFields.FIELDS));
+                join(List.of("entries", "condition"), IdempotenceAndTransactionFields.FIELDS));
         List<JsonNode> entries = body.list("entries", HttpLimits.MAX_BATCH_ENTRIES);
         if (entries.isEmpty()) {
             throw body.invalid("entries", "is missing or empty");
@@ -95,7 +101,11 @@ public record ProduceRequestJson(
             ids.add(id);
             records.add(NewRecordJson.read(fields, nowMs, encoder));
         }
-        return new ProduceRequestJson(records, ids, IdempotenceAndTransactionFields.read(request, body));
+        return new ProduceRequestJson(
+                records,
+                ids,
+                IdempotenceAndTransactionFields.read(request, body),
+                body.value("condition").map(node -> WriteConditionJson.read(node, records)));
     }
 
     /** Takes the whole body as the value of one record. Its key and its timestamp are in the query. */
@@ -111,7 +121,8 @@ public record ProduceRequestJson(
         return new ProduceRequestJson(
                 List.of(new NewRecordJson(entry, Optional.empty(), Optional.empty(), List.of())),
                 List.of(),
-                IdempotenceAndTransactionFields.read(request, noFields));
+                IdempotenceAndTransactionFields.read(request, noFields),
+                Optional.empty());
     }
 
     public ProduceRecordsRequest toRequest(TopicName topic) {

@@ -12,10 +12,12 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.RecordDecoder;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Writes one page of a time range as JSON, and says how much of it a record needs. Thread-safe. */
 public final class RangePageJson {
-    /** The room for the token and the lost offsets of 1,000 partitions. */
+    /** The room for the token and the lost offsets of 1,000 partitions, or for two tokens and their end offsets. */
     public static final int MAX_PROGRESS_BYTES = 130_000;
 
     static final int MAX_RECORDS_BYTES = HttpLimits.MAX_CARRIED_BYTES - MAX_PROGRESS_BYTES;
@@ -54,6 +56,7 @@ public final class RangePageJson {
             json.writeStartObject();
             json.writeStringField("kind", "KafkaRecordPage");
             writeProgress(json, page, advisesPause);
+            writeStart(json, page);
             json.writeArrayFieldStart("data");
             for (RangeRecord found : page.records()) {
                 write(json, found);
@@ -88,6 +91,16 @@ public final class RangePageJson {
         return Bytes.wrap(StrictJsonMapper.write(json -> {
             json.writeStartObject();
             writeProgress(json, page, advisesPause);
+            writeStart(json, page);
+            json.writeEndObject();
+        }));
+    }
+
+    /** Returns the data of the event that ends a page in a stream. */
+    public static Bytes checkpoint(RangePage page) {
+        return Bytes.wrap(StrictJsonMapper.write(json -> {
+            json.writeStartObject();
+            writeProgress(json, page, /* advisesPause= */ false);
             json.writeEndObject();
         }));
     }
@@ -112,6 +125,25 @@ public final class RangePageJson {
                 json.writeEndObject();
             }
             json.writeEndArray();
+        }
+    }
+
+    private static void writeStart(JsonGenerator json, RangePage page) throws IOException {
+        if (page.start().isEmpty()) {
+            return;
+        }
+        RangePage.Start start = page.start().get();
+        json.writeStringField("topic_id", start.topicId().toString());
+        json.writeArrayFieldStart("end_offsets");
+        for (Map.Entry<Integer, Long> end : new TreeMap<>(start.endOffsets()).entrySet()) {
+            json.writeStartObject();
+            json.writeNumberField("partition_id", end.getKey());
+            json.writeNumberField("offset", end.getValue());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        if (start.token().isPresent()) {
+            json.writeStringField("page_token", start.token().get());
         }
     }
 }

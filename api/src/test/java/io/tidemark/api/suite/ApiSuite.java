@@ -8,6 +8,12 @@ public abstract class ApiSuite {
     class Admin extends AdminHandlerTest {}
 
     @Nested
+    class ConditionalWrites extends ConditionalWriteRoutesTest {}
+
+    @Nested
+    class FirstPage extends FirstPageTest {}
+
+    @Nested
     class Fetch extends FetchHandlerTest {}
 
     @Nested

@@ -109,7 +109,7 @@ abstract class HttpReadCostTest {
 
     private static List<Long> offsets(HttpAnswer answer) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json().findValuesAsText("offset").stream()
+        return answer.json().optional("data").orElse(answer.json()).findValuesAsText("offset").stream()
                 .map(Long::valueOf)
                 .toList();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.api.BinaryRangePage;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,8 +168,8 @@ abstract class TimeRangeRoutesTest {
                 .extracting(found ->
                         found.partition() + found.record().value().orElseThrow().utf8())
                 .containsExactly("0a", "1a", "1b");
-        assertThat(timestamps(read(page.progress().utf8().replace("next_page_token", "page_token"))))
-                .isEqualTo("50 30 60");
+        JsonNode token = StrictJsonMapper.read(page.progress().utf8()).path("next_page_token");
+        assertThat(timestamps(read("{\"page_token\":" + token + "}"))).isEqualTo("50 30 60");
     }
 
     @Test

@@ -216,6 +216,13 @@ final class IamActionCollector {
         }
         String entry = "{\"id\":\"1\"," + recordJson(1000).substring(1);
         call("POST", TOPICS + "/kept/records:batch", "{\"entries\":[" + entry + "]}");
+        String newKey = entry.replace("\"data\":\"key\"", "\"data\":\"new\"");
+        // A new process has none of the batches in its cache that the check reads.
+        service = service();
+        call(
+                "POST",
+                TOPICS + "/kept/records:batch",
+                "{\"entries\":[" + newKey + "],\"condition\":{\"scope\":\"key\",\"end_offset\":" + start + "}}");
         call("POST", TOPICS + "/kept/values?timestamp=1000", "tea");
         call(TestGatewayEvent.post(TOPICS + "/kept/partitions/0/records", batch()));
         ObjectNode repeatable = TestGatewayEvent.event(

@@ -62,6 +62,12 @@ record RouteCase(String request, String body, Map<String, String> headers, List<
                     "{'entries':[{'id':'a','partition_id':0," + VALUE + "}]," + SEQUENCE + ",'transactional_id':'$id'}",
                     topic(WRITE),
                     id(WRITE)),
+            of(
+                    "POST " + T + "/records:batch",
+                    "{'entries':[{'id':'a','key':{'type':'STRING','data':'$user'}}],"
+                            + "'condition':{'scope':'key','end_offset':0}}",
+                    topic(WRITE),
+                    topic(READ)),
             of("POST " + T + "/values?key=k&timestamp=2026-01-01", "{'item':'tea'}", topic(WRITE)),
             of("POST " + T + "/values?key=k", "{'item':'tea'}", topic(WRITE), id(WRITE))
                     .with("Tidemark-Transactional-Id", "$id")

@@ -1,0 +1,138 @@
+package io.tidemark.api.suite;
+
+import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Exhaustive;
+import io.tidemark.api.BinaryRangePage;
+import io.tidemark.api.http.GatewayResponse;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.json.RangePageJson;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.simulation.TransactionWritingProcess;
+import io.tidemark.store.Item;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicName;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the fields that only the first page of a time range has. */
+abstract class FirstPageTest {
+    private static final String RECORDS = TOPICS + "/orders/records";
+
+    private final TopicEnvironment env = TopicEnvironment.inMemory(3);
+
+    @AutoClose
+    private final InMemoryApiClient api = new InMemoryApiClient(env.process(), env.clock());
+
+    @BeforeEach
+    void writeThreeRecordsOneAndNone() {
+        api.post(RECORDS, "{\"partition_id\":0,\"timestamp\":5}".repeat(3) + "{\"partition_id\":1,\"timestamp\":5}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "limit=1",
+                "order=newest&limit=1",
+                "order=partition",
+                "key=none",
+                "from=2030-01-01T00:00:00Z",
+                "to=3",
+                "follow=true",
+                "follow=true&page_token=latest",
+                "follow=true&key=none&max_wait_ms=50"
+            })
+    void firstPageHasTheEndOfEachPartition(String query) {
+        JsonNode page = api.get(RECORDS + "?" + query).json();
+
+        assertThat(ends(page)).containsExactly("0:3", "1:1", "2:0");
+        assertThat(page.path("topic_id").asText()).isEqualTo(env.topic().id().toString());
+        assertThat(page.has("page_token")).isEqualTo(query.contains("follow") && !query.contains("latest"));
+    }
+
+    @Test
+    void binaryPageHasTheEndsOfTheSelectedPartitions() {
+        InMemoryApiClient.HttpAnswer answer = api.send(
+                "POST",
+                RECORDS + ":read",
+                Map.of("content-type", "application/json", "accept", "application/octet-stream"),
+                "{\"partition\":[1,2]}");
+
+        String progress =
+                BinaryRangePage.decode(answer.body()).orElseThrow().progress().utf8();
+        assertThat(ends(StrictJsonMapper.read(progress))).containsExactly("1:1", "2:0");
+    }
+
+    @Test
+    void laterPageHasNoneOfTheseFields() {
+        String query = RECORDS + "?follow=true&limit=1";
+        String token = api.get(query).json().path("next_page_token").asText();
+
+        assertThat(api.get(query + "&page_token=" + token).json().fieldNames())
+                .toIterable()
+                .contains("next_page_token")
+                .doesNotContain("end_offsets", "topic_id", "page_token");
+    }
+
+    @Test
+    void committedReadEndsBeforeAnOpenTransaction() {
+        new TransactionWritingProcess(env).write(0, TransactionWritingProcess.transaction(7, 0), 0);
+
+        assertThat(ends(api.get(RECORDS + "?isolation_level=read_committed").json()))
+                .contains("0:3");
+        assertThat(ends(api.get(RECORDS).json())).contains("0:4");
+    }
+
+    @Test
+    void ownTokenGivesTheFirstPageAgainAndReportsWhatWasDeleted() {
+        String query = RECORDS + "?follow=true";
+        JsonNode first = api.get(query).json();
+        String again = query + "&page_token=" + first.path("page_token").asText();
+
+        assertThat(api.get(again).json().path("data")).hasSize(4).isEqualTo(first.path("data"));
+        env.deleteBefore(TopicEnvironment.partition(0), 2);
+        assertThat(api.get(again).json().path("lost").toString())
+                .isEqualTo("[{\"partition_id\":0,\"from_offset\":0,\"to_offset\":2}]");
+    }
+
+    @Test
+    @Exhaustive
+    void progressOfAThousandPartitionsWithHugeOffsetsFitsIntoItsRoom() {
+        Topic wide = env.create(new TopicName("wide"), 1_000);
+        long end = 500_000_000_000_000L;
+        PartitionHead empty = PartitionHead.empty(0);
+        Item head = new PartitionHead(
+                        new PartitionHead.Offsets(end, end, end, end, end),
+                        List.of(),
+                        empty.timeIndex(),
+                        empty.fencing(),
+                        0,
+                        Map.of(),
+                        empty.transactions())
+                .encode();
+        IntStream.range(0, 1_000).forEach(i -> env.items().put(PartitionHead.key(wide.partition(i)), head, List.of()));
+        // A cursor with records before it has up to 15 more bytes, for their number and time. The page has two tokens.
+        int missingBytes = 2 * 1_000 * 15 * 4 / 3;
+
+        InMemoryApiClient.HttpAnswer answer = api.get(TOPICS + "/wide/records?follow=true");
+
+        assertThat(ends(answer.json())).hasSize(1_000).endsWith("999:" + end);
+        assertThat(GatewayResponse.sizeOf(answer.body()) + missingBytes).isLessThan(RangePageJson.MAX_PROGRESS_BYTES);
+    }
+
+    private static List<String> ends(JsonNode page) {
+        return page.path("end_offsets")
+                .valueStream()
+                .map(end -> end.path("partition_id") + ":" + end.path("offset"))
+                .toList();
+    }
+}
