@@ -1,8 +1,10 @@
 /** Calls the HTTP API of the server that has sent this page. */
 
 import { parseAnswer } from './decoded.js';
+import { reportProblem } from './dialog.js';
 
 const MAX_LOOKUPS = 1000;
+const OVER_QUOTA = 42901;
 let cluster = '';
 
 /** The key to `tidemark page`, which passes the calls on to an API; null if a server has sent this page. */
@@ -32,10 +34,16 @@ async function call(path, options) {
   const text = await response.text();
   if (!response.ok) {
     let message = text;
+    let code;
     try {
-      message = JSON.parse(text).message;
+      ({ message, error_code: code } = JSON.parse(text));
     } catch {
       // The answer is not JSON, for example because a proxy has sent it. So its text is the error message.
+    }
+    if (code === OVER_QUOTA && (!options?.method || path.endsWith(':read'))) {
+      reportProblem('You have used up your quota for reading. The page waits, and then goes on.');
+      await new Promise((resume) => setTimeout(resume, 1000 * Number(response.headers.get('Retry-After') ?? 1)));
+      return call(path, options);
     }
     throw new ApiError(response.status, message || `HTTP status ${response.status}`);
   }

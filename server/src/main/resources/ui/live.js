@@ -12,25 +12,29 @@ const PAUSE_MS = 1000;
  */
 export function follow(topic, query, limit, signal, on) {
   const path = `${topicPath(topic)}/records`;
+  const startPolling = () => poll(`${path}:read`, { ...query, follow: true, limit }, signal, on);
   if (token) {
-    poll(`${path}:read`, { ...query, follow: true, limit }, signal, on);
+    startPolling();
     return () => curlGet([withQuery(path, { ...query, follow: true })]);
   }
-  stream(withQuery(path, { ...query, limit }), signal, on);
+  stream(withQuery(path, { ...query, limit }), signal, on, startPolling);
   return () => curlEvents(withQuery(path, query));
 }
 
-function stream(path, signal, on) {
+/** @param refused is called if the stream does not open. A browser does not tell why, and it may only be a quota. */
+function stream(path, signal, on, refused) {
   const events = new EventSource(url(path));
   signal.addEventListener('abort', () => events.close());
   // After a lost connection, the server repeats the records since its last checkpoint. So they wait for the next one.
   let waiting = [];
+  let closed = refused;
+  events.onopen = () => (closed = () => on.ended('The server ended the live view'));
   events.onmessage = (event) => waiting.push(parseAnswer(event.data));
   events.addEventListener('checkpoint', () => on.arrived(waiting.splice(0)));
   events.onerror = () => {
     waiting = [];
     if (events.readyState === EventSource.CLOSED) {
-      on.ended('The server ended the live view');
+      closed();
     } else {
       on.interrupted();
     }

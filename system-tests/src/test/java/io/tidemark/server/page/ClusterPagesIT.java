@@ -205,6 +205,38 @@ class ClusterPagesIT extends PageWithLogins {
         user.looksAt("throttled");
     }
 
+    @Test
+    void readerAboveItsQuotaWaitsForItsRecordsAndForTheLiveView() throws IOException {
+        String name = unique("reader");
+        String topic = newTopic("orders", 1);
+        String records = "topics/" + topic + "/records";
+        String quota = "{'user_name':'" + name + "','consumer_byte_rate':%s}";
+        String clearNotice = "document.getElementById('notice').textContent = ''";
+        secure.addUser(name);
+        secure.allow(name, AclOperation.READ, ResourceType.TOPIC, "*");
+        admin.json("POST", records, "{'value':{'type':'STRING','data':'green tea'}}");
+        open(name, "");
+        admin.send("POST", "quotas:alter", quota.formatted(1));
+        admin.as(name).get(records);
+
+        browser.run("location.hash = '#/topics/" + topic + "'");
+        user.sees("#notice", "You have used up your quota for reading");
+        user.looksAt("over-quota");
+        admin.send("POST", "quotas:alter", quota.formatted("null"));
+        user.sees("main", "green tea");
+
+        admin.send("POST", "quotas:alter", quota.formatted(1));
+        admin.as(name).get(records);
+        browser.run(clearNotice);
+        user.click("Follow live");
+        user.sees("#notice", "You have used up your quota for reading");
+        admin.send("POST", "quotas:alter", quota.formatted("null"));
+        user.sees("main", "Waiting");
+        admin.json("POST", records, "{'value':{'type':'STRING','data':'black tea'}}");
+        user.sees("main", "black tea");
+        browser.run(clearNotice);
+    }
+
     /** Servers need minutes on AWS for such a bill. So this takes the answer that {@code CostRouteTest} expects. */
     @Test
     void billOfTwoServersHasTheFiguresOfTheCommand() throws IOException {
