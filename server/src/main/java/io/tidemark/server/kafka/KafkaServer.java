@@ -92,7 +92,6 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private final EmbeddedGroupCoordinator groups;
     private final List<Thread> threads;
     private final MemoryBudget fetchMemory;
-    private final MemoryBudget heldRequests;
     private final GroupBudgets groupMemory;
 
     private KafkaServer(
@@ -108,7 +107,6 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         this.socket = socket;
         this.fetchMemory =
                 new MemoryBudget("kafka_fetched_records", limits.heap().fetchedRecordsBytes());
-        this.heldRequests = new MemoryBudget("kafka_held_requests", limits.maxReceivedBytes() / 4);
         this.groupMemory = new GroupBudgets(
                 limits.heap().newBudget(ServerPool.COMMITTED_OFFSETS),
                 limits.heap().newBudget(ServerPool.GROUP_MEMBERS));
@@ -132,7 +130,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
         Executor budgeted = new CpuLimit(MAX_WORKERS / 4).on(workers);
         RequestHandlerRegistry served = new RequestHandlerRegistryFactory(
                         tidemark, servers, settings, limits, groups, rules, budgeted, environment)
-                .served(timer, writer, earlyClients, fetchMemory, groupMemory.members(), traffic, quotas, heldRequests);
+                .served(timer, writer, earlyClients, fetchMemory, groupMemory.members(), traffic, quotas);
         this.connections = new NetworkThread(
                 served,
                 limits,
@@ -305,7 +303,6 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     public List<MemoryBudget> memory() {
         List<MemoryBudget> all = new ArrayList<>(connections.memory());
         all.add(fetchMemory);
-        all.add(heldRequests);
         all.add(groupMemory.offsets());
         all.add(groupMemory.members());
         return all;

@@ -126,11 +126,11 @@ record RequestHandlerRegistryFactory(
             MemoryBudget fetchMemory,
             MemoryBudget memberMemory,
             TrafficMetrics traffic,
-            ClientQuotas quotas,
-            MemoryBudget heldRequests) {
+            ClientQuotas quotas) {
         RequestHandlerRegistry served =
                 new RequestHandlerRegistry(workers, servers::isHeartbeatOverdue, this::permissionsOf);
-        FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory, traffic, environment);
+        KafkaQuotas kafkaQuotas = new KafkaQuotas(quotas);
+        FetchApi fetch = new FetchApi(tidemark, workers, timer, fetchMemory, traffic, kafkaQuotas, environment);
         served.add(ApiKeys.API_VERSIONS, ApiVersionsRequest.class, new ApiVersionsApi(served)::handle);
         served.add(
                 ApiKeys.PRODUCE,
@@ -145,7 +145,8 @@ record RequestHandlerRegistryFactory(
         addTopics(served);
         addConfigs(served);
         addCluster(served);
-        addQuotas(served, quotas, heldRequests);
+        addQuotas(served, quotas);
+        kafkaQuotas.addTo(served);
         addAbsentFeatures(served);
         rules.ifPresentOrElse(present -> addUsersAndAcls(served, present), () -> addAbsentUsersAndAcls(served));
         addTransactions(served, writer);
@@ -256,11 +257,10 @@ record RequestHandlerRegistryFactory(
         served.addBlocking(ApiKeys.SASL_AUTHENTICATE, AbstractRequest.class, AbsentFeaturesApi::login);
     }
 
-    private void addQuotas(RequestHandlerRegistry served, ClientQuotas quotas, MemoryBudget held) {
+    private void addQuotas(RequestHandlerRegistry served, ClientQuotas quotas) {
         QuotasApi admin = new QuotasApi(quotas);
         served.addBlocking(ApiKeys.DESCRIBE_CLIENT_QUOTAS, DescribeClientQuotasRequest.class, admin::describe);
         served.addBlocking(ApiKeys.ALTER_CLIENT_QUOTAS, AlterClientQuotasRequest.class, admin::alter);
-        new KafkaQuotas(quotas, held, environment.schedulerOn(workers)).addTo(served);
     }
 
     private void addTransactions(RequestHandlerRegistry served, IntervalWriter writer) {

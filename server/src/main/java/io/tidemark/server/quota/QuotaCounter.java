@@ -13,16 +13,18 @@ public final class QuotaCounter {
     /** Kafka measures a rate over at least this time, and at most a second more. */
     private static final int WINDOW_SECONDS = 10;
 
-    /** A consumer that has used up its window asks again after at least this time. */
-    private static final int MIN_FETCH_PAUSE_MS = 250;
+    /** No counted byte stays in Kafka's window for longer. */
+    private static final int MAX_WINDOW_MS = (WINDOW_SECONDS + 1) * 1_000;
 
     private final Sensor sensor;
     private final KafkaMetric rate;
     private final Time time;
     private long limit;
-    private long lastBytes;
     private long throttledUntilMs;
     private long throttledMs;
+
+    /** When the throttle time of the counted bytes ends. Unlike {@link #throttledUntilMs}, no dropped fetch moves it. */
+    private long exceededUntilMs;
 
     /** When the next request that waits for a turn gets it; 0 if none has asked. */
     private long turnMs;
@@ -33,6 +35,9 @@ public final class QuotaCounter {
      */
     record Throttling(long limit, Instant until, long totalMs) {}
 
+    /** Whether a response may be sent, and the throttle time of its connection. */
+    public record Verdict(boolean fits, int throttleMs) {}
+
     QuotaCounter(Sensor sensor, KafkaMetric rate, Time time) {
         this.sensor = sensor;
         this.rate = rate;
@@ -42,15 +47,33 @@ public final class QuotaCounter {
 
     /** Counts bytes, and returns Kafka's throttle time in milliseconds. */
     public synchronized int count(long bytes) {
+        int pauseMs = record(bytes, Integer.MAX_VALUE);
+        exceededUntilMs = Math.max(exceededUntilMs, time.milliseconds() + pauseMs);
+        return throttle(pauseMs);
+    }
+
+    /**
+     * Counts the response to a fetch if it fits into the quota, as a broker does. One that is larger than the window would
+     * never fit. It needs half of the window, and a turn.
+     */
+    public synchronized Verdict countIfItFits(long bytes) {
+        boolean isOversized = bytes > windowBytes();
+        long neededBytes = isOversized ? windowBytes() / 2 : bytes;
+        int pauseMs = record(neededBytes, MAX_WINDOW_MS);
+        sensor.record((double) -neededBytes, time.milliseconds(), /* checkQuotas= */ false);
+        if (pauseMs == 0 && isOversized) {
+            pauseMs = takeTurn();
+        }
+        return pauseMs == 0 ? new Verdict(true, count(bytes)) : new Verdict(false, throttle(pauseMs));
+    }
+
+    private int record(long bytes, int maxPauseMs) {
         long nowMs = time.milliseconds();
-        lastBytes = bytes;
         try {
             sensor.record((double) bytes, nowMs);
             return 0;
         } catch (QuotaViolationException e) {
-            int pauseMs = (int) QuotaUtils.boundedThrottleTime(e, Integer.MAX_VALUE, nowMs);
-            throttle(pauseMs);
-            return pauseMs;
+            return (int) QuotaUtils.boundedThrottleTime(e, maxPauseMs, nowMs);
         }
     }
 
@@ -73,38 +96,43 @@ public final class QuotaCounter {
      * ever, so one request may go on when the throttle time has passed that the first one to wait has found.
      */
     public synchronized int takeTurn() {
-        long dueMs = turnMs == 0 ? throttledUntilMs : turnMs;
+        long dueMs = turnMs == 0 ? exceededUntilMs : turnMs;
         int waitMs = (int) Math.max(0, Math.min(waitMs(), dueMs - time.milliseconds()));
         turnMs = waitMs == 0 ? 0 : dueMs;
         return waitMs;
     }
 
-    /** Returns what is left of the longest throttle time. */
+    /** Returns what is left of the longest throttle time that counted bytes have earned. */
     public synchronized int waitMs() {
-        return (int) Math.min(Math.max(0, throttledUntilMs - time.milliseconds()), Integer.MAX_VALUE);
+        return (int) Math.min(Math.max(0, exceededUntilMs - time.milliseconds()), Integer.MAX_VALUE);
+    }
+
+    /** Returns how many bytes the quota allows at once now; negative if it is exceeded. */
+    public synchronized long roomBytes() {
+        return (long) (((double) limit - (double) rate.metricValue()) * WINDOW_SECONDS);
     }
 
     /**
-     * Returns how many bytes the quota allows at once now. If the last response would not fit again, throttles the clients,
-     * as a broker does after it has read the next one.
+     * Returns how much a fetch should read. It is at least a fifth of the window, because smaller fetches would use up the
+     * last bytes, and leave nothing for a consumer that needs only a few.
      */
-    public synchronized long roomOrThrottle() {
-        long room = (long) (((double) limit - (double) rate.metricValue()) * WINDOW_SECONDS);
-        double lacking = Math.min((double) lastBytes, (double) limit * WINDOW_SECONDS) - (double) room;
-        if (lacking > 0 && waitMs() == 0) {
-            throttle(Math.max(MIN_FETCH_PAUSE_MS, (int) (1_000 * lacking / (double) limit)));
-        }
-        return room;
+    public synchronized long fetchBytes() {
+        return Math.max(roomBytes(), windowBytes() / 5);
     }
 
     /** Returns whether the clients were throttled within Kafka's window. The quota then decides their rate. */
     public synchronized boolean wasThrottled() {
-        return throttledMs > 0 && time.milliseconds() - throttledUntilMs <= (WINDOW_SECONDS + 1) * 1_000L;
+        return throttledMs > 0 && time.milliseconds() - throttledUntilMs <= MAX_WINDOW_MS;
     }
 
-    private void throttle(int pauseMs) {
-        throttledMs += Math.max(0, pauseMs - waitMs());
-        throttledUntilMs = Math.max(throttledUntilMs, time.milliseconds() + pauseMs);
+    /** Notes a throttle time for the reports, and returns it. */
+    private int throttle(int pauseMs) {
+        long nowMs = time.milliseconds();
+        if (pauseMs > 0 && nowMs + pauseMs > throttledUntilMs) {
+            throttledMs += nowMs + pauseMs - Math.max(throttledUntilMs, nowMs);
+            throttledUntilMs = nowMs + pauseMs;
+        }
+        return pauseMs;
     }
 
     /** Ends the throttle time if the quota has changed. */
@@ -113,6 +141,7 @@ public final class QuotaCounter {
         if (current != limit) {
             limit = current;
             turnMs = 0;
+            exceededUntilMs = 0;
             throttledUntilMs = Math.min(throttledUntilMs, time.milliseconds());
         }
     }

@@ -7,17 +7,14 @@ import io.tidemark.Exhaustive;
 import io.tidemark.api.suite.OpenApiChecker;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.http.SecureHttpClient;
-import io.tidemark.server.kafka.network.NetworkLimits;
+import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -37,7 +34,6 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ProduceResponse;
-import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,12 +93,8 @@ final class QuotasIT {
     }
 
     private static AbstractRequest produce() {
-        return produce(BYTES, 600_000);
-    }
-
-    private static AbstractRequest produce(int bytes, int timeoutMs) {
-        MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[bytes]));
-        return RawClient.request(data.produce(List.of(orders), records).setTimeoutMs(timeoutMs));
+        MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[BYTES]));
+        return RawClient.request(data.produce(List.of(orders), records).setTimeoutMs(600_000));
     }
 
     private static AbstractResponse callAs(String user, AbstractRequest request) throws IOException {
@@ -182,41 +174,19 @@ final class QuotasIT {
                 .isBetween(BYTES, 2 * BYTES - 1);
         assertThat(first.throttleTimeMs()).isGreaterThan(1_990_000);
         assertThat(second.data().responses()).isEmpty();
-        assertThat(second.throttleTimeMs()).isBetween(1_500_000, first.throttleTimeMs());
+        assertThat(second.throttleTimeMs()).isPositive();
         assertThat(http.get("topics/" + orders + "/records").statusCode()).isEqualTo(429);
     }
 
     @Test
-    void newConnectionOfAThrottledUserStoresNothingAndIsClosedBeforeItsTimeout() throws IOException {
+    void newConnectionOfAThrottledUserStoresItsRequestAndIsThenThrottled() throws IOException {
         user("fleeting", "producer_byte_rate", 10);
-        callAs("fleeting", produce());
-        JsonNode end = endOfOrders();
+        long offset = offsetIn(callAs("fleeting", produce()));
 
-        try (RawClient client = RawClient.loggedIn(server, "fleeting")) {
-            RequestHeader metadata = client.send(RawClient.request(new MetadataRequestData()));
-            client.send(produce(10, 400));
-            client.send(produce(10, 400));
-            client.receive(metadata);
+        AbstractResponse response = callAs("fleeting", produce());
 
-            assertThat(client.isClosedByServer()).isTrue();
-        }
-        assertThat(endOfOrders()).isEqualTo(end);
-    }
-
-    @Test
-    void requestsOfANewConnectionWaitAndAreStoredInOrderWhenTheQuotaIsRemoved() throws IOException {
-        user("patient", "producer_byte_rate", 10);
-        long offset = offsetIn(callAs("patient", produce()));
-
-        try (RawClient client = RawClient.loggedIn(server, "patient")) {
-            RequestHeader first = client.send(produce());
-            RequestHeader second = client.send(produce());
-            assertThat(offsetIn(callAs(SecureServer.ADMIN, produce()))).isEqualTo(offset + 1);
-            setQuota("patient", "producer_byte_rate", "null");
-
-            assertThat(offsetIn(client.receive(first))).isEqualTo(offset + 2);
-            assertThat(offsetIn(client.receive(second))).isEqualTo(offset + 3);
-        }
+        assertThat(offsetIn(response)).isEqualTo(offset + 1);
+        assertThat(response.throttleTimeMs()).isGreaterThan(1_990_000);
     }
 
     private static long offsetIn(AbstractResponse response) {
@@ -225,33 +195,54 @@ final class QuotasIT {
     }
 
     @Test
-    @Exhaustive
-    void waitingRequestsLeaveMostOfTheMemoryToOtherUsers() throws IOException {
-        user("crowd", "producer_byte_rate", 10);
-        callAs("crowd", produce());
-        AbstractRequest large = produce(4 << 20, 600_000);
-        long fitting = NetworkLimits.DEFAULT.maxReceivedBytes() / 4 / (4 << 20);
-        List<CompletableFuture<Boolean>> closed = new ArrayList<>();
+    void droppedFetchIsNoTrafficKeepsNoMemoryAndHoldsUpNoOtherReader() throws IOException {
+        SecureHttpClient http = user("pair", "consumer_byte_rate", 7_000);
+        admin.json("PUT", "topics/" + orders + "/queues/pair", "{'start':'earliest'}");
+        // This reads 40,000 of the 70,000 bytes that the quota allows at once.
+        http.json("GET", "topics/unsorted/records?search=tea", "");
+        FetchTopic large = data.fetchTopic(orders).setTopic("unsorted");
+        large.partitions().get(0).setPartitionMaxBytes(1).setFetchOffset(0);
 
-        for (int i = 0; i <= fitting; i++) {
-            RawClient client = RawClient.loggedIn(server, "crowd");
-            client.send(large);
-            closed.add(CompletableFuture.supplyAsync(() -> isClosed(client), task -> new Thread(task).start()));
+        FetchResponse dropped =
+                (FetchResponse) callAs("pair", RawClient.request(new FetchRequestData().setTopics(List.of(large)), 12));
+
+        assertThat(dropped.data().responses()).isEmpty();
+        assertThat(dropped.throttleTimeMs()).isPositive();
+        try (RawClient client = RawClient.loggedIn(server, "pair")) {
+            RawShareConsumer consumer = new RawShareConsumer(client, "pair", data.id(orders));
+            assertThat(consumer.fetch(consumer.fetching(1, 1))).containsExactly("0: 0-0 x1");
         }
-
-        assertThat(CompletableFuture.anyOf(closed.toArray(CompletableFuture[]::new))
-                        .join())
-                .isEqualTo(true);
-        setQuota("crowd", "producer_byte_rate", "null");
-        assertThat(closed.stream().map(CompletableFuture::join)).contains(false);
+        assertThat(http.get("topics/unsorted/histogram?buckets=1").statusCode()).isEqualTo(200);
+        assertThat(admin.get("/metrics").body().lines())
+                .noneMatch(line -> line.contains("topic=\"unsorted\"") && line.contains("user=\"pair\""));
+        ConditionWaiter.until(
+                () -> admin.get("/metrics").body(),
+                metrics -> metrics.contains("tidemark_memory_used_bytes{pool=\"kafka_fetched_records\"} 0.0"));
     }
 
-    private static boolean isClosed(RawClient client) {
-        try (client) {
-            return client.isClosedByServer();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    @Test
+    void eventStreamCountsWhatItSearches() {
+        SecureHttpClient http = user("watcher", "consumer_byte_rate", 1_000);
+        for (int i = 0; i < 2; i++) {
+            try (Stream<String> events =
+                    http.events("topics/unsorted/records?search=tea").body()) {
+                assertThat(events.findFirst()).hasValue("event: checkpoint");
+            }
         }
+
+        assertThat(throttledMs("watcher")).isPositive();
+    }
+
+    @Test
+    void searchCountsOnceIfItsAnswerHasWhatItHasRead() {
+        SecureHttpClient http = user("finder", "consumer_byte_rate", 1_000);
+
+        int bytes = http.get("topics/unsorted/records?search=x&value_format=string")
+                .body()
+                .length();
+
+        assertThat(bytes).isGreaterThan(BYTES);
+        assertThat(throttledMs("finder")).isBetween(bytes - 11_000L, bytes - 10_000L);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.tidemark.server.FreePort;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.server.kafka.network.NetworkLimits;
+import io.tidemark.server.quota.ClientQuotas;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.simulation.StoreInterceptor;
@@ -260,6 +261,10 @@ public final class TestServer implements AutoCloseable {
 
     public String bootstrapServers() {
         return server.bootstrapServers();
+    }
+
+    ClientQuotas quotas() {
+        return server.quotas();
     }
 
     long earlyRequests(EarlyFlushCause cause) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.access.QuotaStore;
 import io.tidemark.access.QuotaStore.Alteration;
+import io.tidemark.server.quota.QuotaCounter.Verdict;
 import io.tidemark.server.runtime.VirtualEnvironment;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.TestEnvironment;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClientQuotasTest {
     private static final int COUNTERS = 20;
@@ -65,9 +68,7 @@ final class ClientQuotasTest {
         order.forEach(entity -> quotas.alter(set(entity, PRODUCER_RATE, order.indexOf(entity) + 1)));
 
         for (Map<String, String> entity : order) {
-            assertThat(writes(user, "app").roomOrThrottle())
-                    .as("%s", entity)
-                    .isEqualTo(10L * (order.indexOf(entity) + 1));
+            assertThat(writes(user, "app").roomBytes()).as("%s", entity).isEqualTo(10L * (order.indexOf(entity) + 1));
             quotas.alter(set(entity, PRODUCER_RATE, 0));
         }
         assertThat(quotas.writes().counter(user, "app")).isEmpty();
@@ -143,21 +144,70 @@ final class ClientQuotasTest {
         assertThat(writes("ann", "").waitMs()).isEqualTo(Integer.MAX_VALUE);
         quotas.alter(set(ANN, PRODUCER_RATE, 10_000_000));
         assertThat(writes("ann", "").waitMs()).isZero();
-        assertThat(writes("ann", "").roomOrThrottle()).isEqualTo(70_000_000);
+        assertThat(writes("ann", "").roomBytes()).isEqualTo(70_000_000);
     }
 
     @Test
-    void consumerWithoutRoomPausesUntilItsBytesLeaveTheWindow() {
-        quotas.alter(set(ANN, CONSUMER_RATE, 1_000));
-        QuotaCounter counter = quotas.reads().counter("ann", "").orElseThrow();
-        assertThat(counter.count(4_000) + counter.count(4_000)).isZero();
+    void fetchThatDoesNotFitIsNotCountedAndHoldsUpNobodyElse() {
+        QuotaCounter counter = readsOfAnn(1_000);
+        assertThat(counter.countIfItFits(8_000)).isEqualTo(new Verdict(true, 0));
 
-        time.advance(Duration.ofSeconds(5));
-        assertThat(counter.roomOrThrottle()).isEqualTo(2_000);
-        assertThat(counter.waitMs()).isEqualTo(2_000);
-        time.advance(Duration.ofSeconds(6));
-        assertThat(counter.roomOrThrottle()).isEqualTo(10_000);
-        assertThat(counter.waitMs()).isZero();
+        assertThat(counter.countIfItFits(8_000)).isEqualTo(new Verdict(false, 6_000));
+
+        assertThat(counter.takeTurn()).isZero();
+        assertThat(counter.countIfItFits(2_000)).isEqualTo(new Verdict(true, 0));
+        assertThat(quotas.throttled())
+                .singleElement()
+                .extracting("throttling.totalMs")
+                .isEqualTo(6_000L);
+    }
+
+    @Test
+    void batchThatIsLargerThanTheWindowPassesOnceInItsThrottleTime() {
+        QuotaCounter counter = readsOfAnn(1_000);
+        counter.count(5_000);
+        assertThat(counter.countIfItFits(65_000)).isEqualTo(new Verdict(true, 60_000));
+        assertThat(counter.countIfItFits(1)).isEqualTo(new Verdict(false, 11_000));
+
+        time.advance(Duration.ofSeconds(11));
+        assertThat(counter.countIfItFits(1)).isEqualTo(new Verdict(true, 0));
+        assertThat(counter.countIfItFits(65_000)).isEqualTo(new Verdict(false, 49_000));
+        time.advance(Duration.ofSeconds(49));
+        assertThat(counter.countIfItFits(65_000).fits()).isTrue();
+    }
+
+    /** The quota is 100 KB/s. One consumer has a backlog of such batches, and the other gets 100 bytes in each second. */
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 16_000, 300_000, 1_000_100})
+    void backlogGetsMostOfTheQuotaWithFewDroppedReadsAndLeavesRoomForASmallConsumer(int batchBytes) {
+        QuotaCounter counter = readsOfAnn(100_000);
+        long backlogBytes = 0;
+        int dropped = 0;
+        int smallDropped = 0;
+        int dueMs = 0;
+
+        for (int nowMs = 0; nowMs < 600_000; nowMs += 10) {
+            if (nowMs >= dueMs) {
+                long bytes = Math.max(1, counter.fetchBytes() / batchBytes) * batchBytes;
+                Verdict verdict = counter.countIfItFits(bytes);
+                backlogBytes += verdict.fits() ? bytes : 0;
+                dropped += verdict.fits() ? 0 : 1;
+                dueMs = nowMs + verdict.throttleMs();
+            }
+            if (nowMs % 1_010 == 0 && !counter.countIfItFits(100).fits()) {
+                smallDropped++;
+            }
+            time.advance(Duration.ofMillis(10));
+        }
+
+        assertThat(backlogBytes / 600).isBetween(80_000L, 100_000L);
+        assertThat(dropped).as("dropped reads in 600 seconds").isLessThan(600);
+        assertThat(smallDropped).as("of 595 small fetches").isLessThan(6);
+    }
+
+    private QuotaCounter readsOfAnn(long rate) {
+        quotas.alter(set(ANN, CONSUMER_RATE, rate));
+        return quotas.reads().counter("ann", "").orElseThrow();
     }
 
     @Test

@@ -32,6 +32,12 @@ final class ConnectionRequestQueue {
      */
     static final int MIN_PROGRESS_BYTES = 64 << 10;
 
+    /**
+     * A longer throttle time ends here. Otherwise the connection would be closed as {@link NetworkLimits#maxIdle idle}, and
+     * the unread requests of a producer with acks=0 would be lost.
+     */
+    static final int MAX_MUTE_MS = 300_000;
+
     private final RequestHandlerRegistry served;
     private final Runnable whenDone;
     private final Deque<PendingRequest> started = new ArrayDeque<>();
@@ -40,7 +46,6 @@ final class ConnectionRequestQueue {
     private long progressMs;
     private long bytesMoved;
     private boolean hasNewRequest;
-    private boolean hasProduced;
     private int unansweredFields;
 
     /** When the throttle time of the last response ends; empty if it had none, or after {@link #resume}. */
@@ -59,10 +64,6 @@ final class ConnectionRequestQueue {
 
     /** Enqueues a new request. Must not be called while {@link #isFull} is true. */
     void received(PendingRequest exchange) {
-        if (exchange.isProduce() && !hasProduced) {
-            hasProduced = true;
-            exchange.throttle().markAsFirstProduce();
-        }
         waiting.add(exchange);
         hasNewRequest = true;
         unansweredFields += exchange.fieldCount();
@@ -74,16 +75,14 @@ final class ConnectionRequestQueue {
      * have too many fields.
      */
     boolean isFull() {
-        // A quota may drop the first Produce, and close the connection. Requests behind it would still be stored.
         return isThrottled()
-                || (!waiting.isEmpty() && waiting.getLast().throttle().isFirstProduce())
                 || started.size() + waiting.size() >= MAX_UNANSWERED
                 || unansweredFields >= RequestParser.MAX_FIELDS;
     }
 
     private boolean isThrottled() {
         return resumeMs.isPresent()
-                || (!started.isEmpty() && started.getLast().throttle().stopsConnection());
+                || (!started.isEmpty() && started.getLast().throttle().timeMs() > 0);
     }
 
     /** Returns when {@link #resume} must be called; empty if no throttle time runs. */
@@ -129,8 +128,8 @@ final class ConnectionRequestQueue {
             PendingRequest next = started.getFirst();
             Optional<Send> bytes = next.bytes();
             if (next.throttle().timeMs() > 0) {
-                resumeMs = OptionalLong.of(
-                        Math.max(resumeMs.orElse(0), nowMs + next.throttle().timeMs()));
+                resumeMs = OptionalLong.of(Math.max(
+                        resumeMs.orElse(0), nowMs + Math.min(next.throttle().timeMs(), MAX_MUTE_MS)));
             }
             if (bytes.isPresent()) {
                 sending = bytes;

@@ -4,8 +4,6 @@ package io.tidemark.server.kafka.network;
 public final class RequestThrottle {
     private volatile int timeMs;
     private volatile boolean isRecent;
-    private volatile boolean isFirstProduce;
-    private volatile boolean isHeld;
 
     /**
      * @param timeMs the throttle time of the response. If it is above 0, the server starts no further request of the
@@ -15,24 +13,6 @@ public final class RequestThrottle {
     public void set(int timeMs, boolean isRecent) {
         this.timeMs = timeMs;
         this.isRecent = isRecent;
-    }
-
-    void markAsFirstProduce() {
-        isFirstProduce = true;
-    }
-
-    /** Returns whether this is the first Produce of its connection, which no throttle time can have delayed. */
-    public boolean isFirstProduce() {
-        return isFirstProduce;
-    }
-
-    /** Makes the server start no further request of the connection before this one is answered. */
-    public void hold() {
-        isHeld = true;
-    }
-
-    boolean stopsConnection() {
-        return isHeld || timeMs > 0;
     }
 
     int timeMs() {

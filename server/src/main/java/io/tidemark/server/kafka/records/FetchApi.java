@@ -44,6 +44,7 @@ public final class FetchApi {
             ServerScheduler timer,
             MemoryBudget unsent,
             TrafficMetrics traffic,
+            KafkaQuotas quotas,
             ServerEnvironment environment) {
         this.tidemark = tidemark;
         this.workers = workers;
@@ -55,6 +56,7 @@ public final class FetchApi {
                 new FetchMemoryLimiter(unsent),
                 predictor,
                 traffic,
+                quotas,
                 environment.schedulerOn(workers),
                 environment);
         timer.repeat(NewRecordsWatcher.POLL_TICK, this::checkRegularly);

@@ -1,7 +1,5 @@
 package io.tidemark.server.kafka.records;
 
-import io.tidemark.concurrent.MemoryBudget;
-import io.tidemark.concurrent.Scheduler;
 import io.tidemark.server.kafka.network.ClientRequestContext;
 import io.tidemark.server.kafka.network.KafkaReply;
 import io.tidemark.server.kafka.network.RequestHandler;
@@ -9,13 +7,9 @@ import io.tidemark.server.kafka.network.RequestHandlerRegistry;
 import io.tidemark.server.quota.ClientQuotas;
 import io.tidemark.server.quota.QuotaCounter;
 import io.tidemark.server.quota.QuotaMeter;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import org.apache.kafka.common.errors.NetworkException;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
@@ -28,15 +22,11 @@ import org.apache.kafka.common.requests.ShareFetchRequest;
 import org.apache.kafka.common.requests.ShareFetchResponse;
 
 /**
- * Counts Produce requests, and the responses that have records, against their client's quotas.
- *
- * @param held limits the requests that wait for their turn, because they keep memory that other users need
+ * Counts Produce requests, and the responses that have records, against their client's quotas. No request waits or fails
+ * for a quota: the throttle time comes after it, and holds only for its connection.
  */
-public record KafkaQuotas(ClientQuotas quotas, MemoryBudget held, Scheduler workers) {
-    /** How often a held request asks for its turn, and the longest throttle time of a share consumer. */
-    private static final int PAUSE_MS = 500;
-
-    private static final int MAX_HOLD_MS = 300_000;
+public record KafkaQuotas(ClientQuotas quotas) {
+    private static final int MAX_SHARE_THROTTLE_MS = 500;
 
     public void addTo(RequestHandlerRegistry served) {
         served.decorate(
@@ -50,76 +40,64 @@ public record KafkaQuotas(ClientQuotas quotas, MemoryBudget held, Scheduler work
     /** Counts at the arrival. Otherwise a client could send any number of requests before its first response. */
     private CompletableFuture<KafkaReply> produce(
             RequestHandler<AbstractRequest> handler, ProduceRequest request, ClientRequestContext source) {
-        if (!source.throttle().isFirstProduce() || takeTurn(quotas.writes(), source) == 0) {
-            CompletableFuture<?> counted = count(quotas.writes(), source, request.data());
-            return handler.handle(request, source).thenCombine(counted, (reply, done) -> reply);
-        }
-        source.throttle().hold();
-        int bytes = size(request.data(), source);
-        if (!held.tryReserveWithinLimit(bytes)) {
-            throw new NetworkException("Too many requests wait for a quota.");
-        }
-        // The server would not notice that the client has given up, and would store the request beside its repetition.
-        return admitWithin(Math.min(request.timeout() * 3L / 4, MAX_HOLD_MS), bytes, source)
-                .whenComplete((done, failure) -> held.release(bytes))
-                .thenCompose(done -> handler.handle(request, source));
+        CompletableFuture<?> counted = count(quotas.writes(), source, request.data(), Integer.MAX_VALUE);
+        return handler.handle(request, source).thenCombine(counted, (reply, done) -> reply);
     }
 
-    /** Its failure closes the connection. After an error code, later requests would overtake the repetition. */
-    private CompletableFuture<Void> admitWithin(long leftMs, int bytes, ClientRequestContext source) {
-        Executor later = task -> workers.schedule(Duration.ofMillis(PAUSE_MS), task);
-        return quotas.whenCurrent()
-                .thenComposeAsync(
-                        done -> {
-                            if (leftMs < PAUSE_MS || !source.isOpen().getAsBoolean()) {
-                                throw new NetworkException("The request has waited too long for a quota.");
-                            }
-                            Optional<QuotaCounter> counter = counter(quotas.writes(), source);
-                            if (counter.isPresent() && counter.get().admit(bytes) > 0) {
-                                return admitWithin(leftMs - PAUSE_MS, bytes, source);
-                            }
-                            source.throttle()
-                                    .set(counter.map(QuotaCounter::waitMs).orElse(0), true);
-                            return CompletableFuture.completedFuture(null);
-                        },
-                        later);
-    }
-
-    /** A long throttle time would also stop acknowledgements and renewals. So it is short, and the records are withheld. */
-    private CompletableFuture<KafkaReply> shareFetch(
-            RequestHandler<AbstractRequest> handler, ShareFetchRequest request, ClientRequestContext source) {
-        if (request.data().maxRecords() > 0 && takeTurn(quotas.reads(), source) > 0) {
-            request.data().setMaxRecords(0);
-            source.throttle().set(PAUSE_MS, true);
-            // The quota may have been raised.
-            return handler.handle(request, source).thenCombine(quotas.whenCurrent(), (reply, done) -> reply);
-        }
-        return counted(handler.handle(request, source), source);
-    }
-
-    /** A broker reads the records, and drops them if they exceed the quota. Reads cost money, so this asks first. */
+    /** Limits what the fetch reads. It asks {@link #admits} when it has a response. */
     private CompletableFuture<KafkaReply> fetch(
             RequestHandler<AbstractRequest> handler, FetchRequest request, ClientRequestContext source) {
-        Optional<QuotaCounter> counter = counter(quotas.reads(), source);
-        if (counter.isPresent()) {
-            long room = counter.get().roomOrThrottle();
-            int waitMs = counter.get().waitMs();
-            if (waitMs > 0) {
-                source.throttle().set(waitMs, true);
-                // The quota may have been raised.
-                return quotas.whenCurrent().thenApply(done -> KafkaReply.of(FetchResponse.of(new FetchResponseData())));
-            }
-            request.data().setMaxBytes((int) Math.min(request.maxBytes(), Math.max(1, room)));
-        }
-        return counted(handler.handle(request, source), source);
+        counter(quotas.reads(), source)
+                .ifPresent(counter -> request.data().setMaxBytes(atMost(request.maxBytes(), counter.fetchBytes())));
+        return handler.handle(request, source);
     }
 
-    /** A consumer that only waits is no traffic, so it causes no read of the quotas. */
-    private CompletableFuture<KafkaReply> counted(CompletableFuture<KafkaReply> answer, ClientRequestContext source) {
-        return answer.thenCompose(reply -> reply.response()
-                .filter(KafkaQuotas::hasRecords)
-                .map(response -> count(quotas.reads(), source, response.data()).thenApply(done -> reply))
-                .orElse(answer));
+    /**
+     * Returns whether the response to a fetch fits into the quota, and counts it if so. A consumer that only waits is no
+     * traffic, so it causes no read of the quotas.
+     */
+    CompletableFuture<Boolean> admits(FetchResponse response, ClientRequestContext source) {
+        if (!hasRecords(response)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return quotas.whenCurrent()
+                .thenApply(done -> counter(quotas.reads(), source)
+                        .map(counter -> {
+                            QuotaCounter.Verdict verdict = counter.countIfItFits(size(response.data(), source));
+                            source.throttle().set(verdict.throttleMs(), counter.wasThrottled());
+                            return verdict.fits();
+                        })
+                        .orElse(true));
+    }
+
+    /**
+     * Acquired records cannot be dropped, and a long throttle time would also stop acknowledgements and renewals. So the
+     * time is short, and nothing is acquired while the quota is exceeded.
+     */
+    private CompletableFuture<KafkaReply> shareFetch(
+            RequestHandler<AbstractRequest> handler, ShareFetchRequest request, ClientRequestContext source) {
+        ShareFetchRequestData data = request.data();
+        Optional<QuotaCounter> counter = counter(quotas.reads(), source);
+        if (counter.isPresent() && data.maxRecords() > 0) {
+            if (counter.get().takeTurn() > 0) {
+                data.setMaxRecords(0);
+                source.throttle().set(MAX_SHARE_THROTTLE_MS, true);
+                // The quota may have been raised.
+                return handler.handle(request, source).thenCombine(quotas.whenCurrent(), (reply, done) -> reply);
+            }
+            data.setMaxBytes(atMost(data.maxBytes(), counter.get().roomBytes()));
+        }
+        return handler.handle(request, source)
+                .thenCompose(reply -> reply.response()
+                        .filter(KafkaQuotas::hasRecords)
+                        .map(response -> count(quotas.reads(), source, response.data(), MAX_SHARE_THROTTLE_MS)
+                                .thenApply(done -> reply))
+                        .orElse(CompletableFuture.completedFuture(reply)));
+    }
+
+    /** A limit of one byte still gives the first batch. */
+    private static int atMost(int wantedBytes, long allowedBytes) {
+        return (int) Math.min(wantedBytes, Math.max(1, allowedBytes));
     }
 
     private static boolean hasRecords(AbstractResponse response) {
@@ -133,21 +111,17 @@ public record KafkaQuotas(ClientQuotas quotas, MemoryBudget held, Scheduler work
                                 .anyMatch(partition -> ShareFetchResponse.recordsSize(partition) > 0);
     }
 
-    private CompletableFuture<?> count(QuotaMeter meter, ClientRequestContext source, ApiMessage message) {
+    private CompletableFuture<?> count(
+            QuotaMeter meter, ClientRequestContext source, ApiMessage message, int maxThrottleMs) {
         return quotas.whenCurrent()
                 .thenRun(() -> counter(meter, source).ifPresent(counter -> {
                     int timeMs = counter.count(size(message, source));
-                    boolean isShare = message instanceof ShareFetchResponseData;
-                    source.throttle().set(isShare ? Math.min(timeMs, PAUSE_MS) : timeMs, counter.wasThrottled());
+                    source.throttle().set(Math.min(timeMs, maxThrottleMs), counter.wasThrottled());
                 }));
     }
 
     private static int size(ApiMessage message, ClientRequestContext source) {
         return message.size(new ObjectSerializationCache(), source.context().apiVersion());
-    }
-
-    private static int takeTurn(QuotaMeter meter, ClientRequestContext source) {
-        return counter(meter, source).map(QuotaCounter::takeTurn).orElse(0);
     }
 
     private static Optional<QuotaCounter> counter(QuotaMeter meter, ClientRequestContext source) {

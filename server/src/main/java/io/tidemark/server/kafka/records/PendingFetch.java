@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
@@ -44,6 +45,7 @@ final class PendingFetch {
     private final ServerEnvironment environment;
     private final FetchRequestConverter request;
     private final TrafficMetrics traffic;
+    private final KafkaQuotas quotas;
     private final ClientRequestContext source;
     private final List<FetchRequest> reads;
     private final CompletableFuture<KafkaReply> reply = new CompletableFuture<>();
@@ -55,6 +57,7 @@ final class PendingFetch {
             FetchMemoryLimiter memory,
             NextFetchPredictor predictor,
             TrafficMetrics traffic,
+            KafkaQuotas quotas,
             Scheduler workers,
             ServerEnvironment environment) {}
 
@@ -67,6 +70,7 @@ final class PendingFetch {
         this.environment = services.environment();
         this.request = request;
         this.traffic = services.traffic();
+        this.quotas = services.quotas();
         this.source = source;
         this.reads = request.reads();
         Duration wait = request.maxWait().compareTo(MAX_WAIT) < 0 ? request.maxWait() : MAX_WAIT;
@@ -171,20 +175,36 @@ final class PendingFetch {
     }
 
     private void answer(List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
-        try {
-            FetchResponse response = request.response(answers, reserved::allocate);
-            reserved.fitToBuffers();
+        CompletableFuture<?> unused = CompletableFuture.completedFuture(answers)
+                .thenCompose(all -> replyWithinQuota(all, reserved))
+                .whenComplete((made, failure) -> {
+                    if (failure == null) {
+                        reply.complete(made);
+                    } else {
+                        reserved.release();
+                        reply.completeExceptionally(failure);
+                    }
+                });
+    }
+
+    /** A response that does not fit loses its records, as in a broker. The consumer asks again after its throttle time. */
+    private CompletableFuture<KafkaReply> replyWithinQuota(
+            List<FetchResult> answers, FetchMemoryLimiter.Reservation reserved) {
+        FetchResponse response = request.response(answers, reserved::allocate);
+        reserved.fitToBuffers();
+        return quotas.admits(response, source).thenApply(fits -> {
+            if (!fits) {
+                reserved.release();
+                return KafkaReply.of(FetchResponse.of(new FetchResponseData()));
+            }
             count(answers);
             Runnable startPrefetches = predictor.plan(reads, answers, request.maxBytes());
             // Prefetch only after the response is sent. Otherwise the prefetch would slow the response down.
-            reply.complete(new KafkaReply(Optional.of(response), () -> {
+            return new KafkaReply(Optional.of(response), () -> {
                 reserved.release();
                 startPrefetches.run();
-            }));
-        } catch (RuntimeException | Error e) {
-            reserved.release();
-            reply.completeExceptionally(e);
-        }
+            });
+        });
     }
 
     private void count(List<FetchResult> answers) {

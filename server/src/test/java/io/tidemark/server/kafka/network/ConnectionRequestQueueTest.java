@@ -212,14 +212,15 @@ final class ConnectionRequestQueueTest {
     }
 
     @Test
-    void nothingIsReadBehindAFirstProduceThatHasNotStarted() throws IOException {
-        receiveMetadata();
+    void throttledConnectionIsReadAgainBeforeItCountsAsIdle() throws IOException {
+        throttleMs = Integer.MAX_VALUE;
         receiveProduce();
-        assertThat(connection.isFull()).isTrue();
+        complete(0, KafkaReply.none());
 
-        complete(0, METADATA);
-        assertThat(sendsNext()).isTrue();
-        assertThat(connection.isFull()).isFalse();
+        assertThat(connection.nextToSend(0)).isEmpty();
+        assertThat(connection.isFull()).isTrue();
+        assertThat(connection.resumeMs().orElseThrow())
+                .isBetween(1L, NetworkLimits.DEFAULT.maxIdle().toMillis() / 2);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ConditionWaiter;
@@ -36,13 +37,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Java and librdkafka, through kcat, write and read with a quota of 1 MB/s, on a broker and on a server at the same time.
- * Each client has a topic with the name of its id. Both measure in steps of ten seconds, so a run takes several of them.
+ * Java and librdkafka, through kcat, write and read 25 seconds of their quota, on a broker and on a server at the same time.
+ * Each client has a topic with the name of its id. {@code ClientQuotasTest} counts the bytes that a quota lets pass.
  */
 @UnderLoad
-final class QuotaRatesMatchKafkaIT {
-    private static final double QUOTA = 1e6;
-    private static final int RECORDS = 65_000;
+final class ThrottledClientsIT {
+    private static final double QUOTA = 40_000;
+    private static final int RECORDS = 1_000;
     private static final int RECORD_BYTES = 1_000;
     private static final int PARTITIONS = 3;
     private static final String FREE = "free";
@@ -57,17 +58,7 @@ final class QuotaRatesMatchKafkaIT {
 
     private record Side(String name, String address) {
         Map<String, Object> java(String client) {
-            // With the default size, round trips would limit the client without a quota on a slow machine.
-            int batchBytes = client.equals(FREE) ? 500_000 : 16_384;
-            return Map.of(
-                    "bootstrap.servers",
-                    address,
-                    "client.id",
-                    client,
-                    "auto.offset.reset",
-                    "earliest",
-                    "batch.size",
-                    batchBytes);
+            return Map.of("bootstrap.servers", address, "client.id", client, "auto.offset.reset", "earliest");
         }
 
         ProcessBuilder kcat(String client, String options) {
@@ -77,28 +68,30 @@ final class QuotaRatesMatchKafkaIT {
     }
 
     @Test
-    void clientsReachTheBrokersRateAndLoseNothingWhileAnotherIsNotThrottled() throws Exception {
+    void throttledClientsLoseNothingWhileAnotherIsNotThrottled() throws Exception {
         Files.write(
                 input(),
-                IntStream.range(0, RECORDS)
-                        .mapToObj(QuotaRatesMatchKafkaIT::value)
-                        .toList());
+                IntStream.range(0, RECORDS).mapToObj(ThrottledClientsIT::value).toList());
         ExecutorService threads = Executors.newCachedThreadPool();
         try (TestServer server = new TestServer(StoreInterceptor.NONE, Duration.ofMillis(250))) {
             Side tidemark = prepare(new Side("tidemark", server.bootstrapServers()));
             prepare(kafka);
-            List<Future<List<Double>>> theirs = start(threads, kafka);
-            List<Future<List<Double>>> ours = start(threads, tidemark);
+            List<Future<List<Integer>>> runs = Stream.of(kafka, tidemark)
+                    .flatMap(side -> CLIENTS.stream().map(client -> threads.submit(() -> run(side, client))))
+                    .toList();
 
-            List<Double> free = run(tidemark, FREE);
-
-            List<Double> ratios = new ArrayList<>();
-            for (int i = 0; i < 2 * LIMITED.size(); i++) {
-                ratios.add(ours.get(i / 2).get().get(i % 2)
-                        / theirs.get(i / 2).get().get(i % 2));
+            for (Future<List<Integer>> read : runs) {
+                assertThat(read.get().stream().sorted())
+                        .containsExactlyElementsOf(
+                                IntStream.range(0, RECORDS).boxed().toList());
             }
-            assertThat(ratios).allMatch(ratio -> ratio >= 0.8 && ratio <= 1.2);
-            assertThat(free).allMatch(rate -> rate > 2);
+            PrometheusRegistry metrics = new PrometheusRegistry();
+            server.quotas().addMetricsTo(metrics);
+            assertThat(metrics.scrape().get(0).getDataPoints())
+                    .as("who was throttled, once for each quota")
+                    .extracting(point -> point.getLabels().get("client_id"))
+                    .containsExactlyInAnyOrderElementsOf(
+                            Stream.concat(LIMITED.stream(), LIMITED.stream()).toList());
         } finally {
             threads.shutdownNow();
         }
@@ -110,12 +103,6 @@ final class QuotaRatesMatchKafkaIT {
             alter(admin, null);
             admin.deleteTopics(CLIENTS).all().get();
         }
-    }
-
-    private List<Future<List<Double>>> start(ExecutorService threads, Side side) {
-        return LIMITED.stream()
-                .map(client -> threads.submit(() -> run(side, client)))
-                .toList();
     }
 
     private Path input() {
@@ -145,32 +132,15 @@ final class QuotaRatesMatchKafkaIT {
         admin.alterClientQuotas(all).all().get();
     }
 
-    /** Writes all records, reads them, and returns both rates in MB/s. */
-    private List<Double> run(Side side, String client) throws Exception {
-        boolean isJava = !client.startsWith("librdkafka");
-        long startNanos = System.nanoTime();
-        if (isJava) {
+    /** Writes all records, and returns the numbers of those that it then reads. */
+    private List<Integer> run(Side side, String client) throws Exception {
+        if (!client.startsWith("librdkafka")) {
             produce(side, client);
-        } else {
-            finish(side.kcat(client, "-P -X enable.idempotence=" + client.endsWith("idempotent"))
-                    .redirectInput(input().toFile()));
+            return consume(side, client);
         }
-        long writtenNanos = System.nanoTime();
-        List<Integer> read = isJava ? consume(side, client) : consumeWithKcat(side, client);
-        long readNanos = System.nanoTime();
-        assertThat(read.stream()
-                        .sorted()
-                        .toList()
-                        .equals(IntStream.range(0, RECORDS).boxed().toList()))
-                .as("%s has read each record once from %s: %d", client, side.name(), read.size())
-                .isTrue();
-        List<Double> rates = List.of(rate(writtenNanos - startNanos), rate(readNanos - writtenNanos));
-        System.out.println("MB/s written and read by " + client + " on " + side.name() + ": " + rates);
-        return rates;
-    }
-
-    private static double rate(long nanos) {
-        return Math.round(1e5 * RECORDS * RECORD_BYTES / (double) nanos) / 100.0;
+        finish(side.kcat(client, "-P -X batch.size=16384 -X enable.idempotence=" + client.endsWith("idempotent"))
+                .redirectInput(input().toFile()));
+        return consumeWithKcat(side, client);
     }
 
     private static void produce(Side side, String client) throws Exception {
@@ -202,7 +172,7 @@ final class QuotaRatesMatchKafkaIT {
         Path output = directory.resolve(side.name() + client);
         finish(side.kcat(client, "-C -o beginning -c " + RECORDS).redirectOutput(output.toFile()));
         try (Stream<String> lines = Files.lines(output)) {
-            return lines.map(QuotaRatesMatchKafkaIT::numberOf).toList();
+            return lines.map(ThrottledClientsIT::numberOf).toList();
         }
     }
 
