@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.http.StrictJsonMapper;
@@ -129,19 +130,51 @@ public final class ChangedHttpRequests implements AutoCloseable {
                     prepare();
                 }
             }
+            if (valid.body().startsWith("$")) {
+                // A batch can have so many records that their delivery would outlast the search.
+                prepare();
+            } else if (valid.path().equals("quotas:alter")) {
+                removeQuotas();
+            }
+        }
+    }
+
+    /** A changed quota can give each user one byte a second. Later requests would then wait for hours. */
+    private void removeQuotas() {
+        for (JsonNode quota : admin.json("GET", "quotas", "").path("data")) {
+            ObjectNode removal =
+                    ((ObjectNode) quota).putNull("producer_byte_rate").putNull("consumer_byte_rate");
+            HttpResponse<String> answer =
+                    admin.send("POST", "quotas:alter", removal.toString().getBytes(UTF_8));
+            assertThat(answer.statusCode())
+                    .as("%s for %s", answer.body(), removal)
+                    .isEqualTo(204);
         }
     }
 
     /** Runs maintenance on all that the search has stored. */
     public void maintain() {
         for (JsonNode topic : admin.json("GET", "topics", "").path("data")) {
-            String event = "{\"topics\":[" + topic.path("topic_name") + "]}";
-            send("POST", "/2015-03-31/functions/maintenance/invocations", Map.of(), event.getBytes(UTF_8), event);
+            maintain(topic.path("topic_name").asText());
         }
     }
 
-    /** Creates a new topic with a record, a subscription, a queue, a group and an open transaction. */
+    private void maintain(String topic) {
+        String event = "{\"topics\":[\"" + topic + "\"]}";
+        send("POST", "/2015-03-31/functions/maintenance/invocations", Map.of(), event.getBytes(UTF_8), event);
+    }
+
+    /** Otherwise the background work of all earlier topics would slow down each later input, and count as its cost. */
+    private void retireTopic() {
+        if (admin.get(fill("topics/$topic")).statusCode() == 200) {
+            maintain(fill("$topic"));
+            admin.send("DELETE", fill("topics/$topic"), "");
+        }
+    }
+
+    /** Replaces the topic by a new one with a record, a subscription, a queue, a group and an open transaction. */
     private void prepare() {
+        retireTopic();
         round++;
         producer = asAdmin("POST", "producers", "{'transactional_id':'$id','transaction_timeout_ms':900000}")
                 .path("producer_id")

@@ -12,7 +12,6 @@ import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -23,6 +22,8 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Sends changed copies of valid input to a server, as its admin. The valid requests are those of the tests of
@@ -35,15 +36,35 @@ final class ChangedInputIT {
     @TempDir
     Path directory;
 
-    @Test
-    void changedInputCausesNoUnexpectedErrorNoHangAndNoHugeCost() throws InterruptedException {
-        SeededTestRunner.forEach(1, 2, seed -> {
-            try {
-                search(seed);
-            } catch (IOException | StartupException e) {
-                throw new AssertionError(e);
-            }
-        });
+    static long[] seeds() {
+        return SeededTestRunner.seeds(SeededTestRunner.size(1, 2));
+    }
+
+    /** Each seed is a test of its own, so that the time limit of a test holds for any number of seeds. */
+    @ParameterizedTest(name = "-Dtidemark.seed={0}")
+    @MethodSource("seeds")
+    void changedInputCausesNoUnexpectedErrorNoHangAndNoHugeCost(long seed) throws IOException, StartupException {
+        try (SecureServer server =
+                        SecureServer.start(directory, options -> options.withMaintenanceInterval(Optional.empty()));
+                Findings findings = new Findings();
+                ChangedKafkaRequests kafka = new ChangedKafkaRequests(server, new Mutator(seed), findings);
+                ChangedHttpRequests http = new ChangedHttpRequests(server, new Mutator(seed), findings)) {
+            http.sendBatches(10 * COPIES);
+            Map<Outcome, Integer> batches = findings.takeOutcomes();
+            http.sendRequests(COPIES);
+            Map<Outcome, Integer> routes = findings.takeOutcomes();
+            kafka.send(COPIES);
+            Map<Outcome, Integer> requests = findings.takeOutcomes();
+            http.maintain();
+
+            System.out.printf("seed %d: batches %s, HTTP %s, Kafka %s%n", seed, batches, routes, requests);
+            assertThat(findings.all())
+                    .as("repeat it with -Dtidemark.seed=%d", seed)
+                    .isEmpty();
+            assertReachesTheHandlers(batches);
+            assertReachesTheHandlers(routes);
+            assertReachesTheHandlers(requests);
+        }
     }
 
     @Test
@@ -79,29 +100,6 @@ final class ChangedInputIT {
             assertThat(findings.all()).singleElement().asString().contains("ms of CPU time", "after the input");
         } finally {
             thread.shutdown();
-        }
-    }
-
-    private void search(long seed) throws IOException, StartupException {
-        try (SecureServer server = SecureServer.start(
-                        Files.createDirectory(directory.resolve("seed-" + seed)),
-                        options -> options.withMaintenanceInterval(Optional.empty()));
-                Findings findings = new Findings();
-                ChangedKafkaRequests kafka = new ChangedKafkaRequests(server, new Mutator(seed), findings);
-                ChangedHttpRequests http = new ChangedHttpRequests(server, new Mutator(seed), findings)) {
-            http.sendBatches(10 * COPIES);
-            Map<Outcome, Integer> batches = findings.takeOutcomes();
-            http.sendRequests(COPIES);
-            Map<Outcome, Integer> routes = findings.takeOutcomes();
-            kafka.send(COPIES);
-            Map<Outcome, Integer> requests = findings.takeOutcomes();
-            http.maintain();
-
-            System.out.printf("seed %d: batches %s, HTTP %s, Kafka %s%n", seed, batches, routes, requests);
-            assertThat(findings.all()).isEmpty();
-            assertReachesTheHandlers(batches);
-            assertReachesTheHandlers(routes);
-            assertReachesTheHandlers(requests);
         }
     }
 

@@ -79,12 +79,19 @@ public final class Findings implements AutoCloseable {
         // The server's own admin client logs an error for each request that is refused.
         log.take().stream()
                 .filter(error -> !error.getLoggerName().startsWith("org.apache.kafka.clients."))
+                .filter(error -> !isRefusedEvent(error))
                 .forEach(error -> problems.add(describe(error)));
         if (!problems.isEmpty()) {
             found.add(shortened(String.join("\n", problems)) + "\n  after " + shortened(input));
         }
         outcomes.merge(outcome, 1, Integer::sum);
         return outcome;
+    }
+
+    /** An event that is no HTTP request must fail its invocation, and each failed invocation is logged. */
+    private static boolean isRefusedEvent(LogRecord error) {
+        return error.getThrown() instanceof IllegalArgumentException refusal
+                && String.valueOf(refusal.getMessage()).contains("takes only HTTP requests");
     }
 
     /** Returns by how much a counter has grown since this call, in all threads but that of the test. */
