@@ -22,7 +22,6 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -52,12 +51,16 @@ class BatchesInFlightIT {
                 .mapToObj(i -> "2024-03-09 08:15:00 line " + i + " " + "x".repeat(1_000))
                 .toList();
         rig.append("app.log", String.join("\n", lines) + "\n");
-        AtomicBoolean isOvertaken = new AtomicBoolean();
+        AtomicInteger overtakers = new AtomicInteger();
         AtomicInteger batches = new AtomicInteger();
         try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), any -> Fate.FORWARD)) {
+            proxy.rewriteAnswers(answer -> {
+                overtakers.addAndGet(answer.contains("OUT_OF_ORDER_SEQUENCE_NUMBER") ? 1 : 0);
+                return answer;
+            });
+            // The second batch passes only after the partition has refused a later one.
             proxy.refuse(503, request -> {
-                isOvertaken.compareAndSet(false, request.contains(" line 2 x"));
-                boolean isHeldUp = request.contains(" line 1 x") && !isOvertaken.get();
+                boolean isHeldUp = request.contains(" line 1 x") && overtakers.get() == 0;
                 batches.addAndGet(!isHeldUp && request.contains("x".repeat(1_000)) ? 1 : 0);
                 return isHeldUp;
             });
@@ -68,7 +71,8 @@ class BatchesInFlightIT {
             assertThat(result.out()).as(result.err()).contains("Wrote 30 records");
         }
         assertThat(rig.values()).isEqualTo(lines);
-        assertThat(batches.get()).isBetween(31, 34);
+        assertThat(overtakers.get()).isBetween(1, 4);
+        assertThat(batches).hasValue(30 + overtakers.get());
     }
 
     @Test
