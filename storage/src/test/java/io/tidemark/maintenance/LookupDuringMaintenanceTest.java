@@ -60,7 +60,6 @@ final class LookupDuringMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Exhaustive
     void lookupIsCorrectWhileMaintenanceIsPausedAtAnyStoreCall(boolean expires) {
         LogWithPendingMaintenance log = new LogWithPendingMaintenance(expires);
         ReadingProcess reader = new ReadingProcess(log);

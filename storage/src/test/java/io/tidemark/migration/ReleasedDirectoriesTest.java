@@ -59,6 +59,14 @@ class ReleasedDirectoriesTest {
         }
     }
 
+    @Test
+    void directoryOfTheNewestReleaseAnswersLikeIt() throws IOException {
+        ReleasedSample sample = ReleasedSample.ofRelease("0.6.0", directory);
+        try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
+            new MigratedSample(sample, store.objects(), store.items()).assertAnswersLikeItsRelease();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"0.5.0, false", "0.5.0, true", "0.6.0, false", "0.6.0, true"})
     @Exhaustive

@@ -38,6 +38,13 @@ final class LostReplyTest {
     private static final List<Integer> BATCHES_BEFORE = List.of(1, 15, 31, 40);
 
     @Test
+    void batchThatSealsTheTailIsStoredOnceWhicheverReplyIsLost() {
+        for (Bytes batch : List.of(PLAIN, IDEMPOTENT)) {
+            loseEachCall(15, batch, false, Loss.LOST_REPLY);
+        }
+    }
+
+    @Test
     @Exhaustive
     void acknowledgedBatchIsStoredOnceDespiteAnySingleStoreFailure() {
         for (int before : BATCHES_BEFORE) {

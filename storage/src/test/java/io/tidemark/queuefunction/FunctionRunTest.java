@@ -8,7 +8,6 @@ import static io.tidemark.queuefunction.FunctionEnvironment.jobs;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.Exhaustive;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** How many calls run, and when. */
-@Exhaustive
 final class FunctionRunTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 

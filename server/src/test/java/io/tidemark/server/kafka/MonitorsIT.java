@@ -63,6 +63,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends the requests of tools that watch a cluster. They ask each broker, and ask about everything. */
+@Exhaustive
 final class MonitorsIT {
     private static final List<TopicPartition> ORDERS = IntStream.range(0, 16)
             .mapToObj(number -> new TopicPartition("orders", number))
@@ -171,7 +172,6 @@ final class MonitorsIT {
 
     /** These are the counts of {@code docs/cost.md}. */
     @Test
-    @Exhaustive
     void scrapeReadsEachHeadTwiceAndATopicForEachGroupWithOffsetsInIt() throws IOException {
         FaultInjector calls = new FaultInjector();
         ManualClock clock = ManualClock.atSystemTime();
@@ -231,7 +231,6 @@ final class MonitorsIT {
     }
 
     @Test
-    @Exhaustive
     void fewNamesInALongListOfTopicsAreFoundBeyondItsFirstPage() throws IOException {
         FaultInjector calls = new FaultInjector();
         try (TestServer server = new TestServer(ManualClock.atSystemTime(), calls);

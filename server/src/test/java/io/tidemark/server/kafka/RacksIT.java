@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ConditionWaiter;
@@ -93,6 +94,7 @@ final class RacksIT {
     }
 
     @Test
+    @Exhaustive
     void consumersGetThePartitionsOfTheirZoneAsFarAsEqualSharesAllow() throws Exception {
         try (KafkaConsumer<String, String> a = member("a");
                 KafkaConsumer<String, String> b = member("b")) {
