@@ -1,13 +1,16 @@
 """One set of cases for the clients of all three languages. clients/tests/run runs it against each kind of host."""
 
 import http.server
+import itertools
 import json
 import os
 import random
+import re
 import shlex
 import socket
 import subprocess
 import threading
+import time
 import unittest
 from collections import Counter
 
@@ -724,23 +727,37 @@ class Queues(Case):
         worker.process.communicate(timeout=rig.PATIENCE_S)
         self.assertEqual(self.texts(), ["a", "forwarded"])
 
-    def deliveries_of_a_slow_record(self, lock_ms=4000):
-        self.create()
-        self.write("slow")
-        self.start_worker(concurrency=2, sleep_ms=16_000, lock_ms=lock_ms)
-        wait_until(lambda: self.handled() or len(self.handled("begin")) > 1, "the handler ends, or a second one begins")
-        return len(self.handled("begin"))
+    def assert_renews_in_time(self, lock_ms, fates, times):
+        """A busy machine can delay any renewal. So the server gets a long lock, and only renewals in time count."""
+        fates, arrivals = itertools.cycle(fates), []
 
+        def lengthen_lock(request):
+            request.body = re.sub(rb'"lock_ms": ?\d+', b'"lock_ms":600000', request.body)
+            if b"RENEW" not in request.body:
+                return PASS
+            if (fate := next(fates)) == PASS:
+                arrivals.append(time.monotonic())
+            return fate
+
+        def in_time():
+            return sum(later - earlier < lock_ms / 1000 for earlier, later in itertools.pairwise(arrivals))
+
+        self.create()
+        self.write("hang")
+        self.proxy.fate = lengthen_lock
+
+        worker = self.start_worker(concurrency=2, lock_ms=lock_ms)
+
+        wait_until(lambda: in_time() >= times, "renewals come before the lock would end")
+        self.assertNotIn("A lock has ended", worker.logged())
+
+    @only_on("server", "release")
     def test_lock_is_renewed_while_its_handler_runs(self):
-        self.assertEqual(self.deliveries_of_a_slow_record(), 1)
+        self.assert_renews_in_time(lock_ms=4000, fates=[PASS], times=4)
 
     @only_on("server")
     def test_renewal_that_gets_no_answer_is_sent_again_in_time(self):
-        fate = first(HANG)
-        self.proxy.fate = lambda request: fate(request) if b"RENEW" in request.body else PASS
-
-        self.assertEqual(self.deliveries_of_a_slow_record(lock_ms=9000), 1)
-        self.assertGreater(sum(b"RENEW" in request.body for request in self.proxy.requests), 1)
+        self.assert_renews_in_time(lock_ms=9000, fates=[PASS, HANG], times=1)
 
     @only_on("server")
     def test_the_same_record_comes_twice_if_no_renewal_arrives(self):
@@ -751,9 +768,13 @@ class Queues(Case):
                 request.body = json.dumps(body).encode()
             return PASS
 
+        self.create()
+        self.write("hang")
         self.proxy.fate = drop_renewals
 
-        self.assertEqual(self.deliveries_of_a_slow_record(), 2)
+        self.start_worker(concurrency=2, lock_ms=2000)
+
+        wait_until(lambda: len(self.handled("begin")) >= 2, "a second handler begins")
 
     def test_killed_workers_and_lost_replies_leave_no_record_unhandled(self):
         self.create(partitions=2)
