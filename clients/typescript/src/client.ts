@@ -1,3 +1,4 @@
+import { ConditionalWriter } from "./conditional-write.js";
 import { type Cursor, parseCursor } from "./cursor.js";
 import { type Encoding, recordOf } from "./encoder.js";
 import { toBase64 } from "./encoding.js";
@@ -12,7 +13,7 @@ import { Queue } from "./queue.js";
 import { Reader, type ReaderOptions, type Records } from "./read.js";
 import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord, toStored } from "./records.js";
 import { durationMs, forApi, type Time, timeMs } from "./times.js";
-import { Writer } from "./write.js";
+import { type Many, Writer } from "./write.js";
 
 export interface TopicOptions {
   /** Fixes the type of all values that are written and read. */
@@ -35,6 +36,11 @@ export interface WriteOptions {
    * cheaper, but leaves the outcome unknown if a reply is lost.
    */
   idempotencyKey?: string | boolean;
+  /**
+   * A read of this topic, or the last record or offset that you have seen. The write then throws a `Conflict` if its key
+   * has a later record; without a key, if its partition has one. It stores all its records or none: at most 1,000.
+   */
+  unlessChanged?: Records<unknown> | Position | number;
 }
 
 interface SearchOptions extends ReaderOptions {
@@ -69,6 +75,7 @@ export interface FollowOptions extends SearchOptions {
 }
 
 const CONNECT = ["token", "user", "password", "ca", "sign", "credentials", "timeoutMs"] as const;
+const WRITE_ALL = ["idempotencyKey", "batchBytes", "unlessChanged"] as const;
 const SEARCH = [
   "start",
   "cursor",
@@ -169,8 +176,8 @@ export class Topic<V = unknown> {
    */
   async write(value: V | null | TopicRecord, options: Omit<NewRecord, "value"> & WriteOptions = {}): Promise<Position> {
     const { idempotencyKey, ...record } = recordOf(value, options, this.#encoding) as NewRecord & WriteOptions;
-    const writer = new Writer(this.#http, this.#path, idempotencyKey ?? true);
-    await writer.writeAll([record], this.#encoding);
+    delete record.unlessChanged;
+    const [writer] = await this.#write([record], options, idempotencyKey ?? true);
     return writer.position();
   }
 
@@ -183,8 +190,9 @@ export class Topic<V = unknown> {
     records: Iterable<NewRecord<V> | TopicRecord> | AsyncIterable<NewRecord<V> | TopicRecord>,
     options: WriteOptions & { batchBytes?: number } = {},
   ): Promise<number> {
-    const { idempotencyKey, batchBytes } = checkedOptions("writeAll", options, ["idempotencyKey", "batchBytes"]);
-    return new Writer(this.#http, this.#path, idempotencyKey, batchBytes).writeAll(records, this.#encoding);
+    const { idempotencyKey, batchBytes } = checkedOptions("writeAll", options, WRITE_ALL);
+    const [, count] = await this.#write(records, options, idempotencyKey, batchBytes);
+    return count;
   }
 
   /** Returns a producer, whose records wait up to `lingerMs` for others. Close it. */
@@ -246,6 +254,21 @@ export class Topic<V = unknown> {
   /** Returns the queue of a group on this topic, without a request. */
   queue(group: string): Queue<V> {
     return new Queue({ http: this.#http, topic: this.name, group, form: this.#encoding.form });
+  }
+
+  async #write(
+    records: Many,
+    options: WriteOptions | null,
+    key: string | boolean | undefined,
+    batchBytes?: number,
+  ): Promise<[Writer, number]> {
+    // Unlike with other options, null and undefined do not count as absent.
+    if (options && "unlessChanged" in options) {
+      const writer = new ConditionalWriter(this.#http, this.#path, key);
+      return [writer, await writer.writeUnlessChanged(this.name, records, this.#encoding, options.unlessChanged)];
+    }
+    const writer = new Writer(this.#http, this.#path, key, batchBytes);
+    return [writer, await writer.writeAll(records, this.#encoding)];
   }
 
   #records(query: Cursor["query"], token: string | null, options: FollowOptions, follows: boolean): Records<V> {

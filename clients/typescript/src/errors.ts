@@ -9,6 +9,8 @@ export class TidemarkError extends Error {
   mayHaveApplied = false;
   /** @internal */
   isTemporary = false;
+  /** @internal */
+  fields: Record<string, unknown> = {};
 
   constructor(message: string, status?: number, kafkaError?: string) {
     super(message);

@@ -248,6 +248,7 @@ export class Http {
       message = `${this.#root} has answered ${call} with status ${status} (${reason}).`;
     }
     const error = new TidemarkError(message, status, fields.kafka_error);
+    error.fields = isOwn ? fields : {};
     error.isTemporary = [429, 502, 503, 504].includes(status) || (status === 500 && !isOwn);
     // A gateway also answers 503 when it stops waiting for a function that goes on.
     error.mayHaveApplied = status >= 500 && !(status === 503 && isOwn);

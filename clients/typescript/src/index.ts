@@ -2,6 +2,7 @@
 
 export { Tidemark, Topic } from "./client.js";
 export type { CreateOptions, FollowOptions, ReadOptions, TopicOptions, WriteOptions } from "./client.js";
+export { Conflict } from "./conditional-write.js";
 export { RecordsLost, Reject, TidemarkError } from "./errors.js";
 export { onRecords } from "./events.js";
 export type { ConnectOptions } from "./login.js";

@@ -1,5 +1,6 @@
 /** Reads time ranges page by page, and follows a topic. */
 
+import { Witness, witnesses } from "./condition.js";
 import { type Cursor, NO_CURSOR, PageCursors, type Query, textOf } from "./cursor.js";
 import { RecordsLost, TidemarkError } from "./errors.js";
 import { sleep } from "./http.js";
@@ -30,6 +31,7 @@ export class Reader<V> {
   readonly #settings: Settings;
   /** Only the API's own following gives a token at the end. */
   readonly #canResume: boolean;
+  readonly #witness: Witness;
   #start: Cursor;
   #cursors: PageCursors | undefined;
   /** How many records of the page are done. */
@@ -42,6 +44,7 @@ export class Reader<V> {
     this.#pages = pages;
     this.#start = start;
     this.#settings = settings;
+    this.#witness = new Witness(start);
     this.#canResume = start.query.to === undefined && start.query.order === undefined;
     this.#left = settings.limit ?? Infinity;
   }
@@ -52,7 +55,9 @@ export class Reader<V> {
     // A program that does not await it gets the error from the loop.
     ready.catch(() => undefined);
     const cursor = { get: () => this.#cursor() };
-    return Object.defineProperties(this.#all(ready), { cursor, ready: { value: ready } }) as Records<V>;
+    const records = Object.defineProperties(this.#all(ready), { cursor, ready: { value: ready } }) as Records<V>;
+    witnesses.set(records, this.#witness);
+    return records;
   }
 
   /** Replaces "latest" by the present end. The page there is always empty. */
@@ -87,10 +92,12 @@ export class Reader<V> {
         const page = await this.#pages.fetch(this.#request(start.token, this.#left), start.token !== null);
         this.#begin(start, page);
         for (let record; this.#left > 0 && (record = this.#take(page)); this.#left--) {
+          this.#witness.hasGivenARecord = true;
           yield record;
         }
         // An empty page is not the end.
         if (!page.next_page_token || (page.caught_up && knowsTheEnd && !follows)) {
+          this.#witness.hasEnded = this.#left > 0;
           return;
         }
         if (page.caught_up && follows) {
@@ -108,6 +115,7 @@ export class Reader<V> {
       const first = Math.max(from, (start.seen[partition] ?? -1) + 1);
       this.#lose(partition, first, to, "were deleted before the read reached them");
     }
+    this.#witness.see(page);
     [this.#start, this.#cursors, this.#done] = [start, new PageCursors(start, page), 0];
     // It begins when the program has gone on to a second page, so a small read costs no further request.
     const left = this.#left - page.data.length;
@@ -143,6 +151,7 @@ export class Reader<V> {
 
   #lose(partition: number, from: number, to: number, reason: string): void {
     if (from < to) {
+      this.#witness.hasLost = true;
       const lost = new RecordsLost(this.#start.topic, partition, from, to, reason);
       if (!this.#settings.onLost) {
         throw lost;

@@ -20,7 +20,9 @@ const TOO_MANY = /^Only the first .* max\.message\.bytes is (\d+)\.( Each fits a
 
 type Failure = [Entry, TidemarkError];
 
-interface Report {
+export type Many = Iterable<NewRecord | TopicRecord> | AsyncIterable<NewRecord | TopicRecord>;
+
+export interface Report {
   error_code: number;
   partition_id: number;
   offset: number;
@@ -70,6 +72,16 @@ export class WriteError extends TidemarkError {
   }
 }
 
+export function requireMany(records: Many): Many {
+  if (typeof records !== "object" || !(records && (Symbol.iterator in records || Symbol.asyncIterator in records))) {
+    throw new TypeError("writeAll takes many records, such as an array. For one, call write.");
+  }
+  return records;
+}
+
+export const unwritable = (problem: unknown): TidemarkError =>
+  new TidemarkError(`The record cannot be written: ${messageOf(problem)}`);
+
 /** A 400 with Kafka's error is about the request, such as a key that was used for other records. */
 const blamesARecord = ({ status, kafkaError }: TidemarkError): boolean =>
   status === 413 || status === 422 || (status === 400 && !kafkaError);
@@ -91,14 +103,14 @@ function isOnlyTooMany([entry, { status, kafkaError, message }]: Failure): boole
  */
 export class Writer {
   cause: TidemarkError | undefined;
-  readonly #http: Http;
-  readonly #path: string;
+  protected readonly http: Http;
+  protected readonly path: string;
+  protected readonly failed = new Map<number, NewRecord>();
   readonly #sendsKeys: boolean;
   readonly #ownKey: string | undefined;
   readonly #hasFixedSize: boolean;
   readonly #refused = new Map<number, string>();
   readonly #unknown: number[] = [];
-  readonly #failed = new Map<number, NewRecord>();
   #requests = 0;
   #batchBytes: number;
   #hasWarned = false;
@@ -107,8 +119,8 @@ export class Writer {
   #firstReport = "";
 
   constructor(http: Http, path: string, idempotencyKey: string | boolean = true, batchBytes?: number) {
-    this.#http = http;
-    this.#path = `${path}/records`;
+    this.http = http;
+    this.path = `${path}/records`;
     this.#sendsKeys = idempotencyKey !== false;
     this.#ownKey = typeof idempotencyKey === "boolean" ? undefined : String(idempotencyKey);
     if (this.#ownKey !== undefined && !/^[!-~]{1,200}$/.test(this.#ownKey)) {
@@ -122,17 +134,12 @@ export class Writer {
   }
 
   /** Returns the number of records. */
-  async writeAll(
-    records: Iterable<NewRecord | TopicRecord> | AsyncIterable<NewRecord | TopicRecord>,
-    encoding: Encoding,
-  ): Promise<number> {
-    if (typeof records !== "object" || !(records && (Symbol.iterator in records || Symbol.asyncIterator in records))) {
-      throw new TypeError("writeAll takes many records, such as an array. For one, call write.");
-    }
+  async writeAll(records: Many, encoding: Encoding): Promise<number> {
+    requireMany(records);
     const waiting: Entry[] = [];
     let taken = 0;
     let size = 0;
-    let unwritable: [NewRecord, TidemarkError] | undefined;
+    let bad: [NewRecord, TidemarkError] | undefined;
     // Returns true, or else a promise of whether to go on. An await for each record would halve the rate.
     const add = (given: NewRecord | TopicRecord): true | Promise<boolean> => {
       const record = given instanceof TopicRecord ? copyOf(given, encoding) : given;
@@ -141,7 +148,7 @@ export class Writer {
         size += entry.size;
         return (waiting.push(entry) < MAX_RECORDS && size < this.#batchBytes) || storeBatch();
       } catch (problem) {
-        unwritable = [record, new TidemarkError(`The record cannot be written: ${messageOf(problem)}`)];
+        bad = [record, unwritable(problem)];
         return Promise.resolve(false);
       }
     };
@@ -164,20 +171,20 @@ export class Writer {
     } finally {
       // If the iterator has failed, the caller can rely on what it has yielded, unless this throws a WriteError.
       // But a request that ends before a bad record would use up the caller's key.
-      while (waiting.length && !(unwritable && this.#ownKey)) {
+      while (waiting.length && !(bad && this.#ownKey)) {
         await storeBatch();
       }
-      if (unwritable) {
-        this.#fail(taken - 1, ...unwritable);
+      if (bad) {
+        this.fail(taken - 1, ...bad);
       }
-      this.#giveUp(waiting, "a record of its request");
+      this.giveUp(waiting, "a record of its request");
       this.throwFailure(taken);
     }
     return taken;
   }
 
   position(): Position {
-    const report = this.#http.parse(this.#firstReport) as Report;
+    const report = this.http.parse(this.#firstReport) as Report;
     return { partition: report.partition_id, offset: report.offset };
   }
 
@@ -190,7 +197,7 @@ export class Writer {
 
   /** Resolves when each record is stored, or has failed. */
   async store(batch: Entry[]): Promise<void> {
-    const deadline = this.#http.deadline();
+    const deadline = this.http.deadline();
     for (let attempt = 1; !this.cause; attempt++) {
       const failures = await this.#send(batch, deadline);
       batch = failures.map(([entry]) => entry);
@@ -206,11 +213,11 @@ export class Writer {
         !errors.every((error) => error.isTemporary) ||
         performance.now() + pause >= deadline
       ) {
-        return failures.forEach(([entry, error]) => this.#fail(entry.number, asSent(entry), error));
+        return failures.forEach(([entry, error]) => this.fail(entry.number, asSent(entry), error));
       }
       await sleep(pause);
     }
-    this.#giveUp(batch, "an earlier record");
+    this.giveUp(batch, "an earlier record");
   }
 
   throwFailure(taken: number): void {
@@ -218,12 +225,12 @@ export class Writer {
       return;
     }
     if (this.#hasMetEarlierCall && !(taken === 1 && this.#isOtherRecord)) {
-      const all = [...this.#failed.keys()].sort((a, b) => a - b);
+      const all = [...this.failed.keys()].sort((a, b) => a - b);
       const advice = " An earlier call with this key has stored records, so send none of these under another key.";
-      throw new WriteError(this.cause, taken, new Map(), all, this.#failed, advice);
+      throw new WriteError(this.cause, taken, new Map(), all, this.failed, advice);
     }
     const advice = this.#ownKey && taken > 1 ? " Remove the cause, and repeat the whole call." : "";
-    throw new WriteError(this.cause, taken, this.#refused, this.#unknown, this.#failed, advice);
+    throw new WriteError(this.cause, taken, this.#refused, this.#unknown, this.failed, advice);
   }
 
   #mayHalve(failures: Failure[]): boolean {
@@ -247,39 +254,47 @@ export class Writer {
 
   /** Returns the records that are not known to be stored. */
   async #send(batch: Entry[], deadline: number): Promise<Failure[]> {
-    const key = this.#ownKey ? `${this.#ownKey}-${++this.#requests}` : randomText();
-    const headers: Record<string, string> = this.#sendsKeys ? { "idempotency-key": key } : {};
+    const headers: Record<string, string> = this.#sendsKeys ? { "idempotency-key": this.nextKey() } : {};
     try {
       const body = batch.map((entry) => entry.line).join("");
-      const answer = await this.#http.send("POST", this.#path, body, {
+      const answer = await this.http.send("POST", this.path, body, {
         headers,
         repeatable: this.#sendsKeys,
         deadline,
       });
-      this.#hasMetEarlierCall ||= this.#ownKey !== undefined && answer.includes('"repeated":true');
       const lines = answer.trimEnd().split("\n");
-      this.#firstReport = lines[0] ?? "";
+      this.noteAnswer(answer, lines[0] ?? "");
       if (lines.length !== batch.length) {
-        throw this.#http.strangeAnswer();
+        throw this.http.strangeAnswer();
       }
       return batch.flatMap((entry, i): Failure[] => {
         const problem = this.#problem(lines[i] ?? "");
         return problem ? [[entry, problem]] : [];
       });
     } catch (problem) {
-      const error = problem instanceof TidemarkError ? problem : this.#http.strangeAnswer();
+      const error = problem instanceof TidemarkError ? problem : this.http.strangeAnswer();
       error.isTemporary = false;
       return batch.map((entry) => [entry, error]);
     }
   }
 
+  protected nextKey(): string {
+    return this.#ownKey ? `${this.#ownKey}-${++this.#requests}` : randomText();
+  }
+
+  protected noteAnswer(answer: string, firstReport: string): void {
+    this.#hasMetEarlierCall ||= this.#ownKey !== undefined && answer.includes('"repeated":true');
+    this.#firstReport = firstReport;
+  }
+
   #problem(line: string): TidemarkError | undefined {
-    if (line.startsWith('{"error_code":200,') && !line.includes('"warning":')) {
-      return undefined;
-    }
-    const report = this.#http.parse(line) as Report;
+    const isPlain = line.startsWith('{"error_code":200,') && !line.includes('"warning":');
+    return isPlain ? undefined : this.problemIn(this.http.parse(line) as Report);
+  }
+
+  protected problemIn(report: Report): TidemarkError | undefined {
     if (!report.error_code) {
-      throw this.#http.strangeAnswer();
+      throw this.http.strangeAnswer();
     }
     if (report.content_differs) {
       this.#isOtherRecord = (report.key?.schema_id ?? report.value?.schema_id) === undefined;
@@ -299,15 +314,15 @@ export class Writer {
     return error;
   }
 
-  #giveUp(entries: Entry[], culprit: string): void {
+  protected giveUp(entries: Entry[], culprit: string): void {
     for (const entry of entries) {
-      this.#fail(entry.number, asSent(entry), new TidemarkError(`It was not sent, because ${culprit} has failed.`));
+      this.fail(entry.number, asSent(entry), new TidemarkError(`It was not sent, because ${culprit} has failed.`));
     }
   }
 
-  #fail(number: number, record: NewRecord, error: TidemarkError): void {
+  protected fail(number: number, record: NewRecord, error: TidemarkError): void {
     this.cause ??= error;
-    this.#failed.set(number, record);
+    this.failed.set(number, record);
     if (record?.value !== undefined) {
       givenBack.add(record);
     }

@@ -1,6 +1,7 @@
 """A client for Tidemark, the log and queue that needs no servers. Begin with `Tidemark`."""
 
 from ._client import Tidemark, Topic
+from ._conditional_write import Conflict
 from ._errors import RecordsLost, Reject, TidemarkError
 from ._events import on_records
 from ._producer import Producer
@@ -10,6 +11,7 @@ from ._records import NewRecord, Position, TopicRecord
 from ._write import WriteError
 
 __all__ = [
+    "Conflict",
     "NewRecord",
     "Position",
     "Producer",

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from . import _login, _write
+from ._conditional_write import ConditionalWriter, UnlessChanged
 from ._cursor import Cursor, parse_cursor
 from ._encoder import Encoder, require_many
 from ._errors import TidemarkError
@@ -25,6 +26,8 @@ if TYPE_CHECKING:
     from uuid import UUID
 
 Filters = Sequence[Mapping[str, Any]]
+
+_NO_CONDITION: Any = object()
 
 
 class Tidemark:
@@ -108,26 +111,37 @@ class Topic:
         time: Time | None = None,
         partition: int | None = None,
         idempotency_key: str | UUID | int = True,
+        unless_changed: UnlessChanged = _NO_CONDITION,
     ) -> Position:
         """Stores one record, or raises a `WriteError`. Bytes and text stay as they are, None is a tombstone, and all
         else becomes JSON. A `NewRecord` is that record, and a record that was read is copied.
 
         With your own `idempotency_key`, the same call stores nothing for 24 hours, also in another process.
         False sends no key, which is cheaper, but leaves the outcome unknown if a reply is lost.
+
+        `unless_changed` takes a read of this topic, or the last record or offset that you have seen. The write then
+        raises a `Conflict` if its key has a later record; without a key, if its partition has one.
         """
-        writer = Writer(self._http, self._path, idempotency_key)
-        _write.write_all(writer, self._encoder, [NewRecord(value, key, headers, time, partition)])
+        writer, _ = self._write(
+            [NewRecord(value, key, headers, time, partition)], idempotency_key, None, unless_changed
+        )
         return _write.position(self._http, writer)
 
     def write_all(
-        self, records: Iterable[Any], *, idempotency_key: str | UUID | int = True, batch_bytes: int | None = None
+        self,
+        records: Iterable[Any],
+        *,
+        idempotency_key: str | UUID | int = True,
+        batch_bytes: int | None = None,
+        unless_changed: UnlessChanged = _NO_CONDITION,
     ) -> int:
         """Stores any number of values or records, and returns how many. Stops at the first that fails.
 
         `batch_bytes` fixes the size of the requests. Give it with your own key if the topic takes less than 1 MiB.
+        With `unless_changed`, it stores all records or none: at most 1,000, in one partition.
         """
         require_many(records)
-        return _write.write_all(Writer(self._http, self._path, idempotency_key, batch_bytes), self._encoder, records)
+        return self._write(records, idempotency_key, batch_bytes, unless_changed)[1]
 
     def producer(self, *, linger_ms: int = 20, idempotency_key: bool = True) -> Producer:
         """Returns a producer, whose records wait up to `linger_ms` for others. Close it, or use it in `with`."""
@@ -218,6 +232,15 @@ class Topic:
     def queue(self, group: str) -> Queue:
         """Returns the queue of a group on this topic, without a request."""
         return Queue(self._http, self.name, group, self._encoder.form)
+
+    def _write(
+        self, records: Iterable[Any], key: str | UUID | int, batch_bytes: int | None, unless_changed: UnlessChanged
+    ) -> tuple[Writer, int]:
+        if unless_changed is _NO_CONDITION:
+            writer = Writer(self._http, self._path, key, batch_bytes)
+            return writer, _write.write_all(writer, self._encoder, records)
+        writer = ConditionalWriter(self._http, self._path, key)
+        return writer, writer.write_unless_changed(self.name, self._encoder, records, unless_changed)
 
     def _is_visible(self) -> bool:
         try:

@@ -14,6 +14,7 @@ class TidemarkError(Exception):
         """Kafka's name for the error, such as UNKNOWN_TOPIC_OR_PARTITION."""
         self._may_have_applied = False
         self._is_temporary = False
+        self._fields: dict[str, Any] = {}
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Lets pickle, and so a pool of processes, pass on the subclasses, which have other constructors."""

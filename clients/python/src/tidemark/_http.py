@@ -236,6 +236,7 @@ class Http:
         elif not is_own:
             message = f"{self._root} has answered {call} with status {status} ({reason})."
         error = TidemarkError(message, status, fields.get("kafka_error"))
+        error._fields = fields if is_own else {}
         error._is_temporary = status in (429, 502, 503, 504) or (status == 500 and not is_own)
         # A gateway also answers 503 when it stops waiting for a function that goes on.
         error._may_have_applied = status >= 500 and not (status == 503 and is_own)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from ._condition import Witness
 from ._cursor import Cursor, PageCursors
 from ._errors import RecordsLost, TidemarkError
 from ._pages import Page, Pages
@@ -35,6 +36,7 @@ class Records(Iterator[TopicRecord]):
         self._knows_the_end = start.caught_up
         self._asks_for_limit = True
         self._pages_with_records = 0
+        self._witness = Witness(start)
         # The cursors of the page, and how many of its records are done. Other threads get both in one step.
         self._place: tuple[PageCursors | None, int] = (None, 0)
 
@@ -101,6 +103,7 @@ class Records(Iterator[TopicRecord]):
             if is_new and is_whole:
                 record._place_in_read = (cursors, done) if cursors and self._can_resume else None
                 self._left = self._left and self._left - 1
+                self._witness.has_given_a_record = True
                 return record
             # Small pages would take long to pass what an earlier run has seen.
             self._asks_for_limit &= is_new
@@ -111,6 +114,7 @@ class Records(Iterator[TopicRecord]):
         for lost in self._page.get("lost", ()):
             start = max(lost["from_offset"], self._start.seen.get(lost["partition_id"], -1) + 1)
             self._lose(lost["partition_id"], start, lost["to_offset"], "were deleted before the read reached them")
+        self._witness.see(self._page)
         self._place = (PageCursors(self._start, self._page), 0)
         self._is_reported = True
 
@@ -120,6 +124,7 @@ class Records(Iterator[TopicRecord]):
             return False
         if self._place[0]:
             if self._is_last(self._page):
+                self._witness.has_ended = True
                 return False
             if self._follows and self._page.get("caught_up"):
                 self._pages.cancellation.sleep(self._page.get("retry_after_ms", _PAUSE_MS) / 1000)
@@ -152,6 +157,7 @@ class Records(Iterator[TopicRecord]):
 
     def _lose(self, partition: int, start: int, end: int, reason: str) -> None:
         if start < end:
+            self._witness.has_lost = True
             lost = RecordsLost(self._start.topic, partition, start, end, reason)
             if self._on_lost is None:
                 raise lost

@@ -138,10 +138,7 @@ class Writer:
 
     def _send(self, batch: list[Entry], deadline: float) -> list[tuple[Entry, TidemarkError]]:
         """Returns the records that are not known to be stored."""
-        self._requests += 1
-        # Copies of a process that resume from one snapshot share all that was chosen before.
-        key = f"{self._own_key}-{self._requests}" if self._own_key else os.urandom(16).hex()
-        headers = {"Idempotency-Key": key} if self._sends_keys else {}
+        headers = {"Idempotency-Key": self._next_key()} if self._sends_keys else {}
         try:
             body = b"".join([entry.line for entry in batch])
             answer = self._http.send("POST", self._path, body, headers, self._sends_keys, deadline)
@@ -158,6 +155,11 @@ class Writer:
             error._is_temporary = False
             return [(entry, error) for entry in batch]
         return [(entry, problem) for entry, report in zip(batch, reports) if (problem := self._problem(report))]
+
+    def _next_key(self) -> str:
+        self._requests += 1
+        # Copies of a process that resume from one snapshot share all that was chosen before.
+        return f"{self._own_key}-{self._requests}" if self._own_key else os.urandom(16).hex()
 
     def _problem(self, report: dict[str, Any]) -> TidemarkError | None:
         if report.get("content_differs"):
@@ -201,13 +203,17 @@ class Writer:
         advice = " Remove the cause, and repeat the whole call." if self._own_key and taken > 1 else ""
         raise WriteError(self.cause, taken, self._refused, self._unknown, self._failed, advice)
 
-    def finish(self, waiting: deque[Entry], unwritable: tuple[int, NewRecord, TidemarkError] | None) -> None:
+    def finish(self, waiting: deque[Entry], bad: tuple[int, NewRecord, TidemarkError] | None) -> None:
         # A request that ends before the bad record would use up its key.
-        while waiting and not (unwritable and self._own_key):
+        while waiting and not (bad and self._own_key):
             self.store(self.take(waiting))
-        if unwritable:
-            self.fail(*unwritable)
+        if bad:
+            self.fail(*bad)
         self.give_up(waiting, "a record of its request")
+
+
+def unwritable(problem: Exception) -> TidemarkError:
+    return TidemarkError(f"The record cannot be written: {problem}")
 
 
 def _checked_key(given: str | UUID | int) -> str:
@@ -236,7 +242,7 @@ def _blames_a_record(error: TidemarkError) -> bool:
 def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
     waiting: deque[Entry] = deque()
     taken = size = 0
-    unwritable = None
+    bad = None
     try:
         for item in records:
             record = encoder.record(item)
@@ -244,7 +250,7 @@ def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
             try:
                 waiting.append(encoder.entry(taken - 1, record))
             except (TypeError, ValueError) as problem:
-                unwritable = (taken - 1, record, TidemarkError(f"The record cannot be written: {problem}"))
+                bad = (taken - 1, record, unwritable(problem))
                 break
             size += waiting[-1].size
             if writer.is_full(len(waiting), size):
@@ -257,7 +263,7 @@ def write_all(writer: Writer, encoder: Encoder, records: Iterable[Any]) -> int:
         writer.finish(waiting, None)
         writer.raise_failure(taken)
         raise
-    writer.finish(waiting, unwritable)
+    writer.finish(waiting, bad)
     writer.raise_failure(taken)
     return taken
 

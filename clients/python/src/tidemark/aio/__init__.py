@@ -91,14 +91,16 @@ class Topic:
 
     async def write(self, value: Any, key: Any = None, **options: Any) -> Position:
         """After a cancellation, the record may still be stored. To write it again, give your own `idempotency_key`."""
-        return await _run(lambda: self._plain().write(value, key, **options))
+        return await _run(lambda: self._plain().write(value, key, **_with_plain_read(options)))
 
     async def write_all(self, records: Iterable[Any] | AsyncIterable[Any], **options: Any) -> int:
         """After a cancellation, it takes no further records. Those that it has taken may still be stored."""
         require_many(records)
         source = _Source(records, asyncio.get_running_loop())
         try:
-            return await asyncio.wrap_future(_start(lambda: self._plain().write_all(source, **options)))
+            return await asyncio.wrap_future(
+                _start(lambda: self._plain().write_all(source, **_with_plain_read(options)))
+            )
         finally:
             source.cancel()
 
@@ -117,6 +119,11 @@ class Topic:
 
     def queue(self, group: str) -> Queue:
         return Queue(_Lazy(lambda: self._plain().queue(group)))
+
+
+def _with_plain_read(options: dict[str, Any]) -> dict[str, Any]:
+    read = options.get("unless_changed")
+    return options | {"unless_changed": read._beginning.result()} if isinstance(read, Records) else options
 
 
 class _Source(Iterable[Any]):

@@ -140,7 +140,7 @@ final class Api {
     private byte[] send(Request request, Duration time) {
         Outcome outcome = retrier.send(request, time);
         Answer answer = outcome.answer()
-                .orElseThrow(() -> failure(explain(outcome.problem().orElseThrow()), 0, "", outcome));
+                .orElseThrow(() -> failure(explain(outcome.problem().orElseThrow()), 0, Json.object(), outcome));
         if (answer.isSuccess()) {
             return answer.body();
         }
@@ -152,11 +152,17 @@ final class Api {
         }
         String message = explain(
                 request.method() + " " + request.uri().toString().substring(root.length()), answer.status(), error);
-        throw failure(message, answer.status(), error.path("kafka_error").asText(), outcome);
+        throw failure(message, answer.status(), error, outcome);
     }
 
-    private static TidemarkException failure(String message, int status, String kafkaError, Outcome outcome) {
-        return new TidemarkException(message, status, kafkaError, outcome.isTemporary(), outcome.mayHaveApplied());
+    private static TidemarkException failure(String message, int status, JsonNode body, Outcome outcome) {
+        return new TidemarkException(
+                message,
+                status,
+                body.path("kafka_error").asText(),
+                outcome.isTemporary(),
+                outcome.mayHaveApplied(),
+                body);
     }
 
     private String explain(Exception problem) {

@@ -17,6 +17,7 @@ final class Reader implements Iterator<TopicRecord> {
     private final Query query;
     private final boolean follows;
     private final boolean canResume;
+    private final Witness witness;
     private volatile Supplier<Cursor> position;
     private Optional<Current> page = Optional.empty();
     /** How many records of the page are done. */
@@ -35,6 +36,7 @@ final class Reader implements Iterator<TopicRecord> {
         this.query = query;
         this.follows = follows;
         this.canResume = follows || start.canResume();
+        this.witness = new Witness(start);
         this.position = () -> start;
         this.left = query.maxRecords();
     }
@@ -52,6 +54,10 @@ final class Reader implements Iterator<TopicRecord> {
                         .map(end -> start.at(end.nextToken(), true))
                         .orElse(start)
                 : start;
+    }
+
+    Witness witness() {
+        return witness;
     }
 
     void close() {
@@ -82,6 +88,7 @@ final class Reader implements Iterator<TopicRecord> {
         Fields fields = current.page().records().get(done);
         moveTo(current.cursors(), done + 1);
         left--;
+        witness.hasGivenARecord = true;
         return new TopicRecord(current.start().topic(), fields, form, resumable());
     }
 
@@ -118,6 +125,7 @@ final class Reader implements Iterator<TopicRecord> {
         Cursor start = position.get();
         if (page.isPresent()) {
             if (start.token().isEmpty() || (start.isCaughtUp() && knowsTheEnd && !follows)) {
+                witness.hasEnded = true;
                 return false;
             }
             if (start.isCaughtUp() && follows) {
@@ -138,6 +146,7 @@ final class Reader implements Iterator<TopicRecord> {
             long from = Math.max(lost.path("from_offset").asLong(), start.lastSeen(partition) + 1);
             lose(start, partition, from, lost.path("to_offset").asLong(), "were deleted before the read reached them");
         }
+        witness.see(fetched);
         PageCursors cursors = new PageCursors(start, fetched);
         page = Optional.of(new Current(start, fetched, cursors));
         moveTo(cursors, 0);
@@ -162,6 +171,7 @@ final class Reader implements Iterator<TopicRecord> {
 
     private void lose(Cursor start, int partition, long from, long to, String reason) {
         if (from < to) {
+            witness.hasLost = true;
             query.report(new RecordsLostException(start.topic(), partition, from, to, reason));
         }
     }

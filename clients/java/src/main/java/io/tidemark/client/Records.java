@@ -46,6 +46,10 @@ public final class Records implements Iterable<TopicRecord>, AutoCloseable {
         latest.close();
     }
 
+    Witness witness() {
+        return latest.witness();
+    }
+
     private Reader newReader() {
         Reader reader = readers.get();
         latest = reader;

@@ -1,22 +1,31 @@
 package io.tidemark.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /** A call has failed. The message says why, and what to do. */
 public class TidemarkException extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private static final int CONFLICT = 41200;
 
     private final int status;
     private final String kafkaError;
     private final boolean isTemporary;
     private final boolean mayHaveApplied;
+    private final transient JsonNode body;
 
     TidemarkException(String message) {
         this(message, 0, "", false, false);
     }
 
     TidemarkException(String message, int status, String kafkaError, boolean isTemporary, boolean mayHaveApplied) {
+        this(message, status, kafkaError, isTemporary, mayHaveApplied, Json.object());
+    }
+
+    TidemarkException(
+            String message, int status, String kafkaError, boolean isTemporary, boolean mayHaveApplied, JsonNode body) {
         super(message);
+        this.body = body;
         this.status = status;
         this.kafkaError = kafkaError;
         this.isTemporary = isTemporary;
@@ -47,6 +56,19 @@ public class TidemarkException extends RuntimeException {
 
     boolean mayHaveApplied() {
         return mayHaveApplied;
+    }
+
+    TidemarkException having(boolean perhapsAnEffect) {
+        return new TidemarkException(reason(), status, kafkaError, isTemporary, perhapsAnEffect, body);
+    }
+
+    /** Returns a field of the answer. */
+    JsonNode field(String name) {
+        return body.path(name);
+    }
+
+    boolean isConflict() {
+        return field("error_code").asInt() == CONFLICT;
     }
 
     String reason() {

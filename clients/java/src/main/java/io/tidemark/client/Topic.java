@@ -3,6 +3,8 @@ package io.tidemark.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.Condition.Basis;
+import io.tidemark.client.Condition.LastSeen;
 import io.tidemark.client.NewRecord.Encoding;
 import io.tidemark.client.Writer.Requests;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -26,17 +29,19 @@ public final class Topic {
     private final String path;
     private final Encoding encoding;
     private final Requests requests;
+    private final Optional<Basis> basis;
 
     Topic(Api api, String name) {
-        this(api, name, Encoding.PLAIN, new Requests(true, Optional.empty(), OptionalInt.empty()));
+        this(api, name, Encoding.PLAIN, new Requests(true, Optional.empty(), OptionalInt.empty()), Optional.empty());
     }
 
-    private Topic(Api api, String name, Encoding encoding, Requests requests) {
+    private Topic(Api api, String name, Encoding encoding, Requests requests, Optional<Basis> basis) {
         this.api = api;
         this.name = name;
         this.path = "/topics/" + Api.segment(name);
         this.encoding = encoding;
         this.requests = requests;
+        this.basis = basis;
     }
 
     public String name() {
@@ -58,7 +63,15 @@ public final class Topic {
     }
 
     private Topic with(Encoding changed) {
-        return new Topic(api, name, changed, requests);
+        return new Topic(api, name, changed, requests, basis);
+    }
+
+    private Topic with(Requests changed) {
+        return new Topic(api, name, encoding, changed, basis);
+    }
+
+    private Topic with(Basis changed) {
+        return new Topic(api, name, encoding, requests, Optional.of(changed));
     }
 
     /** Returns a topic for one write. With the same key, that write stores nothing for 24 hours, also in another process. */
@@ -66,12 +79,12 @@ public final class Topic {
         if (!key.matches("[!-~]{1,200}")) {
             throw new IllegalArgumentException("An idempotency key has 1 to 200 characters of ASCII, without spaces.");
         }
-        return new Topic(api, name, encoding, new Requests(true, Optional.of(key), requests.batchBytes()));
+        return with(new Requests(true, Optional.of(key), requests.batchBytes()));
     }
 
     /** Sends no key. That is cheaper, but leaves the outcome unknown if a reply is lost. */
     public Topic withoutIdempotencyKey() {
-        return new Topic(api, name, encoding, new Requests(false, Optional.empty(), requests.batchBytes()));
+        return with(new Requests(false, Optional.empty(), requests.batchBytes()));
     }
 
     /** Fixes the size of the requests. Give it with your own key if the topic takes less than 1 MiB. */
@@ -79,8 +92,37 @@ public final class Topic {
         if (bytes < 1 || bytes > Writer.BATCH_BYTES) {
             throw new IllegalArgumentException("The bytes of a batch must be 1 to " + Writer.BATCH_BYTES + ".");
         }
-        return new Topic(
-                api, name, encoding, new Requests(requests.sendsKeys(), requests.ownKey(), OptionalInt.of(bytes)));
+        return with(new Requests(requests.sendsKeys(), requests.ownKey(), OptionalInt.of(bytes)));
+    }
+
+    /**
+     * Returns a topic for one write, which stores all its records or none: at most 1,000. It throws a
+     * {@link ConflictException} if a record has come since the latest loop over this read. After a read by key, only that
+     * key counts.
+     */
+    public Topic unlessChanged(Records read) {
+        Objects.requireNonNull(read, "read");
+        return with(target -> read.witness().conditionFor(target));
+    }
+
+    /**
+     * The write throws a {@link ConflictException} if its key has a later record; without a key, if its partition has one.
+     *
+     * @param lastOffset -1 if you have seen no record
+     */
+    public Topic unlessChanged(long lastOffset) {
+        return with(new LastSeen(lastOffset, Optional.empty()));
+    }
+
+    public Topic unlessChanged(Position last) {
+        return with(new LastSeen(last.offset(), Optional.of(last.partition())));
+    }
+
+    public Topic unlessChanged(TopicRecord last) {
+        if (!last.topic().equals(name)) {
+            throw new IllegalArgumentException("This is a record of " + last.topic() + ", not of " + name + ".");
+        }
+        return unlessChanged(new Position(last.partition(), last.offset()));
     }
 
     /** Creates the topic with a retention of 7 days, unless it exists. */
@@ -159,11 +201,16 @@ public final class Topic {
             throw new IllegalStateException(
                     "A producer takes no key of yours, because its requests differ from run to run.");
         }
+        if (basis.isPresent()) {
+            throw new IllegalStateException("A producer takes no condition. Call write or writeAll.");
+        }
         return new Producer(newWriter(), encoding, linger);
     }
 
     private Writer newWriter() {
-        return new Writer(api, path, requests);
+        return basis.isPresent()
+                ? new ConditionalWriter(api, name, path, requests, basis.get())
+                : new Writer(api, path, requests);
     }
 
     /** Returns each record of the query once, up to the present end. Fetches pages as they are needed. */

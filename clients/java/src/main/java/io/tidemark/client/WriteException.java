@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /** A write has stopped. Records are numbered from 0, in the order in which the call or the producer took them. */
-public final class WriteException extends TidemarkException {
+public sealed class WriteException extends TidemarkException permits ConflictException {
     private static final long serialVersionUID = 1L;
 
     private final long taken;

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  *
  * <p>With the caller's key, the key of a request has its number. So a repeated call must send the same requests.
  */
-final class Writer {
+sealed class Writer permits ConditionalWriter {
     static final int MAX_RECORDS = 5000;
 
     /** Kafka's default for a batch. A topic that allows less makes the requests smaller. */
@@ -81,6 +81,10 @@ final class Writer {
         return api;
     }
 
+    String path() {
+        return path;
+    }
+
     Optional<TidemarkException> cause() {
         return cause;
     }
@@ -101,8 +105,7 @@ final class Writer {
                     if (settings.ownKey().isEmpty()) {
                         storeAll(waiting);
                     }
-                    fail(taken, record, new TidemarkException("The record cannot be written: " + e.getMessage()));
-                    giveUp(waiting, "a record of its request");
+                    refuse(taken, record, e, waiting);
                     waiting.clear();
                 }
                 taken++;
@@ -172,6 +175,12 @@ final class Writer {
         giveUp(batch, "an earlier record");
     }
 
+    /** Fails a record that cannot be encoded, and the others of its request. */
+    void refuse(long number, NewRecord record, IllegalArgumentException problem, Collection<Entry> others) {
+        fail(number, record, new TidemarkException("The record cannot be written: " + problem.getMessage()));
+        giveUp(others, "a record of its request");
+    }
+
     private void giveUp(Collection<Entry> entries, String culprit) {
         TidemarkException unsent = new TidemarkException("It was not sent, because " + culprit + " has failed.");
         entries.forEach(entry -> fail(entry.number(), entry.record(), unsent));
@@ -179,6 +188,9 @@ final class Writer {
 
     void throwFailure(long taken) {
         cause.ifPresent(first -> {
+            if (first.isConflict()) {
+                throw new ConflictException(first, refused, failed);
+            }
             if (hasMetEarlierCall && !(taken == 1 && isOtherRecord)) {
                 String advice =
                         " An earlier call with this key has stored records, so send none of these under another key.";
@@ -228,14 +240,7 @@ final class Writer {
 
     /** Returns the records that are not known to be stored. */
     private List<Failure> send(List<Entry> batch, Duration time) {
-        // Copies of a process that resume from one snapshot share all that was chosen before.
-        Map<String, String> headers = settings.sendsKeys()
-                ? Map.of(
-                        "Idempotency-Key",
-                        settings.ownKey()
-                                .map(own -> own + "-" + ++requests)
-                                .orElseGet(() -> UUID.randomUUID().toString()))
-                : Map.of();
+        Map<String, String> headers = settings.sendsKeys() ? Map.of("Idempotency-Key", nextKey()) : Map.of();
         byte[] body = batch.stream()
                 .map(entry -> entry.encoded().line())
                 .collect(Collectors.joining())
@@ -247,11 +252,10 @@ final class Writer {
             if (reports.size() != batch.size()) {
                 throw api.strangeAnswer();
             }
-            firstReport = reports.get(0);
             List<Failure> failures = new ArrayList<>();
             for (int i = 0; i < batch.size(); i++) {
                 Entry entry = batch.get(i);
-                problemIn(reports.get(i))
+                problemIn(reports.get(i), i == 0)
                         .ifPresent(error -> failures.add(new Failure(entry, error, error.isTemporary())));
             }
             return failures;
@@ -265,7 +269,15 @@ final class Writer {
         }
     }
 
-    private Optional<TidemarkException> problemIn(String line) {
+    String nextKey() {
+        // Copies of a process that resume from one snapshot share all that was chosen before.
+        return settings.ownKey()
+                .map(own -> own + "-" + ++requests)
+                .orElseGet(() -> UUID.randomUUID().toString());
+    }
+
+    Optional<TidemarkException> problemIn(String line, boolean isFirst) {
+        firstReport = isFirst ? line : firstReport;
         hasMetEarlierCall |= settings.ownKey().isPresent() && line.contains("\"repeated\":true");
         if (line.startsWith("{\"error_code\":200,") && !line.contains("\"warning\":")) {
             return Optional.empty();
@@ -296,7 +308,7 @@ final class Writer {
                         code / 100 == 500 || kafkaError.equals("REQUEST_TIMED_OUT")));
     }
 
-    private void fail(long number, NewRecord record, TidemarkException error) {
+    void fail(long number, NewRecord record, TidemarkException error) {
         failed.put(number, record);
         if (!error.mayHaveApplied()) {
             refused.put(number, error.reason());

@@ -1,0 +1,65 @@
+package io.tidemark.client;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The condition of a request.
+ *
+ * @param partition empty lets the key choose it
+ */
+record Condition(ObjectNode fields, Optional<Integer> partition) {
+    /** What a program has given to {@code unlessChanged}. */
+    interface Basis {
+        /** @throws IllegalArgumentException if this cannot vouch for that write */
+        Condition conditionFor(Target target);
+    }
+
+    /** What the records of a write name. Keys are in base64, and empty stands for a record without one. */
+    record Target(String topic, Set<Optional<String>> keys, Set<Integer> partitions) {
+        Optional<Integer> partition(Optional<Integer> wanted) {
+            List<Integer> named = Stream.concat(partitions.stream(), wanted.stream())
+                    .distinct()
+                    .toList();
+            if (named.size() > 1) {
+                throw new IllegalArgumentException(
+                        "A condition covers one partition, and the write goes to another. Leave out its partition.");
+            }
+            return named.stream().findFirst();
+        }
+    }
+
+    /** The last record that the program has seen. */
+    record LastSeen(long offset, Optional<Integer> partition) implements Basis {
+        LastSeen {
+            if (offset < -1) {
+                throw new IllegalArgumentException(
+                        "Give the last offset that you have seen; -1 if you have seen none.");
+            }
+        }
+
+        @Override
+        public Condition conditionFor(Target target) {
+            boolean lacksKey = target.keys().contains(Optional.empty());
+            Optional<Integer> chosen = target.partition(partition.filter(known -> lacksKey));
+            if (lacksKey && chosen.isEmpty()) {
+                throw new IllegalArgumentException("With an offset in unlessChanged, give a key or a partition.");
+            }
+            ObjectNode fields = Json.object().put("scope", lacksKey ? "partition" : "key");
+            partition.ifPresentOrElse(
+                    known -> setEnd(fields, known, offset + 1), () -> fields.put("end_offset", offset + 1));
+            return new Condition(fields, chosen);
+        }
+    }
+
+    static void setEnd(ObjectNode fields, int partition, long offset) {
+        fields.remove("end_offset");
+        fields.putArray("end_offsets")
+                .addObject()
+                .put("partition_id", partition)
+                .put("offset", offset);
+    }
+}

@@ -1,0 +1,27 @@
+package io.tidemark.client;
+
+import java.util.Map;
+
+/** Another record came first, so nothing is stored. Read again, and decide again. */
+public final class ConflictException extends WriteException {
+    private static final long serialVersionUID = 1L;
+
+    private final int partition;
+    private final long offset;
+
+    ConflictException(TidemarkException cause, Map<Long, String> refused, Map<Long, NewRecord> records) {
+        super(cause, records.size(), refused, records, "");
+        this.partition = cause.field("partition_id").asInt();
+        this.offset = cause.field("offset").asLong();
+    }
+
+    /** Returns the partition of that record. */
+    public int partition() {
+        return partition;
+    }
+
+    /** Returns the offset of that record. */
+    public long offset() {
+        return offset;
+    }
+}

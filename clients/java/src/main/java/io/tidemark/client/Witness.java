@@ -1,0 +1,94 @@
+package io.tidemark.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.client.Condition.Target;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What a read has seen. It vouches only for that. */
+final class Witness implements Condition.Basis {
+    boolean hasEnded;
+    boolean hasGivenARecord;
+    boolean hasLost;
+
+    private final Cursor start;
+    private final boolean hasKey;
+    private final Set<Integer> partitions;
+    private final Set<Optional<String>> keys = new HashSet<>();
+    private JsonNode pageWithEnds = Json.object();
+
+    Witness(Cursor start) {
+        this.start = start;
+        this.hasKey = start.query().has("key");
+        this.partitions = new HashSet<>(start.seen().keySet());
+    }
+
+    void see(Page page) {
+        pageWithEnds = page.progress().has("end_offsets") ? page.progress() : pageWithEnds;
+        for (Fields record : hasKey ? page.records() : List.<Fields>of()) {
+            partitions.add(record.partition());
+            keys.add(record.key().bytes().map(Base64.getEncoder()::encodeToString));
+        }
+    }
+
+    @Override
+    public Condition conditionFor(Target target) {
+        requireWholeRead(target);
+        List<JsonNode> ends = pageWithEnds.path("end_offsets").valueStream().toList();
+        List<Integer> found = hasKey
+                ? List.copyOf(partitions)
+                : ends.stream().map(Witness::partitionOf).toList();
+        String cure = hasKey ? "All writers of a key must choose the same" : "Give it a key or a partition";
+        require(found.size() <= 1, "has several partitions, and a condition covers one. " + cure);
+        Optional<Integer> partition = target.partition(found.stream().findFirst());
+        ObjectNode fields = Json.object().put("scope", hasKey ? "key" : "partition");
+        fields.put("topic_id", pageWithEnds.path("topic_id").textValue())
+                .putArray("end_offsets")
+                .addAll(ends.stream()
+                        .filter(end -> partition.map(partitionOf(end)::equals).orElse(true))
+                        .toList());
+        return new Condition(fields, partition);
+    }
+
+    private void requireWholeRead(Target target) {
+        ObjectNode query = start.query();
+        require(start.topic().equals(target.topic()), "is of " + start.topic() + ", not of " + target.topic());
+        require(
+                Stream.of("to", "search", "filters").noneMatch(query::hasNonNull)
+                        && query.path("isolation_level").asText().equals("read_committed"),
+                "must be committed, and have no end, search or filters");
+        require(!hasLost, "has lost records");
+        require(
+                hasEnded || (query.has("order") && hasGivenARecord),
+                "has not reached its end. Only one that is newest first may stop after a record");
+        if (hasKey) {
+            String text = query.path("key").asText();
+            String base64 = Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+            Optional<String> key = target.keys().iterator().next();
+            require(
+                    target.keys().size() == 1
+                            && key.filter(own -> own.equals(base64) || text.equals("base64:" + own))
+                                    .isPresent(),
+                    "is of one key, which each record of the write must have. That key cannot have a schema");
+            require(
+                    target.keys().containsAll(keys),
+                    "has found the key with other bytes, such as quotes or a schema. A condition would miss those records");
+        }
+    }
+
+    private static Integer partitionOf(JsonNode end) {
+        return end.path("partition_id").asInt();
+    }
+
+    private static void require(boolean holds, String flaw) {
+        if (!holds) {
+            throw new IllegalArgumentException("The read in unlessChanged " + flaw + ".");
+        }
+    }
+}

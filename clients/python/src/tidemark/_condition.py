@@ -1,0 +1,102 @@
+"""Turns `unless_changed` into the condition of a request."""
+
+from __future__ import annotations
+
+from binascii import a2b_base64
+from typing import Any, NamedTuple
+
+from ._cursor import Cursor
+from ._records import to_base64
+
+
+class Target(NamedTuple):
+    """What the records of a write name. None stands for a record without a key, or without a partition."""
+
+    topic: str
+    keys: set[bytes | None]
+    partitions: set[int | None]
+
+    def partition(self, wanted: int | None) -> int | None:
+        named = (self.partitions | {wanted}) - {None}
+        if len(named) > 1:
+            raise ValueError(
+                "A condition covers one partition, and the write goes to another. Leave out its partition."
+            )
+        return next(iter(named), None)
+
+
+class Condition(NamedTuple):
+    fields: dict[str, Any]
+    partition: int | None
+    """None lets the key choose it."""
+
+
+class LastSeen(NamedTuple):
+    """The last record that the program has seen."""
+
+    offset: int
+    partition: int | None = None
+    topic: str | None = None
+
+    def condition(self, target: Target) -> Condition:
+        lacks_key = None in target.keys
+        partition = target.partition(self.partition if lacks_key else None)
+        if self.topic not in (None, target.topic):
+            raise ValueError(f"unless_changed is a record of {self.topic}, not of {target.topic}.")
+        if lacks_key and partition is None:
+            raise ValueError("With an offset in unless_changed, give a key or a partition.")
+        end = self.offset + 1
+        known = {"end_offsets": [{"partition_id": self.partition, "offset": end}]}
+        ends = {"end_offset": end} if self.partition is None else known
+        return Condition({"scope": "partition" if lacks_key else "key", **ends}, partition)
+
+
+class Witness:
+    """What a read has seen. It vouches only for that."""
+
+    def __init__(self, start: Cursor) -> None:
+        self.has_ended = self.has_given_a_record = self.has_lost = False
+        self._start = start
+        self._ends: dict[str, Any] = {"end_offsets": []}
+        self._partitions = set(start.seen)
+        self._keys: set[tuple[str, str]] = set()
+
+    def see(self, page: dict[str, Any]) -> None:
+        if "end_offsets" in page:
+            self._ends = {name: page[name] for name in ("end_offsets", "topic_id")}
+        if "key" in self._start.query:
+            self._partitions.update(each["partition_id"] for each in page["data"])
+            self._keys.update((each["key"]["type"], each["key"]["data"] or "") for each in page["data"])
+
+    def condition(self, target: Target) -> Condition:
+        if flaw := self._flaw(target):
+            raise ValueError(f"The read in unless_changed {flaw}.")
+        has_key = "key" in self._start.query
+        partitions = self._partitions if has_key else {each["partition_id"] for each in self._ends["end_offsets"]}
+        if len(partitions) > 1:
+            cure = "All writers of a key must choose the same" if has_key else "Give it a key or a partition"
+            raise ValueError(f"The read in unless_changed has several partitions, and a condition covers one. {cure}.")
+        partition = target.partition(next(iter(partitions), None))
+        ends = [each for each in self._ends["end_offsets"] if partition in (None, each["partition_id"])]
+        return Condition({"scope": "key" if has_key else "partition", **self._ends, "end_offsets": ends}, partition)
+
+    def _flaw(self, target: Target) -> str | None:
+        query = self._start.query
+        if self._start.topic != target.topic:
+            return f"is of {self._start.topic}, not of {target.topic}"
+        if query.keys() & {"to", "search", "filters"} or query["isolation_level"] != "read_committed":
+            return "must be committed, and have no end, search or filters"
+        if self.has_lost:
+            return "has lost records"
+        if not (self.has_ended or ("order" in query and self.has_given_a_record)):
+            return "has not reached its end. Only one that is newest first may stop after a record"
+        if "key" not in query:
+            return None
+        key, *others = target.keys
+        if others or key is None or (query["key"].encode() != key and query["key"] != f"base64:{to_base64(key)}"):
+            return "is of one key, which each record of the write must have. That key cannot have a schema"
+        if any((a2b_base64(data) if kind == "BINARY" else data.encode()) != key for kind, data in self._keys):
+            return (
+                "has found the key with other bytes, such as quotes or a schema. A condition would miss those records"
+            )
+        return None

@@ -1,0 +1,119 @@
+"""Writes records on a condition: in one request, so that all are stored, or none."""
+
+from __future__ import annotations
+
+from binascii import a2b_base64
+from collections.abc import Iterable
+from itertools import islice
+from typing import Any
+
+from ._condition import Condition, LastSeen, Target, Witness
+from ._encoder import Encoder, Entry
+from ._errors import TidemarkError
+from ._http import lacks_field
+from ._json import parse_exactly, to_json
+from ._read import Records
+from ._records import Position, TopicRecord
+from ._write import WriteError, Writer, unwritable
+
+_MAX_RECORDS = 1000
+_CONFLICT = 41200
+_UNFINISHED_CHECK = 40901
+
+UnlessChanged = Records | TopicRecord | Position | int
+
+
+class Conflict(WriteError):
+    """Another record came first, so nothing is stored. Read again, and decide again."""
+
+    partition: int
+    offset: int
+    """The place of that record."""
+
+
+class ConditionalWriter(Writer):
+    def write_unless_changed(self, topic: str, encoder: Encoder, records: Iterable[Any], given: UnlessChanged) -> int:
+        basis = _basis(given)
+        batch: list[Entry] = []
+        for number, record in enumerate(map(encoder.record, islice(records, _MAX_RECORDS + 1))):
+            try:
+                batch.append(encoder.entry(number, record))
+            except (TypeError, ValueError) as problem:
+                self.fail(number, record, unwritable(problem))
+                self.give_up(batch, "a record of its request")
+                self.raise_failure(number + 1)
+        if len(batch) > _MAX_RECORDS:
+            raise ValueError(f"A write with unless_changed is one request, so it takes at most {_MAX_RECORDS} records.")
+        if batch:
+            self._store(topic, batch, basis)
+        return len(batch)
+
+    def _store(self, topic: str, batch: list[Entry], basis: Witness | LastSeen) -> None:
+        lines = [parse_exactly(entry.line) for entry in batch]
+        condition = basis.condition(Target(topic, set(map(_key, lines)), {line.get("partition_id") for line in lines}))
+        entries = [{**line, "id": str(n), "partition_id": condition.partition} for n, line in enumerate(lines)]
+        try:
+            reports = self._reports(entries, condition)
+            self._fail([(entry, error) for entry, each in zip(batch, reports) if (error := self._problem(each))])
+        except TidemarkError as error:
+            self._fail([(entry, error) for entry in batch])
+            if error._fields.get("error_code") == _CONFLICT:
+                conflict = Conflict(error, len(batch), self._refused, [], self._failed)
+                conflict.partition, conflict.offset = error._fields["partition_id"], error._fields["offset"]
+                raise conflict from None
+        self.raise_failure(len(batch))
+
+    def _reports(self, entries: list[dict[str, Any]], condition: Condition) -> list[dict[str, Any]]:
+        answer = self._http.parse(self._answer(entries, condition.fields))
+        try:
+            by_id = {each["id"]: {"error_code": 200} | each for each in answer["successes"] + answer["failures"]}
+            reports = [by_id[entry["id"]] for entry in entries]
+        except (LookupError, TypeError):
+            raise self._http.strange_answer() from None
+        self.first_report = to_json(reports[0]).encode()
+        self._has_met_earlier_call |= self._own_key is not None and "repeated" in reports[0]
+        return reports
+
+    def _answer(self, entries: list[dict[str, Any]], condition: dict[str, Any]) -> bytes:
+        """Goes on after each unfinished check."""
+        headers = {"Idempotency-Key": self._next_key()}
+        may_have_applied = False
+        while True:
+            body = to_json({"entries": entries, "condition": condition}).encode()
+            try:
+                return self._http.send("POST", self._path + ":batch", body, headers, True, self._http.deadline())
+            except TidemarkError as error:
+                code = error._fields.get("error_code")
+                # The server looks for an earlier request with this key before it reports a conflict.
+                may_have_applied = error._may_have_applied = code != _CONFLICT and (
+                    may_have_applied or error._may_have_applied
+                )
+                if lacks_field(error, "condition"):
+                    raise TidemarkError("unless_changed needs a server of release 0.7.0 or later.", 400) from None
+                if code != _UNFINISHED_CHECK:
+                    raise
+                reached = {name: error._fields[name] for name in ("partition_id", "offset")}
+                condition = {name: part for name, part in condition.items() if name != "end_offset"}
+                condition["end_offsets"] = [reached]
+
+
+def _basis(given: UnlessChanged) -> Witness | LastSeen:
+    if isinstance(given, Records):
+        return given._witness
+    if isinstance(given, TopicRecord):
+        return LastSeen(given.offset, given.partition, given.topic)
+    if isinstance(given, Position):
+        return LastSeen(given.offset, given.partition)
+    # A version that is missing must not turn into a write without a condition.
+    if not isinstance(given, int) or isinstance(given, bool) or given < -1:
+        raise ValueError(
+            "unless_changed takes what read has returned, or the last record or offset that you have seen; -1 if you"
+            f" have seen none. It takes no {given if given is None or isinstance(given, int) else type(given).__name__}."
+        )
+    return LastSeen(given)
+
+
+def _key(line: dict[str, Any]) -> bytes | None:
+    """The bytes of a key with a schema are not known here, so it equals no other."""
+    key = line.get("key")
+    return key and (to_json(key).encode() if "subject" in key else a2b_base64(key["data"]))

@@ -1,0 +1,128 @@
+/** Turns `unlessChanged` into the condition of a request. */
+
+import type { Cursor } from "./cursor.js";
+import { toBase64 } from "./encoding.js";
+import type { Page } from "./pages.js";
+import { type Position, TopicRecord } from "./records.js";
+
+/** What the records of a write name. Keys are in base64. Undefined stands for a record without a key, or a partition. */
+export interface Target {
+  topic: string;
+  keys: Set<string | undefined>;
+  partitions: Set<number | undefined>;
+}
+
+export interface Condition {
+  fields: { scope: "key" | "partition"; end_offset?: number } & Pick<Page, "end_offsets" | "topic_id">;
+  /** Undefined lets the key choose it. */
+  partition: number | undefined;
+}
+
+export type Basis = (target: Target) => Condition;
+
+/** The witness of each read. */
+export const witnesses = new WeakMap<object, Witness>();
+
+export function basisOf(given: unknown): Basis {
+  const witness = witnesses.get(given as object);
+  if (witness) {
+    return (target) => witness.condition(target);
+  }
+  const { offset, partition } = typeof given === "number" ? { offset: given } : (Object(given) as Partial<Position>);
+  // A version that is missing must not turn into a write without a condition.
+  if (offset === undefined || !Number.isSafeInteger(offset) || offset < -1) {
+    throw new RangeError(
+      "unlessChanged takes what read has returned, or the last record or offset that you have seen; -1 if you have" +
+        ` seen none. It takes no ${given === null || typeof given === "number" ? given : typeof given}.`,
+    );
+  }
+  return (target) => {
+    const lacksKey = target.keys.has(undefined);
+    const chosen = partitionOf(target, lacksKey ? partition : undefined);
+    if (given instanceof TopicRecord && given.topic !== target.topic) {
+      throw new RangeError(`unlessChanged is a record of ${given.topic}, not of ${target.topic}.`);
+    }
+    if (lacksKey && chosen === undefined) {
+      throw new RangeError("With an offset in unlessChanged, give a key or a partition.");
+    }
+    const end = offset + 1;
+    const ends =
+      partition === undefined ? { end_offset: end } : { end_offsets: [{ partition_id: partition, offset: end }] };
+    return { fields: { scope: lacksKey ? "partition" : "key", ...ends }, partition: chosen };
+  };
+}
+
+function partitionOf({ partitions }: Target, wanted: number | undefined): number | undefined {
+  const [first, second] = [...new Set([...partitions, wanted])].filter((each) => each !== undefined);
+  if (second !== undefined) {
+    throw new RangeError("A condition covers one partition, and the write goes to another. Leave out its partition.");
+  }
+  return first;
+}
+
+/** What a read has seen. It vouches only for that. */
+export class Witness {
+  hasEnded = false;
+  hasGivenARecord = false;
+  hasLost = false;
+  readonly #start: Cursor;
+  readonly #partitions: Set<number>;
+  readonly #keys = new Set<string>();
+  #ends: Pick<Page, "end_offsets" | "topic_id"> = {};
+
+  constructor(start: Cursor) {
+    this.#start = start;
+    this.#partitions = new Set(Object.keys(start.seen).map(Number));
+  }
+
+  see({ data, end_offsets, topic_id }: Page): void {
+    this.#ends = end_offsets ? { end_offsets, topic_id } : this.#ends;
+    for (const { partition_id: partition, key } of this.#start.query.key === undefined ? [] : data) {
+      this.#partitions.add(partition);
+      this.#keys.add(key.type === "BINARY" ? (key.data ?? "") : toBase64(key.data ?? ""));
+    }
+  }
+
+  condition(target: Target): Condition {
+    const flaw = this.#flaw(target);
+    if (flaw) {
+      throw new RangeError(`The read in unlessChanged ${flaw}.`);
+    }
+    const hasKey = this.#start.query.key !== undefined;
+    const all = this.#ends.end_offsets ?? [];
+    const [found, other] = hasKey ? this.#partitions : all.map((each) => each.partition_id);
+    if (other !== undefined) {
+      const cure = hasKey ? "All writers of a key must choose the same" : "Give it a key or a partition";
+      throw new RangeError(`The read in unlessChanged has several partitions, and a condition covers one. ${cure}.`);
+    }
+    const partition = partitionOf(target, found);
+    const ends = all.filter((each) => (partition ?? each.partition_id) === each.partition_id);
+    return { fields: { scope: hasKey ? "key" : "partition", ...this.#ends, end_offsets: ends }, partition };
+  }
+
+  #flaw(target: Target): string | undefined {
+    const { topic, query } = this.#start;
+    if (topic !== target.topic) {
+      return `is of ${topic}, not of ${target.topic}`;
+    }
+    if ((query.to ?? query.search ?? query.filters) !== undefined || query.isolation_level !== "read_committed") {
+      return "must be committed, and have no end, search or filters";
+    }
+    if (this.hasLost) {
+      return "has lost records";
+    }
+    if (!(this.hasEnded || (query.order && this.hasGivenARecord))) {
+      return "has not reached its end. Only one that is newest first may stop after a record";
+    }
+    if (typeof query.key !== "string") {
+      return undefined;
+    }
+    const [key] = target.keys;
+    if (target.keys.size > 1 || (toBase64(query.key) !== key && query.key !== `base64:${key}`)) {
+      return "is of one key, which each record of the write must have. That key cannot have a schema";
+    }
+    return [...this.#keys].some((each) => each !== key)
+      ? "has found the key with other bytes, such as quotes or a schema. A condition would miss those records"
+      : undefined;
+  }
+}

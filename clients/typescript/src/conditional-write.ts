@@ -1,0 +1,121 @@
+/** Writes records on a condition: in one request, so that all are stored, or none. */
+
+import { basisOf, type Condition } from "./condition.js";
+import { asSent, copyOf, type Encoding, type Entry, entryOf } from "./encoder.js";
+import { parseExactly, toJson } from "./encoding.js";
+import { TidemarkError } from "./errors.js";
+import { lacksField } from "./http.js";
+import { type NewRecord, TopicRecord } from "./records.js";
+import { type Many, type Report, requireMany, unwritable, WriteError, Writer } from "./write.js";
+
+const MAX_RECORDS = 1000;
+const CONFLICT = 41200;
+const UNFINISHED_CHECK = 40901;
+
+interface Line {
+  key?: { data: string; subject?: string };
+  partition_id?: number;
+}
+
+/** Another record came first, so nothing is stored. Read again, and decide again. */
+export class Conflict extends WriteError {
+  override name = "Conflict";
+  /** The place of that record. */
+  readonly partition: number;
+  readonly offset: number;
+
+  /** @internal */
+  constructor(cause: TidemarkError, records: Map<number, NewRecord>) {
+    super(cause, records.size, new Map([...records.keys()].map((n) => [n, cause.message])), [], records, "");
+    this.partition = Number(cause.fields.partition_id);
+    this.offset = Number(cause.fields.offset);
+  }
+}
+
+export class ConditionalWriter extends Writer {
+  async writeUnlessChanged(topic: string, records: Many, encoding: Encoding, given: unknown): Promise<number> {
+    const basis = basisOf(given);
+    const batch = await this.#encodeAll(records, encoding);
+    if (!batch.length) {
+      return 0;
+    }
+    const lines = batch.map(({ line }) => parseExactly(line) as Line);
+    const { fields, partition } = basis({
+      topic,
+      // The bytes of a key with a schema are not known here, so it equals no other.
+      keys: new Set(lines.map(({ key }) => (key?.subject === undefined ? key?.data : toJson(key)))),
+      partitions: new Set(lines.map((line) => line.partition_id ?? undefined)),
+    });
+    const entries = lines.map((line, n) => ({ ...line, id: String(n), partition_id: partition }));
+    try {
+      const reports = this.#reports(await this.#answer(entries, fields), batch.length);
+      batch.forEach((entry, n) => {
+        const problem = this.problemIn(reports[n] as Report);
+        if (problem) this.fail(n, asSent(entry), problem);
+      });
+    } catch (problem) {
+      const error = problem instanceof TidemarkError ? problem : this.http.strangeAnswer();
+      batch.forEach((entry) => this.fail(entry.number, asSent(entry), error));
+      if (error.fields.error_code === CONFLICT) {
+        throw new Conflict(error, this.failed);
+      }
+    }
+    this.throwFailure(batch.length);
+    return batch.length;
+  }
+
+  async #encodeAll(records: Many, encoding: Encoding): Promise<Entry[]> {
+    const batch: Entry[] = [];
+    for await (const given of requireMany(records)) {
+      if (batch.length === MAX_RECORDS) {
+        throw new RangeError(`A write with unlessChanged is one request, so it takes at most ${MAX_RECORDS} records.`);
+      }
+      const record = given instanceof TopicRecord ? copyOf(given, encoding) : given;
+      try {
+        batch.push(entryOf(batch.length, record, encoding));
+      } catch (problem) {
+        this.fail(batch.length, record, unwritable(problem));
+        this.giveUp(batch, "a record of its request");
+        this.throwFailure(batch.length + 1);
+      }
+    }
+    return batch;
+  }
+
+  #reports(answer: string, count: number): Report[] {
+    type Entries = (Report & { id: string })[];
+    const { successes, failures } = this.http.parse(answer) as { successes: Entries; failures: Entries };
+    const reports = [...successes.map((each) => ({ ...each, error_code: 200 })), ...failures];
+    if (reports.length !== count) {
+      throw this.http.strangeAnswer();
+    }
+    reports.sort((a, b) => Number(a.id) - Number(b.id));
+    this.noteAnswer(answer, toJson(reports[0]));
+    return reports;
+  }
+
+  /** Goes on after each unfinished check. */
+  async #answer(entries: object[], condition: Condition["fields"]): Promise<string> {
+    const headers = { "idempotency-key": this.nextKey() };
+    for (let mayHaveApplied = false; ;) {
+      try {
+        return await this.http.send("POST", `${this.path}:batch`, toJson({ entries, condition }), { headers });
+      } catch (error) {
+        if (lacksField(error, "condition")) {
+          throw new TidemarkError("unlessChanged needs a server of release 0.7.0 or later.", 400);
+        }
+        if (!(error instanceof TidemarkError)) {
+          throw error;
+        }
+        const { error_code: code, partition_id, offset } = error.fields;
+        // The server looks for an earlier request with this key before it reports a conflict.
+        mayHaveApplied = error.mayHaveApplied = code !== CONFLICT && (mayHaveApplied || error.mayHaveApplied);
+        if (code !== UNFINISHED_CHECK) {
+          throw error;
+        }
+        const reached = { partition_id: Number(partition_id), offset: Number(offset) };
+        condition = { ...condition, end_offset: undefined, end_offsets: [reached] };
+      }
+    }
+  }
+}
