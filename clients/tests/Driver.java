@@ -1,5 +1,6 @@
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.client.ConflictException;
 import io.tidemark.client.Form;
 import io.tidemark.client.NewRecord;
 import io.tidemark.client.Position;
@@ -50,6 +51,7 @@ public class Driver {
                 answer.put("error", e.getMessage());
                 answer.putAll(Map.of(
                         "stored", e.stored().toArray(), "refused", e.refused().keySet(), "unknown", e.unknown()));
+                answer.put("conflict", e instanceof ConflictException c ? List.of(c.partition(), c.offset()) : null);
             } catch (RecordsLostException e) {
                 answer.putAll(Map.of("error", e.getMessage(), "lost", lost(e)));
             } catch (TidemarkException | IllegalArgumentException e) {
@@ -106,6 +108,20 @@ public class Driver {
             case "read", "follow" -> {
                 return read(topic, job);
             }
+            case "write_unless" -> {
+                Topic guarded = topic.unlessChanged(job.path("version").asLong());
+                if (job.has("query")) {
+                    Records read = topic.read(queryOf(Query.all(), job));
+                    read.stream().limit(job.path("take").asLong(Long.MAX_VALUE)).forEach(record -> {});
+                    guarded = topic.unlessChanged(read);
+                }
+                topic.writeAll(job.path("meanwhile").valueStream().map(Driver::newRecord));
+                if (!job.has("record")) {
+                    return guarded.writeAll(recordsOf(job));
+                }
+                Position position = guarded.write(newRecord(job.get("record")));
+                return List.of(position.partition(), position.offset());
+            }
             case "copy" -> {
                 return log.topic(job.get("to").asText()).writeAll(topic.read(Query.all()));
             }
@@ -152,9 +168,8 @@ public class Driver {
         return null;
     }
 
-    private static List<Object> read(Topic topic, JsonNode job) {
-        List<Object> lost = new ArrayList<>();
-        Query query = job.has("on_lost") ? Query.all().onLost(e -> lost.add(lost(e))) : Query.all();
+    private static Query queryOf(Query first, JsonNode job) {
+        Query query = first;
         for (Map.Entry<String, JsonNode> option : job.path("query").properties()) {
             JsonNode value = option.getValue();
             query = switch (option.getKey()) {
@@ -172,6 +187,12 @@ public class Driver {
                 default -> query.cursor(value.textValue());
             };
         }
+        return query;
+    }
+
+    private static List<Object> read(Topic topic, JsonNode job) {
+        List<Object> lost = new ArrayList<>();
+        Query query = queryOf(job.has("on_lost") ? Query.all().onLost(e -> lost.add(lost(e))) : Query.all(), job);
         List<Object> found = new ArrayList<>();
         try (Records records = job.get("do").asText().equals("read") ? topic.read(query) : topic.follow(query)) {
             records.stream()

@@ -277,6 +277,139 @@ class OwnKey(Case):
         )
 
 
+def keyed(key, value="v", **others):
+    return {"key": text(key), "value": text(value), **others}
+
+
+@only_on("server", "functions")
+class Conditions(Case):
+    def setUp(self):
+        super().setUp()
+        self.create(partitions=3)
+        # The key "a" belongs to partition 1, as does "c".
+        self.do("write_all", url=URL, records=[keyed("a", "first"), keyed("c"), keyed("a", "second")])
+
+    def conditional_writes(self):
+        return [request for request in self.proxy.requests if request.path.endswith(":batch")]
+
+    def test_other_keys_are_no_conflict_and_it_takes_one_read_and_one_write(self):
+        self.assertEqual(self.do("write_unless", query={"key": "a"}, record=keyed("a")), [1, 3])
+        self.assertEqual(len(self.proxy.requests), 2)
+        self.assertEqual(self.do("write_unless", query={"key": "a"}, meanwhile=[keyed("c")], record=keyed("a")), [1, 5])
+
+    def test_each_way_to_read_notices_a_change_and_then_stores_nothing(self):
+        _, cursor = self.do("read", query={"key": "a", "limit": 1}, with_cursor=True)
+        reads = [{"key": "a"}, {"partition": 1}, {"key": "a", "start": "now"}, {"cursor": cursor}]
+        reads += [{"key": "a", "newest_first": True, "limit": 1}, {"partition": 1, "newest_first": True, "limit": 1}]
+        for query in reads:
+            _, offset = self.do("write_unless", query=query, record=keyed("a"))
+
+            answer = self.fails(
+                "2 refused", "write_unless", query=query, meanwhile=[keyed("a")], records=2 * [keyed("a", "late")]
+            )
+
+            self.assertEqual((answer["conflict"], answer["refused"]), ([1, offset + 1], [0, 1]), query)
+        self.assertNotIn("late", self.texts())
+
+    def test_first_record_of_a_key_is_written_once(self):
+        self.fails("1 refused", "write_unless", query={"key": "new"}, meanwhile=[keyed("new")], record=keyed("new"))
+        self.do("write_unless", version=-1, record=keyed("newer"))
+        self.assertTrue(self.fails("1 refused", "write_unless", version=-1, record=keyed("newer"))["conflict"])
+
+    def test_offset_covers_the_key_or_else_the_partition(self):
+        keyless = {"value": text("v"), "partition": 1}
+
+        self.assertEqual(self.fails("refused", "write_unless", version=1, record=keyed("a"))["conflict"], [1, 2])
+        self.assertEqual(self.do("write_unless", version=1, record=keyed("c")), [1, 3])
+        self.assertEqual(self.fails("refused", "write_unless", version=2, record=keyless)["conflict"], [1, 3])
+        self.assertEqual(self.do("write_unless", version=3, record=keyless), [1, 4])
+        self.assertIsNone(self.fails("refused", "write_unless", version=5, record=keyless)["conflict"])
+        self.fails("a key or a partition", "write_unless", version=4, record={"value": text("v")})
+
+    def test_write_goes_where_the_read_has_found_the_key(self):
+        for partition in range(3):
+            self.do("write", record=keyed(f"in-{partition}", partition=partition))
+            query = {"key": f"in-{partition}"}
+
+            self.assertEqual(self.do("write_unless", query=query, record=keyed(query["key"]))[0], partition)
+
+    def test_read_that_has_not_seen_what_it_vouches_for_is_refused(self):
+        self.do("write_all", records=[keyed('"quoted"'), keyed("split", partition=0), keyed("split", partition=2)])
+        for message, job in [
+            ("has not reached its end", {"query": {"key": "a"}, "take": 1}),
+            ("has not reached its end", {"query": {"key": "a", "limit": 2}}),
+            ("has not reached its end", {"query": {"key": "a", "limit": 0, "newest_first": True}}),
+            ("no end, search or filters", {"query": {"key": "a", "end": "now"}}),
+            ("no end, search or filters", {"query": {"key": "a", "search": "first"}}),
+            ("no end, search or filters", {"query": {"key": "a", "filters": [{"value": ["first"]}]}}),
+            ("must be committed", {"query": {"key": "a", "read_committed": False}}),
+            ("several partitions", {"query": {"start": "-1h"}}),
+            ("several partitions", {"query": {"key": "split"}, "records": [keyed("split")]}),
+            ("other bytes", {"query": {"key": "quoted"}, "records": [keyed("quoted")]}),
+            ("is of one key", {"query": {"key": "c"}}),
+            ("is of one key", {"query": {"key": "a"}, "records": [keyed("a"), {"value": text("v")}]}),
+            ("goes to another", {"query": {"key": "a"}, "records": [keyed("a", partition=0)]}),
+            ("at most 1000 records", {"query": {"key": "a"}, "records": 1001 * [keyed("a")]}),
+        ]:
+            self.fails(message, "write_unless", **{"records": [keyed("a")], **job})
+        self.assertEqual(self.conditional_writes(), [])
+
+    def test_write_does_not_conflict_with_itself_after_lost_replies(self):
+        self.proxy.fate = first(PASS, LOSE_REPLY, CUT_REPLY, GATEWAY_TIMEOUT)
+
+        position = self.do("write_unless", query={"key": "a"}, record=keyed("a", "once"), idempotency_key=False)
+
+        self.assertEqual((position, self.texts().count("once")), ([1, 3], 1))
+
+    def test_own_key_survives_a_conflict_and_a_repeated_run(self):
+        job = {"record": keyed("new", "once"), "idempotency_key": "payment-7"}
+        self.do("write", record=keyed("new", partition=2))
+        self.assertTrue(
+            self.fails("refused", "write_unless", version=-1, **{**job, "record": keyed("new", "x", partition=2)})[
+                "conflict"
+            ]
+        )
+
+        positions = [self.do("write_unless", query={"key": "new"}, **job) for _ in range(2)]
+
+        self.assertEqual((positions, self.texts().count("once")), ([[2, 1], [2, 1]], 1))
+
+    def test_repeated_run_finds_the_first_record_of_a_key(self):
+        job = {"query": {"key": "new"}, "record": keyed("new"), "idempotency_key": "payment-7"}
+
+        self.assertEqual(self.do("write_unless", **job), self.do("write_unless", **job))
+
+    def test_write_goes_on_after_an_unfinished_check(self):
+        self.proxy.fate = first((409, {"error_code": 40901, "partition_id": 1, "offset": 2}, {}))
+
+        self.assertEqual(self.fails("refused", "write_unless", version=0, record=keyed("a"))["conflict"], [1, 2])
+
+        self.assertEqual(len({request.headers["idempotency-key"] for request in self.conditional_writes()}), 1)
+
+    def test_records_that_are_too_many_for_a_batch_are_not_halved(self):
+        self.configure("max.message.bytes", 2000)
+
+        answer = self.fails("4 refused", "write_unless", version=2, records=4 * [keyed("a", "x" * 900)])
+
+        self.assertEqual((answer["conflict"], len(self.conditional_writes()), len(self.texts())), (None, 1, 3))
+
+    def test_source_that_breaks_stores_nothing(self):
+        self.fails("the source broke", "write_unless", query={"partition": 1}, count=5, size=1, breaks_at=3)
+
+        self.assertEqual(len(self.texts()), 3)
+
+
+@only_on("release")
+class ConditionsOnAnEarlierRelease(Case):
+    def test_write_fails_and_stores_nothing(self):
+        self.create()
+
+        for job in {"version": -1}, {"query": {"key": "a"}}, {"query": {"partition": 0}}:
+            answer = self.fails("needs a server of release 0.7.0", "write_unless", record=keyed("a"), **job)
+
+            self.assertEqual((answer["refused"], answer["conflict"], self.texts()), ([0], None, []))
+
+
 class Values(Case):
     def round_trip(self, values, form):
         self.topic += "-2"
@@ -549,6 +682,10 @@ class Tour(Case):
 
         self.assertEqual([record["offset"] for record in found["data"]], [0])
         self.assertEqual((self.texts(), self.handled()), (["a:b,c", "d"], ["a:b,c", "d"]))
+        if HOST != "release":
+            self.assertEqual(
+                self.do("write_unless", query={"key": "a"}, meanwhile=[keyed("b")], record=keyed("a")), [0, 3]
+            )
 
 
 class Errors(Case):

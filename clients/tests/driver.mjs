@@ -115,6 +115,17 @@ async function run(job) {
     case "read":
     case "follow":
       return read(topic, job);
+    case "write_unless": {
+      const unlessChanged = job.query ? topic.read(camel(job.query)) : job.version;
+      let left = job.take;
+      for await (const record of job.query ? unlessChanged : []) {
+        if (record && --left === 0) break;
+      }
+      await topic.writeAll(job.meanwhile?.map(newRecord) ?? []);
+      if (!job.record) return topic.writeAll(recordsOf(job), { idempotencyKey, unlessChanged });
+      const { value, ...others } = newRecord(job.record);
+      return Object.values(await topic.write(value, { ...others, idempotencyKey, unlessChanged }));
+    }
     case "copy":
       return log.topic(job.to).writeAll(topic.read());
     case "ask": {
@@ -150,6 +161,7 @@ function failure(e) {
       stored: e.stored,
       refused: [...e.refused.keys()].sort((a, b) => a - b),
       unknown: e.unknown,
+      conflict: e.name === "Conflict" ? [e.partition, e.offset] : null,
     };
   }
   if (e instanceof TidemarkError || e instanceof RangeError) {

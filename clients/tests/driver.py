@@ -111,6 +111,15 @@ def run(job):
             records = getattr(topic, job["do"])(**job.get("query", {}), on_lost=on_lost)
             found = [shown(record, job) for record in islice(records, job.get("take"))] + lost
             return [found, records.cursor] if job.get("with_cursor") else found
+        case "write_unless":
+            seen = job.get("version")
+            if "query" in job:
+                seen = topic.read(**job["query"])
+                list(islice(seen, job.get("take")))
+            topic.write_all(map(new_record, job.get("meanwhile", ())))
+            if "record" in job:
+                return list(topic.write(new_record(job["record"]), idempotency_key=key, unless_changed=seen))
+            return topic.write_all(records_of(job), idempotency_key=key, unless_changed=seen)
         case "copy":
             return log.topic(job["to"]).write_all(topic.read())
         case "ask":
@@ -145,6 +154,7 @@ for line in sys.stdin:
         answer = {"result": run(json.loads(line))}
     except WriteError as e:
         answer = {"error": str(e), "stored": e.stored, "refused": sorted(e.refused), "unknown": e.unknown}
+        answer["conflict"] = [e.partition, e.offset] if hasattr(e, "offset") else None
     except RecordsLost as e:
         answer = {"error": str(e), "lost": [e.partition, e.from_offset, e.to_offset]}
     except (TidemarkError, ValueError) as e:

@@ -9,6 +9,7 @@ A program is a block whose first line names its file, such as ```python worker.p
 import gzip
 import json
 import os
+import random
 import re
 import subprocess
 import sys
@@ -20,9 +21,10 @@ from contextlib import contextmanager
 from pathlib import Path
 
 PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name in ("python", "typescript", "java"))]
-PAGES += ["docs/sources.md"]
+RECIPES = "docs/conditional-writes.md"
+PAGES += ["docs/sources.md", RECIPES]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
-MAX_LINES = 10
+MAX_LINES, MAX_LINES_OF_A_RECIPE = 10, 15
 # This memory cannot hold a million records, so a client whose memory grows with them fails.
 JAVA = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", "examples:lib/*"]
 NODE = ["node", "--max-old-space-size=96"]
@@ -45,7 +47,8 @@ public class Invoke {
 def extract(root):
     for page in PAGES:
         for name, code in re.findall(r"^```\w+ (\S+)\n(.*?)^```", (root / page).read_text(), re.MULTILINE | re.DOTALL):
-            assert code.count("\n") <= MAX_LINES, f"{name} has more than {MAX_LINES} lines"
+            max_lines = MAX_LINES_OF_A_RECIPE if page == RECIPES else MAX_LINES
+            assert code.count("\n") <= max_lines, f"{name} has more than {max_lines} lines"
             assert not Path("examples", name).exists(), f"two programs have the name {name}"
             Path("examples", name).write_text(code)
             if name.lower().startswith("print"):
@@ -171,6 +174,76 @@ def run_all(language):
     print(f"libraries: the examples for {language} work")
 
 
+def at_once(commands):
+    """Returns the output and the status of each."""
+    processes = [
+        subprocess.Popen(each, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) for each in commands
+    ]
+    return [(each.communicate(timeout=600)[0].strip(), each.returncode) for each in processes]
+
+
+def run_account():
+    output([*command(LANGUAGES[0], "account"), "a-1", "100"])
+    results = at_once([*command(language, "account"), "a-1", "-30"] for language in (LANGUAGES * 6)[:6])
+    assert sorted((status, "overdrawn" in text) for text, status in results) == 3 * [(0, False)] + 3 * [(1, True)], (
+        results
+    )
+    assert [each["value"]["data"] for each in stored_in("accounts")] == ["100", "-30", "-30", "-30"]
+    for language in LANGUAGES:
+        output([*command(language, "account"), language, "5"])
+    assert len(stored_in("accounts")) == 4 + len(LANGUAGES)
+    print("libraries: of six withdrawals at once, the three that are covered are stored")
+
+
+def run_claim_name():
+    ((owner, status),) = set(at_once([*command("python", "claim_name"), "tea", f"user-{n}"] for n in range(6)))
+    assert (status, [each["value"]["data"] for each in stored_in("names")]) == (0, [owner])
+    call("POST", "/topics/names/records", {"key": {"type": "STRING", "data": "tea"}, "value": None})
+    assert output([*command("python", "claim_name"), "tea", "ann"]) == "ann\n"
+    print("libraries: a name has one owner")
+
+
+def run_pipeline():
+    """Two copies run while orders arrive. One of them is killed at a random time, again and again."""
+    seed = int(os.environ.get("CASES_SEED") or random.randrange(1 << 32))
+    choices, count = random.Random(seed), 0
+    call("POST", "/topics", {"topic_name": "orders", "partitions_count": 3})
+    copies = [subprocess.Popen(command("python", "pipeline")) for _ in range(2)]
+    try:
+        for _ in range(20):
+            numbers = range(count, count := count + choices.randrange(1, 600))
+            entries = [
+                {"id": str(n), "key": {"type": "JSON", "data": n % 7}, "value": {"type": "JSON", "data": n}}
+                for n in numbers
+            ]
+            assert call("POST", "/topics/orders/records:batch", {"entries": entries})["failures"] == []
+            time.sleep(choices.random())
+            victim = copies.pop(choices.randrange(2))
+            assert victim.poll() is None, "a copy has ended by itself"
+            victim.kill()
+            victim.wait()
+            copies.append(subprocess.Popen(command("python", "pipeline")))
+        wait_until(lambda: any(each["topic_name"] == "invoices" for each in call("GET", "/topics")["data"]))
+        wait_until(lambda: call("GET", "/topics/invoices/partitions/0")["high_watermark"] >= count)
+    finally:
+        for copy in copies:
+            copy.kill()
+            copy.wait()
+    billed = [json.loads(each["value"]["data"])["for"] for each in stored_in("invoices")]
+    by_key = sorted(billed, key=lambda n: n % 7)
+    assert by_key == sorted(range(count), key=lambda n: n % 7), f"lost, doubled or out of order, with CASES_SEED={seed}"
+    call("DELETE", "/topics/orders")
+    print(f"libraries: the pipeline has written each of {count} invoices once, with 20 kills")
+
+
+def stored_in(topic):
+    records, token = [], ""
+    while token is not None:
+        page = call("GET", f"/topics/{topic}/records?value_format=string&page_token={token}")
+        records, token = records + page["data"], page.get("next_page_token")
+    return records
+
+
 def run_cloudwatch_logs(root):
     """Sends the test message of a new filter, an empty event, and then one event twice, as Lambda may."""
     configs = [*re.findall(r" -c (\S+)=(\d+)", (root / "docs/sources.md").read_text()), ("retention.ms", "-1")]
@@ -202,7 +275,10 @@ if __name__ == "__main__":
         sys.exit()
     for each in LANGUAGES:
         run_all(each)
+    run_account()
     if "python" in LANGUAGES:
+        run_claim_name()
+        run_pipeline()
         run_cloudwatch_logs(Path(sys.argv[1]))
         assert "tea" in output(["from-git/bin/python", "examples/readme.py"])
         print("libraries: the README's example works with the client that was installed from git")

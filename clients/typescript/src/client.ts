@@ -60,14 +60,14 @@ export interface ReadOptions extends SearchOptions {
   /** The first time that is left out. */
   end?: Time;
   /** Goes on from the `cursor` of an earlier read to the present end, with that read's search. */
-  cursor?: string | undefined;
+  cursor?: string | Uint8Array | undefined;
   newestFirst?: boolean;
   limit?: number;
 }
 
 export interface FollowOptions extends SearchOptions {
   /** Goes on after the record that gave it, with the start and the search of the first call. */
-  cursor?: string | undefined;
+  cursor?: string | Uint8Array | undefined;
   /** Lets each request wait for records. That is free on a server, but not on Lambda. */
   maxWaitMs?: number;
   /** Lets an outage of any length only give warnings. */

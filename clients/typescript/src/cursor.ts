@@ -28,9 +28,11 @@ export const NO_CURSOR = "Only follow has a cursor, and a read that has no end a
 export const textOf = (cursor: Cursor): string =>
   toBase64(toJson(cursor)).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 
-export function parseCursor(topic: string, cursor: string): Cursor {
+export function parseCursor(topic: string, given: string | Uint8Array): Cursor {
   let saved: Cursor | null = null;
   try {
+    // Bytes come from the header of a record.
+    const cursor = textOrBytes(given) as string;
     const json = textOrBytes(fromBase64(cursor.trim().replaceAll("-", "+").replaceAll("_", "/")));
     saved = fromJson(json as string) as Cursor;
   } catch {

@@ -24,8 +24,10 @@ class Cursor(NamedTuple):
         return urlsafe_b64encode(to_json(self._asdict()).encode()).decode().rstrip("=")
 
 
-def parse_cursor(topic: str, text: str) -> Cursor:
+def parse_cursor(topic: str, given: str | bytes) -> Cursor:
+    """Bytes come from the header of a record."""
     try:
+        text = given.decode() if isinstance(given, bytes) else given
         saved = json.loads(urlsafe_b64decode(text.strip() + "=="))
         seen = {int(partition): int(offset) for partition, offset in saved["seen"].items()}
         cursor = Cursor(saved["topic"], dict(saved["query"]), saved["token"], seen, saved.get("caught_up", False))

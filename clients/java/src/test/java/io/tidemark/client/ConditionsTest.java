@@ -1,0 +1,112 @@
+package io.tidemark.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+final class ConditionsTest {
+    private static final String STORED = "{'successes':[{'id':'0','partition_id':0,'offset':9}],'failures':[]}";
+    private static final String CONFLICT = "{'error_code':41200,'partition_id':0,'offset':8}";
+    private static final String UNFINISHED = "{'error_code':40901,'partition_id':0,'offset':6}";
+
+    @AutoClose
+    private final ScriptedApi api = new ScriptedApi();
+
+    @Test
+    void writeGoesOnAfterAnUnfinishedCheck() {
+        Records history = history(5, "");
+        history.forEach(record -> {});
+        api.answer(409, UNFINISHED);
+        api.answer(207, STORED);
+
+        assertThat(api.topic.withoutIdempotencyKey().unlessChanged(history).write("v", "k"))
+                .isEqualTo(new Position(0, 9));
+
+        String condition = "{'scope':'key','topic_id':'id','end_offsets':[{'partition_id':0,'offset':%d}]}";
+        assertThat(conditions()).containsExactly(condition.formatted(5), condition.formatted(6));
+        assertThat(api.keys()).hasSize(2).containsOnly(api.keys().get(0));
+    }
+
+    @Test
+    void latestLoopCounts() {
+        Records history = history(5, "");
+        Topic guarded = api.topic.unlessChanged(history);
+        history.forEach(record -> {});
+        history(7, "");
+        assertThat(history.iterator().next().offset()).isEqualTo(2);
+
+        assertThatThrownBy(() -> guarded.write("v", "k")).hasMessageContaining("has not reached its end");
+
+        history(8, "");
+        history.forEach(record -> {});
+        api.answer(207, STORED);
+        guarded.write("v", "k");
+        assertThat(api.last().at("/condition/end_offsets/0/offset").asLong()).isEqualTo(8);
+    }
+
+    @Test
+    void conflictAfterALostReplyIsCertain() {
+        api.answer(504, "{}");
+        api.answer(412, CONFLICT);
+
+        assertThatThrownBy(() -> api.topic.unlessChanged(4).write("v", "k"))
+                .isInstanceOfSatisfying(ConflictException.class, conflict -> {
+                    assertThat(conflict.offset()).isEqualTo(8);
+                    assertThat(conflict.refused()).containsOnlyKeys(0L);
+                });
+    }
+
+    @Test
+    void lostReplyStaysUnknownAfterAnUnfinishedCheck() {
+        api.answer(504, "{}");
+        api.answer(409, UNFINISHED);
+        api.answer(412, "{'message':'of a gateway'}");
+
+        assertThatThrownBy(() -> api.topic.unlessChanged(4).write("v", "k"))
+                .isExactlyInstanceOf(WriteException.class)
+                .hasMessageContaining("1 unknown");
+    }
+
+    @Test
+    void lastRecordNamesItsPartition() {
+        api.answer(207, STORED);
+
+        api.topic.unlessChanged(new Position(1, 4)).write("v");
+
+        assertThat(conditions()).containsExactly("{'scope':'partition','end_offsets':[{'partition_id':1,'offset':5}]}");
+        assertThat(api.last().at("/entries/0/partition_id").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void readThatHasLostRecordsVouchesForNothing() {
+        Records history = history(5, "'lost':[{'partition_id':0,'from_offset':0,'to_offset':2}],");
+        history.forEach(record -> {});
+
+        assertThatThrownBy(() -> api.topic.unlessChanged(history).write("v", "k"))
+                .hasMessageContaining("has lost records");
+    }
+
+    @Test
+    void producerTakesNoCondition() {
+        assertThatThrownBy(api.topic.unlessChanged(4)::producer).hasMessageContaining("takes no condition");
+    }
+
+    private Records history(int end, String others) {
+        String ends = "'end_offsets':[{'partition_id':0,'offset':%d},{'partition_id':1,'offset':3}]".formatted(end);
+        api.page(
+                "'next','caught_up':true,'topic_id':'id'," + others + ends,
+                ScriptedApi.fields(2, "'v'", "'key':{'type':'STRING','data':'k'}"));
+        return api.topic.read(Query.all().key("k").onLost(lost -> {}));
+    }
+
+    private List<String> conditions() {
+        return api.requests.stream()
+                .filter(request -> request.path().endsWith(":batch"))
+                .map(request ->
+                        request.documents().get(0).path("condition").toString().replace('"', '\''))
+                .toList();
+    }
+}
