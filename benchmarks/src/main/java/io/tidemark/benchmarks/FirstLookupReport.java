@@ -2,9 +2,6 @@ package io.tidemark.benchmarks;
 
 import static java.util.stream.Collectors.toMap;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,9 +37,6 @@ public final class FirstLookupReport {
     /** A producer's default batch of 16 KB holds 16 such records. */
     private static final int RECORD_BYTES = 1_000;
 
-    /** A batch of "tidemark load" holds about 4,800 such lines. */
-    private static final int LINE_BYTES = 58;
-
     private static final int WARM_UP_PAIRS = 6;
 
     private final List<TopicPartition> partitions;
@@ -59,10 +53,9 @@ public final class FirstLookupReport {
         this.lastAskedOffset = records / 2;
     }
 
-    public static void main(String[] arguments) throws IOException, InterruptedException, ExecutionException {
+    public static void main(String[] arguments) throws InterruptedException, ExecutionException {
         var report = new FirstLookupReport(Integer.parseInt(arguments[0]), Integer.parseInt(arguments[1]));
         switch (arguments[2]) {
-            case "write-lines" -> report.writeLines(Path.of(arguments[3]));
             case "fill" -> report.fill(arguments[3], arguments[4]);
             case "check-merged" -> report.checkMerged(arguments[3]);
             case "measure" -> {
@@ -72,15 +65,6 @@ public final class FirstLookupReport {
                 }
             }
             default -> throw new IllegalArgumentException("there is no step " + arguments[2]);
-        }
-    }
-
-    private void writeLines(Path file) throws IOException {
-        try (var writer = Files.newBufferedWriter(file)) {
-            for (int offset = 0; offset < records; offset++) {
-                String line = Instant.ofEpochMilli(timeOf(offset)) + " order " + offset + " has left the warehouse";
-                writer.write(line + ".".repeat(Math.max(0, LINE_BYTES - line.length())) + "\n");
-            }
         }
     }
 
