@@ -5113,14 +5113,13 @@ components:
       required: [kind, data]
       properties:
         kind: {const: KafkaRecordPage}
-        topic_id: {type: string, format: uuid, description: only on the first page}
+        topic_id: {type: string, format: uuid, description: only with `end_offsets`}
         end_offsets:
           description: |
-            Only on the first page, and not in an event stream: where each selected partition ended when the read began. With `read_committed`, that is
-            the last stable offset. The read has returned each matching record below them after its last page, or with
-            `follow` after a page with `caught_up`. Only a read with `follow` returns records at or above them. They say
-            nothing about records that `from`, `to` or a search leave out. A read from `latest` begins at them, and returns
-            no record below them.
+            Where each selected partition ends for this read. With `read_committed`, that is the last stable offset. The first
+            page has it. With `follow`, so has each page after one with `caught_up`, unless it has `lost`. An event stream lacks it.
+            The read has returned each matching record below these offsets after its last page, or after a page with `caught_up`.
+            They say nothing about records that `from`, `to` or a search leave out. A read from `latest` begins at them.
           type: array
           items:
             $ref: "#/components/schemas/EndOffset"

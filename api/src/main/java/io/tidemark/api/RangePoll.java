@@ -30,8 +30,8 @@ final class RangePoll {
 
     private boolean wasWoken;
 
-    /** What the first try has fixed, if the request begins a read. A later try is the client's first page, too. */
-    private Optional<RangePage.Start> start = Optional.empty();
+    /** Whether the request begins a read that follows. A later try is then the client's first page, too. */
+    private boolean hasOwnToken;
 
     /** A page, and the function that writes it as a reply. */
     record Answer(RangePage page, Function<RangePage, ApiReply> writer) {}
@@ -66,7 +66,10 @@ final class RangePoll {
         // The wait of a long poll counts as the reader's pause.
         long pauseMs = page.retryAfter().toMillis();
         Duration retryAfter = Duration.ofMillis(Math.max(0, pauseMs - maxWait.toMillis()));
-        start = page.start().or(() -> start.map(first -> forLaterTry(first, token)));
+        // The earlier tries had nothing to report, so the token of this one names the whole answer.
+        Optional<RangePage.Start> start = page.start()
+                .map(fixed -> hasOwnToken ? new RangePage.Start(fixed.topicId(), fixed.endOffsets(), token) : fixed);
+        hasOwnToken |= start.flatMap(RangePage.Start::token).isPresent();
         ApiReply reply = answer.writer()
                 .apply(new RangePage(
                         page.records(), page.nextToken(), page.lost(), page.caughtUp(), retryAfter, start));
@@ -82,12 +85,6 @@ final class RangePoll {
         return wasWoken
                 ? after(RangeEventStream.GATHER_TIME.toMillis(), reply, () -> untilGrowth(page, reply))
                 : untilGrowth(page, reply);
-    }
-
-    /** The tries before it had nothing to report, so the token of a later try names the whole answer. */
-    private static RangePage.Start forLaterTry(RangePage.Start first, Optional<String> token) {
-        return new RangePage.Start(
-                first.topicId(), first.endOffsets(), first.token().flatMap(any -> token));
     }
 
     private ApiReply after(long pauseMs, ApiReply reply, Supplier<ApiReply> next) {

@@ -15,7 +15,7 @@ import java.util.Optional;
  *     will begin, if the query follows them.
  * @param retryAfter how long a reader that follows should wait before it asks again. Zero unless the page has caught up
  *     and has no records.
- * @param start only on the first page of a read
+ * @param start only on the first page of a read, and if it follows, on the page after one that has caught up
  */
 public record RangePage(
         List<RangeRecord> records,
@@ -28,10 +28,10 @@ public record RangePage(
     public record LostOffsets(int partition, long from, long to) {}
 
     /**
-     * What the first page has fixed.
+     * What a page has fixed for itself and the next pages.
      *
-     * @param endOffsets where each selected partition ended for this reader. Only a read that follows passes them.
-     * @param token gives this page again, with what was deleted from it meanwhile; only if the read follows
+     * @param endOffsets where each selected partition ended for this reader
+     * @param token gives this page again, with what was deleted from it meanwhile; only on the first page of a read that follows
      */
     public record Start(TopicId topicId, Map<Integer, Long> endOffsets, Optional<String> token) {
         public Start {
@@ -45,7 +45,7 @@ public record RangePage(
         caughtUp = Map.copyOf(caughtUp);
     }
 
-    /** Creates a page that is not the first. */
+    /** Creates a page that fixes no ends. */
     public RangePage(
             List<RangeRecord> records,
             Optional<String> nextToken,

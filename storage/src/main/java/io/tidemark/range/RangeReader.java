@@ -87,10 +87,13 @@ final class RangeReader {
                     Optional.empty());
         }
         Map<Integer, Long> ends = ends(cursors);
-        return page(
-                snapshots.inParallel(
-                        partitions, partition -> startScanner(partition, Optional.ofNullable(ends.get(partition)))),
-                Optional.empty());
+        List<PartitionScanner> scanners = snapshots.inParallel(
+                partitions, partition -> startScanner(partition, Optional.ofNullable(ends.get(partition))));
+        RangePage page = page(scanners, Optional.of(start(scanners, /* hasToken= */ false)));
+        // An answer has no room for both lists, and the ends are of no use to a reader that has lost records.
+        return page.lost().isEmpty()
+                ? page
+                : new RangePage(page.records(), page.nextToken(), page.lost(), page.caughtUp(), page.retryAfter());
     }
 
     /** Fixes the end of a partition. Starts at the given offset, or else where the time index allows it. */

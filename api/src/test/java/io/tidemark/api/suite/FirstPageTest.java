@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the fields that only the first page of a time range has. */
+/** Tests the fields of a page that fixes the ends of a time range. */
 abstract class FirstPageTest {
     private static final String RECORDS = TOPICS + "/orders/records";
 
@@ -81,6 +81,22 @@ abstract class FirstPageTest {
                 .toIterable()
                 .contains("next_page_token")
                 .doesNotContain("end_offsets", "topic_id", "page_token");
+    }
+
+    @Test
+    void pageAfterOneThatHasCaughtUpHasTheNewEnds() {
+        String query = RECORDS + "?follow=true";
+        String next = query + "&page_token="
+                + api.get(query).json().path("next_page_token").asText();
+        api.post(RECORDS, "{\"partition_id\":2}".repeat(2));
+
+        assertThat(ends(api.get(next + "&limit=1").json())).containsExactly("0:3", "1:1", "2:2");
+        assertThat(api.get(next).json().has("page_token")).isFalse();
+        env.deleteBefore(TopicEnvironment.partition(2), 1);
+        assertThat(api.get(next).json().fieldNames())
+                .toIterable()
+                .contains("lost")
+                .doesNotContain("end_offsets");
     }
 
     @Test
