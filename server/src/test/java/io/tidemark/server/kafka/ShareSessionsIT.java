@@ -567,7 +567,7 @@ final class ShareSessionsIT {
     void rejectionWhoseCpuTimeIsUsedUpLeavesItsLettersToTheNextTaker() throws IOException {
         configure("errors.deadletterqueue.topic.name", "dlq.workers");
         RawShareConsumer consumer = holdingFive();
-        store.beforeFirst(ShareSessionsIT::isShareUpdate, () -> CpuBudget.charge(CpuLimit.MAX));
+        store.beforeFirst(ShareSessionsIT::isShareUpdate, () -> CpuBudget.charge(CpuLimit.MAX.plusNanos(1)));
 
         assertThat(consumer.errorOf(consumer.acknowledging(0, 4, REJECT))).isEqualTo(Errors.NONE);
 
@@ -581,7 +581,7 @@ final class ShareSessionsIT {
         RawShareConsumer consumer = holdingFive();
         CompletableFuture<Boolean> isLimited = new CompletableFuture<>();
         store.beforeFirst(call -> isShareUpdate(call) && shareUpdates() >= 3, () -> {
-            CpuBudget.charge(CpuLimit.MAX);
+            CpuBudget.charge(CpuLimit.MAX.plusNanos(1));
             isLimited.complete(CpuBudget.isUsedUp());
         });
 
