@@ -37,4 +37,10 @@ node -e '
 const web = { url: process.env.TIDEMARK_URL, fetch, crypto, performance, URL, AbortController, TextEncoder, TextDecoder, atob, btoa, setTimeout, clearTimeout };
 vm.runInNewContext(fs.readFileSync("bundle.js", "utf8"), web);
 web.result.then(console.log);' | grep -qxF "$expected"
+
+# With two copies of the client, a record of one would be a plain object for the other.
+echo 'module.exports = require("tidemark");' >helper.cjs
+echo 'import { Reject } from "tidemark"; import helper from "./helper.cjs"; console.log(Reject === helper.Reject);' >mixed.mjs
+npx esbuild mixed.mjs --bundle --platform=node --log-level=warning --outfile=mixed.cjs
+[ "$(node mixed.cjs)" = true ]
 echo "libraries: the TypeScript client loads with require, in Jest, and in a bundle"

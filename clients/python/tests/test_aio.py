@@ -1,5 +1,6 @@
 import asyncio
 import threading
+from contextlib import suppress
 
 import pytest
 from conftest import PATIENCE_S, deliveries, fields, page
@@ -139,6 +140,34 @@ def test_late_handler_is_cancelled(api, topic):
             queue.stop()
 
     run(queue.work(handle, handler_timeout_ms=50))
+
+
+def test_handler_that_swallows_its_cancellation_has_failed(api, topic):
+    api.answers += [deliveries(fields(0))]
+
+    async def handle(_):
+        with suppress(asyncio.CancelledError):
+            await asyncio.Event().wait()
+
+    async def main():
+        queue = topic.queue("q")
+        working = asyncio.create_task(queue.work(handle, handler_timeout_ms=50, concurrency=1))
+        await until(api.acknowledged)
+        queue.stop()
+        await working
+
+    api.answers += [deliveries() | {"retry_after_ms": 10}] * (100 * PATIENCE_S)
+    run(main())
+
+    assert api.acknowledged() == [("RELEASE", 0)]
+
+
+def test_function_inside_a_loop_says_what_to_do():
+    async def main():
+        on_records(asyncio.sleep)(TopicRecord.event("a"))
+
+    with pytest.raises(RuntimeError, match="to_thread"):
+        run(main())
 
 
 def test_function_awaits_its_handler():

@@ -84,3 +84,13 @@ def test_page_ahead_is_fetched_once_and_obeys_the_limit(api, topic):
 
     assert [record.offset for record in topic.read(limit=4)] == [0, 1, 2, 3]
     assert [request.documents[0]["limit"] for request in api.requests] == [4, 3, 2, 1]
+
+
+@pytest.mark.parametrize("call", ["read", "follow"])
+def test_option_that_contradicts_the_cursor_gets_a_warning(topic, caplog, call):
+    cursor = topic.read("-1h", partition=0, filters=({"key": ["a"]},)).cursor
+
+    getattr(topic, call)("now", cursor=cursor, partition=0, filters=({"key": ["a"]},))
+    assert caplog.messages == []
+    getattr(topic, call)(cursor=cursor.encode(), partition=1, key="k")
+    assert caplog.messages == ["A cursor keeps the selection of its first read, so this call ignores: key, partition."]

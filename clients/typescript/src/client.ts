@@ -273,7 +273,7 @@ export class Topic<V = unknown> {
 
   #records(query: Cursor["query"], token: string | null, options: FollowOptions, follows: boolean): Records<V> {
     const first = { topic: this.name, query, token, seen: {}, caught_up: true };
-    const start = options.cursor ? parseCursor(this.name, options.cursor) : first;
+    const start = options.cursor ? parseCursor(this.name, options.cursor, query) : first;
     const pages = new Pages(this.#http, this.#path, options);
     return new Reader<V>(pages, start, { ...options, form: this.#encoding.form, follows }).records();
   }

@@ -1,7 +1,7 @@
 /** How far a read has come. The text of a cursor is the same in the clients of all languages. */
 
 import { fromBase64, fromJson, textOrBytes, toBase64, toJson } from "./encoding.js";
-import { TidemarkError } from "./errors.js";
+import { TidemarkError, warn } from "./errors.js";
 
 export type Query = Record<string, unknown>;
 
@@ -28,7 +28,8 @@ export const NO_CURSOR = "Only follow has a cursor, and a read that has no end a
 export const textOf = (cursor: Cursor): string =>
   toBase64(toJson(cursor)).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 
-export function parseCursor(topic: string, given: string | Uint8Array): Cursor {
+/** @param asked the query of this call */
+export function parseCursor(topic: string, given: string | Uint8Array, asked: Query): Cursor {
   let saved: Cursor | null = null;
   try {
     // Bytes come from the header of a record.
@@ -43,6 +44,13 @@ export function parseCursor(topic: string, given: string | Uint8Array): Cursor {
   }
   if (saved.topic !== topic) {
     throw new TidemarkError(`The cursor is for the topic ${saved.topic}, not for ${topic}.`);
+  }
+  const { query } = saved;
+  const ignored = ["filters", "key", "partition", "search"].filter(
+    (name) => asked[name] !== undefined && toJson(asked[name]) !== toJson(query[name] ?? null),
+  );
+  if (ignored.length) {
+    warn(`A cursor keeps the selection of its first read, so this call ignores: ${ignored.join(", ")}.`);
   }
   return saved;
 }

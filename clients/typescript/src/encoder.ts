@@ -62,7 +62,8 @@ export function entryOf(number: number, record: NewRecord, encoding: Encoding): 
     !Object.keys(record).every((name) => FIELDS.has(name))
   ) {
     throw new TypeError(
-      `A record has a value, which is null for a tombstone, and no fields but ${[...FIELDS].join(", ")}.`,
+      `A record has a value, which is null for a tombstone, and no fields but ${[...FIELDS].join(", ")}.` +
+        " In writeAll, wrap each value, as in rows.map((value) => ({ value })).",
     );
   }
   const { value, key, headers, time, partition } = record;

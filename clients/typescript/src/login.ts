@@ -49,7 +49,7 @@ export function checkedUrl(given: string | undefined, expectsTls: boolean): stri
   const text = given || (variable("TIDEMARK_URL") ?? (expectsTls ? "localhost:8080" : "127.0.0.1:8080"));
   const url = (text.includes("://") ? text : `${expectsTls ? "https" : "http"}://${text}`).replace(/\/+$/, "");
   // The message leaves out the URL, which may have a password.
-  if (!/^https?:\/\/[^\s@?#]+$/.test(url) || !URL.canParse(url)) {
+  if (!/^https?:\/\/[^\s@?#]+$/.test(url) || !isUrl(url)) {
     throw new TidemarkError("The URL must look like http://127.0.0.1:8080, without a user or a query.");
   }
   return url;
@@ -134,4 +134,13 @@ function signature(region: string | undefined, credentials: Renewable<AwsCredent
     advice:
       "Your AWS identity needs the IAM right execute-api:Invoke for this call, and credentials that have not expired.",
   };
+}
+
+/** Jest's jsdom has no `URL.canParse`. */
+function isUrl(text: string): boolean {
+  try {
+    return Boolean(new URL(text));
+  } catch {
+    return false;
+  }
 }

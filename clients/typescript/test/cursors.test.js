@@ -95,3 +95,16 @@ test("a page ahead is fetched once, and obeys the limit", async (t) => {
     [4, 3, 2, 1],
   );
 });
+
+test("an option that contradicts the cursor gets a warning", async (t) => {
+  const api = await start(t);
+  const { cursor } = api.topic.read({ start: "-1h", partition: 0, filters: [{ key: ["a"] }] });
+
+  api.topic.read({ start: "now", cursor, partition: 0, filters: [{ key: ["a"] }] });
+  api.topic.follow({ cursor: Buffer.from(cursor), partition: 1, key: "k" });
+
+  assert.deepEqual(
+    api.warnings.calls.map((call) => call.arguments[1]),
+    ["A cursor keeps the selection of its first read, so this call ignores: key, partition."],
+  );
+});

@@ -175,7 +175,7 @@ class Topic:
         query |= ({} if end is None else {"to": for_api(end)}) | ({"order": "newest"} if newest_first else {})
         if cursor and (end is not None or newest_first):
             raise ValueError("A read with a cursor has no end, and is not newest first.")
-        first = parse_cursor(self.name, cursor) if cursor else Cursor(self.name, query, None, {}, True)
+        first = parse_cursor(self.name, cursor, query) if cursor else Cursor(self.name, query, None, {}, True)
         return Records(Pages(self._http, self._path), first, self._encoder.form, on_lost, False, limit)
 
     def follow(
@@ -200,7 +200,7 @@ class Topic:
         With `keep_trying`, an outage of any length only gives warnings.
         """
         if cursor:
-            first = parse_cursor(self.name, cursor)
+            first = parse_cursor(self.name, cursor, _query(None, search, key, filters, partition, read_committed))
         else:
             token = "latest" if start == "latest" else None
             query = _query(None if token else start, search, key, filters, partition, read_committed)

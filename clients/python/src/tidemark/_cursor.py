@@ -8,6 +8,9 @@ from typing import Any, NamedTuple
 
 from ._errors import TidemarkError
 from ._json import to_json
+from ._log import warn
+
+_SELECTION = ("filters", "key", "partition", "search")
 
 
 class Cursor(NamedTuple):
@@ -24,8 +27,8 @@ class Cursor(NamedTuple):
         return urlsafe_b64encode(to_json(self._asdict()).encode()).decode().rstrip("=")
 
 
-def parse_cursor(topic: str, given: str | bytes) -> Cursor:
-    """Bytes come from the header of a record."""
+def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Cursor:
+    """Bytes come from the header of a record. `asked` is the query of this call."""
     try:
         text = given.decode() if isinstance(given, bytes) else given
         saved = json.loads(urlsafe_b64decode(text.strip() + "=="))
@@ -35,6 +38,9 @@ def parse_cursor(topic: str, given: str | bytes) -> Cursor:
         raise TidemarkError("The cursor is damaged. Pass it exactly as a record gave it.") from None
     if cursor.topic != topic:
         raise TidemarkError(f"The cursor is for the topic {cursor.topic}, not for {topic}.")
+    plain = json.loads(to_json(asked))
+    if ignored := [name for name in _SELECTION if name in plain and plain[name] != cursor.query.get(name)]:
+        warn(f"A cursor keeps the selection of its first read, so this call ignores: {', '.join(ignored)}.")
     return cursor
 
 

@@ -229,6 +229,8 @@ class Http:
         if status == 401 or (status == 403 and not is_own):
             advice = _CLOCK_ADVICE if re.match("Signature (expired|not yet current)", reason) else self._login.advice
             message = f"{self._root} has refused {call} with status {status} ({reason}). {advice}"
+        elif status == 407:
+            message = "The proxy has refused the login. Check the user and the password in HTTP_PROXY."
         elif status // 100 == 3:
             message = f"{self._root} redirects, and the client follows no redirect. Give the final URL."
         elif not is_own and status in (404, 405):

@@ -61,13 +61,15 @@ def _plain(data: Any) -> Any:
         return _duration(data)
     if isinstance(data, UUID):
         return str(data)
-    if isinstance(data, Enum):
+    if isinstance(data, Enum) and data.name is not None:
         return data.name
     if is_dataclass(data) and not isinstance(data, type):
         return {field.name: getattr(data, field.name) for field in fields(data)}
     # NumPy's numbers and arrays. Its times would become bare numbers.
     if getattr(getattr(data, "dtype", None), "kind", "M") not in "Mm" and type(data).__module__ == "numpy":
         return data.tolist()
+    if type(data).__name__ == "NAType":
+        raise ValueError(_NO_NUMBER)
     raise TypeError(f"JSON has no {type(data).__name__}.")
 
 
@@ -78,8 +80,10 @@ def _is_finite(data: Any) -> bool:
 
 def _duration(length: timedelta) -> str:
     sign = "-" if length < timedelta() else ""
-    minutes, micros = divmod(abs(length) // timedelta(microseconds=1), 60_000_000)
-    seconds = f"{micros // 1_000_000}.{micros % 1_000_000:06}".rstrip("0").rstrip(".")
+    # The Timedelta of pandas has nanoseconds.
+    whole = abs(length) // timedelta(microseconds=1) * 1000 + getattr(abs(length), "nanoseconds", 0)
+    minutes, nanos = divmod(whole, 60 * 10**9)
+    seconds = f"{nanos // 10**9}.{nanos % 10**9:09}".rstrip("0").rstrip(".")
     parts = zip((str(minutes // 60), str(minutes % 60), seconds), "HMS")
     return "PT" + ("".join(sign + count + unit for count, unit in parts if count != "0") or "0S")
 

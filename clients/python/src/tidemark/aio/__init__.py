@@ -187,6 +187,8 @@ class Records(AsyncIterator[TopicRecord]):
     async def aclose(self) -> None:
         self.__del__()
 
+    close = aclose
+
     async def __anext__(self) -> TopicRecord:
         await self.ready()
         plain = self._beginning.result()
@@ -286,12 +288,34 @@ class Queue:
 def on_records(handler: Handler, **options: Any) -> Callable[..., dict[str, Any]]:
     """Returns a plain function, as Lambda needs it. All its calls share one loop, so a handler can keep connections."""
     handle = _awaiting(handler, None)
-    return tidemark.on_records(lambda record: _loop_of_functions().run_until_complete(handle(record)), **options)
+    plain = tidemark.on_records(lambda record: _loop_of_functions().run_until_complete(handle(record)), **options)
+
+    def function(event: Any, context: Any = None) -> dict[str, Any]:
+        try:
+            asyncio.get_running_loop()
+        except RuntimeError:
+            pass
+        else:
+            raise RuntimeError("This function runs a loop of its own. Call it as asyncio.to_thread(function, event).")
+        return plain(event, context)
+
+    return function
 
 
 @cache
 def _loop_of_functions() -> asyncio.AbstractEventLoop:
     return asyncio.new_event_loop()
+
+
+async def _within(work: Awaitable[object], limit_s: float) -> None:
+    """Unlike `wait_for`, this also fails if the work catches its cancellation, and returns."""
+    task = asyncio.ensure_future(work)
+    _, late = await asyncio.wait([task], timeout=limit_s)
+    task.cancel()
+    await asyncio.wait([task])
+    if late:
+        raise TimeoutError("The handler was cancelled, because its time was over.")
+    task.result()
 
 
 def _awaiting(handler: Handler, limit_s: float | None) -> Callable[[TopicRecord], Coroutine[Any, Any, None]]:
@@ -301,7 +325,7 @@ def _awaiting(handler: Handler, limit_s: float | None) -> Callable[[TopicRecord]
     async def handle(record: TopicRecord) -> None:
         result = handler(record)
         if inspect.isawaitable(result):
-            await asyncio.wait_for(result, limit_s)
+            await (result if limit_s is None else _within(result, limit_s))
         else:
             call(lambda _: result, record)
 

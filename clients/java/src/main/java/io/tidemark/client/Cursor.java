@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * How far a read has come. Its text is the same in the clients of all languages.
@@ -64,6 +66,13 @@ record Cursor(String topic, ObjectNode query, Optional<String> token, Map<Intege
                 .put("caught_up", isCaughtUp);
         String text = Json.text(json.putPOJO("query", query).putPOJO("seen", seen));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the options of a later call that differ from those of the first. */
+    List<String> ignoredOf(ObjectNode asked) {
+        return Stream.of("filters", "key", "partition", "search")
+                .filter(name -> asked.has(name) && !asked.get(name).equals(query.get(name)))
+                .toList();
     }
 
     /** Only the API's own following gives a token at the end. */

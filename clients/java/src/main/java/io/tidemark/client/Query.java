@@ -2,6 +2,7 @@ package io.tidemark.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -140,8 +141,17 @@ public final class Query {
 
     /** Returns where a read of this topic begins. */
     Cursor firstCursor(String topic) {
-        return cursor.map(saved -> Cursor.parse(topic, saved))
-                .orElseGet(() -> Cursor.first(topic, selection, startsAtLatest));
+        if (cursor.isEmpty()) {
+            return Cursor.first(topic, selection, startsAtLatest);
+        }
+        Cursor saved = Cursor.parse(topic, cursor.get());
+        String ignored = String.join(", ", saved.ignoredOf(selection));
+        if (!ignored.isEmpty()) {
+            Api.LOG.log(
+                    Level.WARNING,
+                    "A cursor keeps the selection of its first read, so this call ignores: " + ignored + ".");
+        }
+        return saved;
     }
 
     long maxRecords() {

@@ -34,7 +34,8 @@ public final class Records implements Iterable<TopicRecord>, AutoCloseable {
 
     /**
      * Returns a text with which {@code read} or {@code follow} goes on after the last record of the latest loop. It also
-     * moves while no record matches.
+     * moves while no record matches. A parallel stream, {@code takeWhile} and {@code sorted} take records that they may not
+     * pass on; with them, use {@link TopicRecord#cursor}.
      */
     public String cursor() {
         return Cursor.textOf(latest.resumable());

@@ -182,10 +182,16 @@ final class Worker {
     }
 
     private void note(Outcome outcome) {
-        unsent.add(outcome);
-        if (!letGo(outcome.call())) {
-            hanging--;
-        }
+        boolean isLate = !letGo(outcome.call());
+        hanging -= isLate ? 1 : 0;
+        // A handler that catches its interrupt returns without its work.
+        unsent.add(
+                isLate && outcome.type().equals("ACCEPT")
+                        ? new Outcome(
+                                outcome.call(),
+                                "RELEASE",
+                                Optional.of("The handler was interrupted, because its time was over."))
+                        : outcome);
         // While everything fails, the fault is probably not in the records. Each further try would use up a delivery.
         failures = outcome.type().equals("RELEASE") ? failures + 1 : 0;
         int excess = failures - Math.max(FAILURES_BEFORE_PAUSE, concurrency);

@@ -30,6 +30,17 @@ final class CursorTest {
     }
 
     @Test
+    void optionsThatContradictTheCursorAreNamed() {
+        Query first = Query.all().start("-1h").partition(0).filters("[{\"key\":[1.50]}]");
+        Cursor cursor = Cursor.parse("t", api.topic.read(first).cursor());
+
+        assertThat(cursor.ignoredOf(first.start("now").firstCursor("t").query()))
+                .isEmpty();
+        assertThat(cursor.ignoredOf(first.partition(1).key("k").firstCursor("t").query()))
+                .containsExactly("key", "partition");
+    }
+
+    @Test
     void cursorInsideAPageSkipsWhatWasSeen() {
         api.page("'b'", fields(0, "'v'", ""));
         for (int i = 0; i < 2; i++) {

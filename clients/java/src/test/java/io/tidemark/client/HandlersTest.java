@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -83,6 +84,37 @@ final class HandlersTest {
                 .map(request -> request.path().replaceAll(".*:", ""))
                 .containsExactly("receive", "receive", "acknowledge");
         assertThat(api.last().at("/acknowledgements/0/type").asText()).isEqualTo("ACCEPT");
+    }
+
+    @Test
+    @Timeout(600)
+    void handlerThatSwallowsItsInterruptHasFailed() {
+        api.answer(200, "{'data':[" + fields(0, "'v'", "") + "]}");
+        for (int i = 0; i < 10_000; i++) {
+            api.answer(200, "{'data':[],'retry_after_ms':50}");
+        }
+        Queue queue = api.topic.queue("q").handlerTimeout(Duration.ofMillis(50));
+        CompletableFuture<Void> working = CompletableFuture.runAsync(() -> queue.work(record -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+        }));
+
+        while (acknowledged().isEmpty() && !working.isDone()) {
+            Api.sleep(Duration.ofMillis(10));
+        }
+        queue.stop();
+        working.join();
+
+        assertThat(acknowledged()).containsExactly("RELEASE");
+    }
+
+    private List<String> acknowledged() {
+        return api.requests.stream()
+                .flatMap(request ->
+                        request.documents().get(0).path("acknowledgements").valueStream())
+                .map(each -> each.path("type").asText())
+                .toList();
     }
 
     private static CompletableFuture<String> later(TopicRecord record) {
