@@ -259,11 +259,7 @@ public final class ApiClient {
             message = base + " " + login.refusal();
         }
         return new ApiRefusal(
-                status,
-                error.path("error_code").asInt(),
-                error.path("kafka_error").asText(""),
-                message,
-                () -> peer == Peer.OTHER_REGISTRY ? "" : hints().path(call.path()));
+                status, error, message, () -> peer == Peer.OTHER_REGISTRY ? "" : hints().path(call.path()));
     }
 
     private JsonNode errorIn(byte[] body) {

@@ -1,5 +1,6 @@
 package io.tidemark.cli.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.schemas.format.SchemaError;
 import java.util.function.Supplier;
 
@@ -10,14 +11,16 @@ public final class ApiRefusal extends CommandFailure {
     private final int status;
     private final int errorCode;
     private final String kafkaError;
+    private final transient JsonNode body;
     private final transient Supplier<String> nearestName;
 
-    ApiRefusal(int status, int errorCode, String kafkaError, String message, Supplier<String> nearestName) {
+    ApiRefusal(int status, JsonNode body, String message, Supplier<String> nearestName) {
         super(message);
         this.nearestName = nearestName;
         this.status = status;
-        this.errorCode = errorCode;
-        this.kafkaError = kafkaError;
+        this.errorCode = body.path("error_code").asInt();
+        this.kafkaError = body.path("kafka_error").asText("");
+        this.body = body;
     }
 
     /** A user with rights for some names is denied a mistyped one, whether it exists or not. */
@@ -28,6 +31,11 @@ public final class ApiRefusal extends CommandFailure {
 
     public int status() {
         return status;
+    }
+
+    /** Returns the answer; a missing node if it is not JSON. */
+    public JsonNode body() {
+        return body;
     }
 
     /** Returns whether the answer lacks Tidemark's error object, so that a gateway or a proxy has made it. */

@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -42,13 +44,17 @@ import picocli.CommandLine.Spec;
             "",
             "  tidemark write orders '{\"item\":\"tea\"}' --key customer-41 --header source=web",
             "  tidemark write orders --subject orders-value < orders.jsonl",
+            "  tidemark write accounts 20 --key ann --if-end 42 --same-key",
             "  tail -F app.log | tidemark write app",
             "  printf 'ann:tea\\nbob:\\n' | tidemark write drinks --key-separator : --tombstone"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class WriteCommand implements Runnable {
+public final class WriteCommand implements Callable<Integer> {
     private static final int MAX_REQUEST_RECORDS = 2_000;
     private static final int MAX_REQUEST_BYTES = 500_000;
+
+    /** The exit status if a record counts against {@code --if-end}. A script then reads and decides again. */
+    private static final int CONFLICT = 3;
 
     @Spec
     CommandSpec spec;
@@ -77,6 +83,17 @@ public final class WriteCommand implements Runnable {
     @Option(names = "--time", paramLabel = "TIME", description = "the timestamp of each record (default: now)")
     Optional<String> time = Optional.empty();
 
+    @Option(
+            names = "--if-end",
+            paramLabel = "OFFSET",
+            description =
+                    "write all records or none, and only if their partition has no record at or after this offset."
+                            + " Otherwise the exit status is 3")
+    Optional<Long> ifEnd = Optional.empty();
+
+    @Option(names = "--same-key", description = "with --if-end: only records with a key of this write count")
+    boolean sameKey;
+
     @Mixin
     ZoneOption times;
 
@@ -84,13 +101,20 @@ public final class WriteCommand implements Runnable {
     ConnectionOptions connection;
 
     private final List<String> waiting = new ArrayList<>();
+    private Optional<ConditionalWrite> conditional = Optional.empty();
     private boolean hasWarned;
     private long waitingBytes;
     private long written;
 
     @Override
-    public void run() {
+    public Integer call() {
         format.validate(spec.commandLine(), !words.isEmpty());
+        if (sameKey && ifEnd.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--same-key needs --if-end");
+        }
+        if (ifEnd.orElse(0L) < 0) {
+            throw new ParameterException(spec.commandLine(), "--if-end cannot be negative");
+        }
         ObjectNode record = JsonNodeFactory.instance.objectNode();
         for (String header : headers) {
             // rpk has a colon.
@@ -104,13 +128,42 @@ public final class WriteCommand implements Runnable {
         time.ifPresent(
                 text -> record.put("timestamp", times.parse("--time", text).toString()));
         ApiClient api = connection.connect();
+        conditional = ifEnd.map(offset -> new ConditionalWrite(api, topic, offset, sameKey));
         if (readsLines()) {
             writeLines(api, record);
         } else {
             add(api, record, Bytes.utf8(String.join(" ", words)));
         }
+        if (conditional.isPresent()) {
+            return sendOnCondition(api, conditional.get());
+        }
         send(api);
-        Output.of(spec).println("Wrote " + written + (written == 1 ? " record" : " records") + " to " + topic + ".");
+        Output.of(spec).println(summary());
+        return ExitCode.OK;
+    }
+
+    private String summary() {
+        return "Wrote " + written + (written == 1 ? " record" : " records") + " to " + topic + ".";
+    }
+
+    private int sendOnCondition(ApiClient api, ConditionalWrite write) {
+        JsonNode stored;
+        try {
+            stored = write.send(() -> createTopic(api));
+        } catch (ApiRefusal e) {
+            if (e.status() != 412) {
+                throw e;
+            }
+            warn(String.valueOf(e.getMessage()));
+            return CONFLICT;
+        }
+        stored.findValuesAsText("warning").stream().findFirst().ifPresent(this::warn);
+        written = stored.size();
+        JsonNode last = stored.path(stored.size() - 1);
+        Output.of(spec)
+                .println(summary() + " The next offset in partition " + last.path("partition_id") + " is "
+                        + (last.path("offset").asLong() + 1) + ".");
+        return ExitCode.OK;
     }
 
     private boolean readsLines() {
@@ -143,6 +196,11 @@ public final class WriteCommand implements Runnable {
     }
 
     private void add(ApiClient api, ObjectNode record, Bytes line) {
+        if (conditional.isPresent()) {
+            format.putInto(record, line, place(conditional.get().size() + 1L));
+            conditional.get().add(record);
+            return;
+        }
         try {
             format.putInto(record, line, place(written + waiting.size() + 1));
         } catch (CommandFailure e) {
