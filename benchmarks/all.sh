@@ -35,6 +35,7 @@ measure() {
     done
     benchmarks/commands.sh 1000 1000 "$pairs"
     benchmarks/small-appends.sh "$pairs"
+    benchmarks/conditional-writes.sh "$pairs"
     benchmarks/http-clients.sh "$pairs"
     java -Xmx1g -Xmn128m -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 \
         -cp 'benchmarks/target/classes:benchmarks/target/lib/*' io.tidemark.benchmarks.TableCopyReport "$pairs" | table

@@ -22,6 +22,7 @@ import io.tidemark.simulation.StoreCall.CallType;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
+import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.NewStores;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.metered.MeteredItemStore;
@@ -39,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -216,16 +218,14 @@ final class ConditionalWriteTest {
 
     @Test
     void updateThatLandsAfterTheConflictOfItsRepetitionStoresNothing() {
-        List<Runnable> late = new ArrayList<>();
-        faults.delayWith(update -> late.add(update::get))
-                .lose(StoreCall::isHeadUpdate, 1, Loss.LATE)
-                .fail(StoreCall::isHeadUpdate);
+        List<Supplier<?>> late = new ArrayList<>();
+        faults.delayWith(late::add).lose(StoreCall::isHeadUpdate, 1, Loss.LATE).fail(StoreCall::isHeadUpdate);
         TestWrite write = ANN.repeatable("order 9");
 
         assertThat(write.appendIf(own, sameKey(0))).isEqualTo("unknown");
         ANN.append(other);
         assertThat(write.appendIf(other, sameKey(0))).isEqualTo("CHANGED 0");
-        assertThat(late).hasSize(1).allSatisfy(Runnable::run);
+        assertThat(late.get(0).get()).isInstanceOf(ConditionalWriteResult.ConditionFailed.class);
         assertThat(env.head(0).offsets().high()).isOne();
     }
 

@@ -8,13 +8,11 @@ import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsTestEndpoint;
 import io.tidemark.store.aws.FaultProxy;
 import io.tidemark.store.aws.NeedsAws;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,8 +29,6 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @NeedsAws
 @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
 final class MixedQueueIT {
-    private static final Path FUNCTIONS = Path.of("../functions/target");
-
     /** With more than four, the HTTP workers use the board. */
     private static final int PARTITIONS = 5;
 
@@ -83,7 +79,8 @@ final class MixedQueueIT {
             for (int port : kafkaPorts) {
                 hosts.add(new Host(() -> startServer(port)));
             }
-            hosts.add(new Host(this::startFunction));
+            hosts.add(new Host(
+                    () -> PackagedFunctions.start(stores, proxy.uri(), "QUEUES").gateway()));
             createQueue();
             hosts.forEach(host -> workers.add(QueueWorker.overHttp(() -> host.client, ledger)));
             String brokers =
@@ -132,27 +129,6 @@ final class MixedQueueIT {
                 "--bucket",
                 stores.bucket(),
                 "--queue-lag-metric");
-    }
-
-    private ServerProcess startFunction() throws IOException {
-        assertThat(FUNCTIONS.resolve("runtime-interface"))
-                .as("run ./mvnw verify -DskipTests first")
-                .exists();
-        return ServerProcess.runWithOnly(
-                List.of(
-                        "TIDEMARK_STORE=aws",
-                        "TIDEMARK_TABLE=" + stores.table(),
-                        "TIDEMARK_BUCKET=" + stores.bucket(),
-                        "TIDEMARK_ENDPOINT=" + proxy.uri(),
-                        "TIDEMARK_CLUSTER_ID=" + LocalServer.CLUSTER_ID),
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path") + File.pathSeparator + FUNCTIONS.resolve("test-classes"),
-                        "io.tidemark.functions.shipped.PackagedApi",
-                        FUNCTIONS.toString(),
-                        "QUEUES"));
     }
 
     private void createQueue() throws IOException, InterruptedException {

@@ -295,6 +295,23 @@ final class QuotasIT {
         assertThat(http.get(path).statusCode()).isEqualTo(429);
     }
 
+    @Test
+    void checkOfAConditionCountsAsASearchAndAWriteWithoutOneGoesOn() {
+        SecureHttpClient http = user("checker", "consumer_byte_rate", 1_000);
+        admin.json("POST", "topics", "{'topic_name':'checked','partitions_count':1}");
+        admin.json("POST", "topics/checked/records", RECORD);
+        admin.json("POST", "topics/checked/records", RECORD);
+        String path = "topics/checked/records:batch";
+        String entries = "{'entries':[{'id':'a','key':{'type':'STRING','data':'ann'}}]";
+        String conditional = entries + ",'condition':{'scope':'key','end_offset':0}}";
+
+        assertThat(http.send("POST", path, conditional).statusCode()).isEqualTo(207);
+        assertThat(http.send("POST", path, conditional).statusCode()).isEqualTo(412);
+        assertThat(throttledMs("checker")).isBetween(9_000L, 10_000L);
+        assertThat(http.send("POST", path, conditional).statusCode()).isEqualTo(429);
+        assertThat(http.send("POST", path, entries + "}").statusCode()).isEqualTo(207);
+    }
+
     private static long throttledMs(String user) {
         return admin.json("GET", "quotas", "")
                 .path("throttled")
