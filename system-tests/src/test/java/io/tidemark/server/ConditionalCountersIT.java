@@ -61,7 +61,7 @@ final class ConditionalCountersIT {
                 PackagedFunctions functions =
                         PackagedFunctions.start(stores, stores.endpoint().orElseThrow(), "PRODUCE", "FETCH")) {
             hosts.addAll(List.of(first.url(), second.url(), functions.gateway().url()));
-            post(first.url(), "", "{\"topic_name\":\"counters\",\"partitions_count\":2}");
+            post(hosts.get(0), "", "{\"topic_name\":\"counters\",\"partitions_count\":2}");
 
             List<Future<Boolean>> writers = IntStream.range(0, WRITERS)
                     .mapToObj(writer -> threads.submit(() -> addAll(writer)))
@@ -73,7 +73,7 @@ final class ConditionalCountersIT {
 
             assertThat(others.get()).isGreaterThan(1);
             for (int counter = 0; counter < COUNTERS; counter++) {
-                assertThat(read(first.url(), counter, "order=partition").numbers())
+                assertThat(read(hosts.get(0), counter, "order=partition").numbers())
                         .containsExactlyElementsOf(IntStream.rangeClosed(1, WRITERS * ADDITIONS_PER_WRITER / COUNTERS)
                                 .boxed()
                                 .toList());
