@@ -77,6 +77,12 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     /** How long a server goes on after it has left the list. The others notice it and take over its groups meanwhile. */
     private static final Duration HANDOVER = Duration.ofSeconds(3);
 
+    /**
+     * A broker's default. Without it, the system holds megabytes of a throttled producer. Its timeout runs for those
+     * requests, so it sends them again. It must be set before the first bytes, when the user is not known yet.
+     */
+    private static final int RECEIVE_BYTES_WITH_QUOTAS = 100 << 10;
+
     private final ServerEnvironment environment;
     private final ClusterMembership servers;
     private final ServerSocketChannel socket;
@@ -247,6 +253,9 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
                 client.configureBlocking(false);
                 client.setOption(StandardSocketOptions.TCP_NODELAY, true);
                 client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+                if (quotas.writes().hasQuotas()) {
+                    client.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BYTES_WITH_QUOTAS);
+                }
                 if (tls.isPresent()) {
                     // Kafka's authenticator asks for this name on the network thread. The address remembers the answer.
                     String unused = client.socket().getLocalAddress().getHostName();

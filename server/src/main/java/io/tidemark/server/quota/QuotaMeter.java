@@ -71,6 +71,11 @@ public final class QuotaMeter {
                 : Optional.empty();
     }
 
+    /** Returns whether any client has a quota of this kind. */
+    public synchronized boolean hasQuotas() {
+        return !limits.isEmpty();
+    }
+
     private synchronized QuotaCounter findOrAdd(KafkaPrincipal user, String clientId) {
         Session session = new Session(user, InetAddress.getLoopbackAddress());
         QuotaCounter counter = counters.computeIfAbsent(manager.getOrCreateQuotaSensors(session, clientId), added -> {

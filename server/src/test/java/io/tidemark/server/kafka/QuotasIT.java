@@ -9,12 +9,16 @@ import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.http.SecureHttpClient;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -153,6 +157,43 @@ final class QuotasIT {
             assertThat(throttleMs).isGreaterThan(250);
             assertThat(System.currentTimeMillis() - startMs).isGreaterThanOrEqualTo(throttleMs);
         }
+    }
+
+    /** Those bytes are requests whose timeout runs, so their producer would send them again. */
+    @Test
+    @Exhaustive
+    void systemHoldsFewUnreadBytesOfAThrottledProducer() throws Exception {
+        ClientQuotaAlteration quota = new ClientQuotaAlteration(
+                new ClientQuotaEntity(Map.of("client-id", "raw")),
+                List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 20_000.0)));
+        AtomicLong sentBytes = new AtomicLong();
+        try (TestServer plain = new TestServer();
+                Admin tool = plain.admin();
+                Socket socket = new Socket()) {
+            tool.alterClientQuotas(List.of(quota)).all().get();
+            socket.setSendBufferSize(200_000);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), plain.port()));
+            RawClient client = new RawClient(socket);
+            MemoryRecords large = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[7 << 20]));
+            assertThat(client.call(RawClient.request(data.produce(List.of(orders), large)))
+                            .throttleTimeMs())
+                    .isGreaterThan(100_000);
+
+            Thread flood = new Thread(() -> {
+                try {
+                    while (true) {
+                        client.send(produce());
+                        sentBytes.addAndGet(BYTES);
+                    }
+                } catch (IOException closed) {
+                    // The test is over.
+                }
+            });
+            flood.start();
+            flood.join(1_000);
+        }
+
+        assertThat(sentBytes.get()).isLessThan(800_000);
     }
 
     @Test
