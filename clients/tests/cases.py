@@ -378,6 +378,10 @@ class Conditions(Case):
         job = {"query": {"key": "new"}, "record": keyed("new"), "idempotency_key": "payment-7"}
 
         self.assertEqual(self.do("write_unless", **job), self.do("write_unless", **job))
+        for other in [keyed("new", "other")], 2 * [keyed("new")]:
+            self.fails(
+                "that job is done", "write_unless", query=job["query"], records=other, idempotency_key="payment-7"
+            )
 
     def test_write_goes_on_after_an_unfinished_check(self):
         self.proxy.fate = first((409, {"error_code": 40901, "partition_id": 1, "offset": 2}, {}))
@@ -549,6 +553,23 @@ class Reading(Case):
 
         self.assertEqual((self.texts(), self.handled()), (["sound"], ["sound"]))
         self.assertEqual(self.texts(query={"read_committed": False}), ["aborted", "sound"])
+
+    def test_later_pages_of_a_long_read_give_what_the_first_gives(self):
+        self.create()
+        self.directly("POST", f"/subjects/{self.topic}/versions", {"schema": '"string"'}, root=True)
+        values = [*map(text, [*TEXTS[:-1], "\ufffd"]), binary(ALL_BYTES[::-1]), binary(b"\0"), None]
+        odd = [{"key": each, "value": each, "headers": HEADERS, "time": at(1)} for each in values]
+        large = 10 * [{"value": text(TEXTS[-1])}]
+        self.do("write_all", url=URL, records=[*odd, *large, *odd, *large])
+        self.do("write", url=URL, subject=self.topic, record={"value": text("with a schema")})
+
+        found = [{**record, "offset": 0} for record in self.do("read")]
+
+        self.assertEqual(len(found), 2 * len(odd + large) + 1)
+        self.assertEqual(found[len(odd + large) :][: len(odd)], found[: len(odd)])
+        self.assertEqual(found[-1]["value"], text("with a schema"))
+        forms = [request.headers.get("accept") == "application/octet-stream" for request in self.proxy.requests]
+        self.assertEqual(forms[:3], [False, False, self.language != "python"])
 
     def test_cursor_repeats_and_skips_nothing_also_in_another_language(self):
         self.create(partitions=3)

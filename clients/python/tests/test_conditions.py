@@ -62,19 +62,24 @@ def test_lost_reply_stays_unknown_after_an_unfinished_check(api, topic, last):
     assert (type(raised.value), raised.value.unknown) == (WriteError, [0])
 
 
-@pytest.mark.parametrize("last", [Position(1, 4), TopicRecord.of("v", topic="t", partition=1, offset=4)])
-def test_last_record_names_its_partition(api, topic, last):
-    api.answers = [STORED, STORED]
+def test_unknown_outcome_names_the_key_that_repeats_the_call(api, topic):
+    api.answers = [(504, {}), (403, {}), STORED]
 
-    topic.write("v", unless_changed=last)
-    topic.write("v", "k", unless_changed=last)
+    with pytest.raises(WriteError, match="Do not decide again") as raised:
+        topic.write("v", "k", unless_changed=4)
+    topic.write("v", "k", unless_changed=4, idempotency_key=str(raised.value).split()[-1].rstrip("."))
 
-    ends = [{"partition_id": 1, "offset": 5}]
-    assert conditions(api) == [{"scope": "partition", "end_offsets": ends}, {"scope": "key", "end_offsets": ends}]
-    assert [each.documents[0]["entries"][0]["partition_id"] for each in api.requests] == [1, None]
+    assert len(set(api.keys())) == 1
 
 
-@pytest.mark.parametrize("version", [None, "4", True, 4.0, -2, [], TopicRecord.of("v", topic="other")])
+def test_open_transaction_leaves_no_doubt(api, topic):
+    api.answers = [(503, {"error_code": 50301}), (403, {})]
+
+    with pytest.raises(WriteError, match="1 refused"):
+        topic.write("v", "k", unless_changed=4)
+
+
+@pytest.mark.parametrize("version", [None, "4", True, 4.0, -2, [], TopicRecord.of("v"), Position(0, 4)])
 def test_what_is_no_version_is_refused(api, topic, version):
     with pytest.raises(ValueError, match="unless_changed"):
         topic.write("v", "k", unless_changed=version)

@@ -37,10 +37,10 @@ export interface WriteOptions {
    */
   idempotencyKey?: string | boolean;
   /**
-   * A read of this topic, or the last record or offset that you have seen. The write then throws a `Conflict` if its key
+   * A read of this topic, or the last offset that you have seen. The write then throws a `Conflict` if its key
    * has a later record; without a key, if its partition has one. It stores all its records or none: at most 1,000.
    */
-  unlessChanged?: Records<unknown> | Position | number;
+  unlessChanged?: Records<unknown> | number;
 }
 
 interface SearchOptions extends ReaderOptions {
@@ -201,6 +201,9 @@ export class Topic<V = unknown> {
       "lingerMs",
       "idempotencyKey",
     ]);
+    if (options && "unlessChanged" in options) {
+      throw new TypeError("A producer takes no condition. Call write or writeAll.");
+    }
     if (typeof idempotencyKey !== "boolean") {
       throw new TypeError("A producer takes no key of yours, because its requests differ from run to run.");
     }

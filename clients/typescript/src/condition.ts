@@ -3,7 +3,6 @@
 import type { Cursor } from "./cursor.js";
 import { toBase64 } from "./encoding.js";
 import type { Page } from "./pages.js";
-import { type Position, TopicRecord } from "./records.js";
 
 /** What the records of a write name. Keys are in base64. Undefined stands for a record without a key, or a partition. */
 export interface Target {
@@ -28,27 +27,19 @@ export function basisOf(given: unknown): Basis {
   if (witness) {
     return (target) => witness.condition(target);
   }
-  const { offset, partition } = typeof given === "number" ? { offset: given } : (Object(given) as Partial<Position>);
   // A version that is missing must not turn into a write without a condition.
-  if (offset === undefined || !Number.isSafeInteger(offset) || offset < -1) {
+  if (typeof given !== "number" || !Number.isSafeInteger(given) || given < -1) {
     throw new RangeError(
-      "unlessChanged takes what read has returned, or the last record or offset that you have seen; -1 if you have" +
-        ` seen none. It takes no ${given === null || typeof given === "number" ? given : typeof given}.`,
+      "unlessChanged takes what read has returned, or the last offset that you have seen; -1 if you have seen none." +
+        ` It takes no ${given === null || typeof given === "number" ? given : typeof given}.`,
     );
   }
   return (target) => {
-    const lacksKey = target.keys.has(undefined);
-    const chosen = partitionOf(target, lacksKey ? partition : undefined);
-    if (given instanceof TopicRecord && given.topic !== target.topic) {
-      throw new RangeError(`unlessChanged is a record of ${given.topic}, not of ${target.topic}.`);
-    }
-    if (lacksKey && chosen === undefined) {
+    const [partition, lacksKey] = [partitionOf(target, undefined), target.keys.has(undefined)];
+    if (lacksKey && partition === undefined) {
       throw new RangeError("With an offset in unlessChanged, give a key or a partition.");
     }
-    const end = offset + 1;
-    const ends =
-      partition === undefined ? { end_offset: end } : { end_offsets: [{ partition_id: partition, offset: end }] };
-    return { fields: { scope: lacksKey ? "partition" : "key", ...ends }, partition: chosen };
+    return { fields: { scope: lacksKey ? "partition" : "key", end_offset: given + 1 }, partition };
   };
 }
 

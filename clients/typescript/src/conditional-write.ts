@@ -2,15 +2,17 @@
 
 import { basisOf, type Condition } from "./condition.js";
 import { asSent, copyOf, type Encoding, type Entry, entryOf } from "./encoder.js";
-import { parseExactly, toJson } from "./encoding.js";
+import { parseExactly, randomText, toJson } from "./encoding.js";
 import { TidemarkError } from "./errors.js";
-import { lacksField } from "./http.js";
+import { type Http, lacksField } from "./http.js";
 import { type NewRecord, TopicRecord } from "./records.js";
 import { type Many, type Report, requireMany, unwritable, WriteError, Writer } from "./write.js";
 
 const MAX_RECORDS = 1000;
 const CONFLICT = 41200;
 const UNFINISHED_CHECK = 40901;
+const OTHER_CONTENT =
+  "An earlier call with this idempotency key is stored, with other content. If it was for the same job, that job is done.";
 
 interface Line {
   key?: { data: string; subject?: string };
@@ -33,6 +35,11 @@ export class Conflict extends WriteError {
 }
 
 export class ConditionalWriter extends Writer {
+  constructor(http: Http, path: string, idempotencyKey: string | boolean = true) {
+    // The program can repeat the call with this key if the outcome is unknown.
+    super(http, path, typeof idempotencyKey === "boolean" ? randomText() : idempotencyKey);
+  }
+
   async writeUnlessChanged(topic: string, records: Many, encoding: Encoding, given: unknown): Promise<number> {
     const basis = basisOf(given);
     const batch = await this.#encodeAll(records, encoding);
@@ -59,6 +66,12 @@ export class ConditionalWriter extends Writer {
       if (error.fields.error_code === CONFLICT) {
         throw new Conflict(error, this.failed);
       }
+    }
+    if (this.cause && this.hasMetEarlierCall) {
+      this.cause = new TidemarkError(OTHER_CONTENT, this.cause.status, this.cause.kafkaError);
+    } else if (this.cause?.mayHaveApplied) {
+      const advice = ` Do not decide again, but repeat this call with the idempotency key ${this.ownKey}.`;
+      throw new WriteError(this.cause, batch.length, new Map(), [...this.failed.keys()], this.failed, advice);
     }
     this.throwFailure(batch.length);
     return batch.length;

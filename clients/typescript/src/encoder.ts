@@ -63,7 +63,7 @@ export function entryOf(number: number, record: NewRecord, encoding: Encoding): 
   ) {
     throw new TypeError(
       `A record has a value, which is null for a tombstone, and no fields but ${[...FIELDS].join(", ")}.` +
-        " In writeAll, wrap each value, as in rows.map((value) => ({ value })).",
+        " Check their spelling. In writeAll, wrap each value, as in rows.map((value) => ({ value })).",
     );
   }
   const { value, key, headers, time, partition } = record;

@@ -24,6 +24,15 @@ export function textOrBytes(stored: string | Uint8Array): string | Uint8Array {
   }
 }
 
+/** Returns a function that works like `textOrBytes` on a part of these bytes, and is faster. */
+export function textsIn(bytes: Uint8Array): (start: number, end: number) => string | Uint8Array {
+  const buffer = hasBuffer ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length) : undefined;
+  return (start, end) => {
+    const text = buffer?.toString("utf8", start, end);
+    return text === undefined || text.includes("\uFFFD") ? textOrBytes(bytes.subarray(start, end)) : text;
+  };
+}
+
 export function toBase64(data: string | Uint8Array): string {
   if (typeof data === "string" && !data.isWellFormed()) {
     throw new TypeError("The text has half of a surrogate pair, which UTF-8 cannot store.");

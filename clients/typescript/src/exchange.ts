@@ -14,7 +14,7 @@ export interface Outgoing {
 export interface Answer {
   status: number;
   retryAfter: string | null | undefined;
-  text: string;
+  body: Uint8Array;
 }
 
 export type Exchange = (url: string, request: Outgoing) => Promise<Answer>;
@@ -24,7 +24,7 @@ const MAX_ANSWER_BYTES = 64 << 20;
 /** As long as `fetch` keeps a connection. */
 const IDLE_MS = 4000;
 
-async function textOf(next: () => Promise<{ done?: boolean; value?: Uint8Array }>): Promise<string> {
+async function bodyOf(next: () => Promise<{ done?: boolean; value?: Uint8Array }>): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for (let chunk; (chunk = (await next()).value); chunks.push(chunk)) {
@@ -32,10 +32,9 @@ async function textOf(next: () => Promise<{ done?: boolean; value?: Uint8Array }
       throw new RangeError("The answer is too large.");
     }
   }
-  // One call decodes faster than a stream.
   const whole = new Uint8Array(size);
   chunks.reduce((at, chunk) => (whole.set(chunk, at), at + chunk.length), 0);
-  return new TextDecoder().decode(whole);
+  return whole;
 }
 
 const withFetch: Exchange = async (url, request) => {
@@ -45,7 +44,7 @@ const withFetch: Exchange = async (url, request) => {
   return {
     status: response.status,
     retryAfter: response.headers.get("retry-after"),
-    text: reader ? await textOf(() => reader.read()) : "",
+    body: reader ? await bodyOf(() => reader.read()) : new Uint8Array(),
   };
 };
 
@@ -65,7 +64,7 @@ function withNode(caFile: string | undefined, isDirect: boolean): Exchange {
       request(url, { ...options, ca, agent }, (response) => {
         const [status, retryAfter] = [response.statusCode ?? 0, response.headers["retry-after"]];
         const chunks = response[Symbol.asyncIterator]();
-        textOf(() => chunks.next()).then((text) => resolve({ status, retryAfter, text }), reject);
+        bodyOf(() => chunks.next()).then((body) => resolve({ status, retryAfter, body }), reject);
       })
         .on("error", reject)
         .end(body);

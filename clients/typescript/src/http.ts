@@ -13,6 +13,8 @@ const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 5000;
 /** A URL that has never answered is probably wrong, so its error comes soon. */
 const ATTEMPTS_BEFORE_CONTACT = 5;
+/** A write on condition has met an open transaction, or a busy partition. */
+const NOTHING_STORED: unknown[] = [50301, 50302];
 const CLOCK_ADVICE = "The clock of this machine differs from that of AWS by more than five minutes. Set it.";
 
 const NO_CONNECTION = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|bad port)$/;
@@ -105,15 +107,19 @@ export class Http {
     return error;
   }
 
-  /** Returns the body of a successful answer. A request that had no effect is always sent again. */
   async send(method: string, path: string, body: string | undefined, options: CallSettings): Promise<string> {
+    return new TextDecoder().decode(await this.bytes(method, path, body, options));
+  }
+
+  /** Returns the body of a successful answer. A request that had no effect is always sent again. */
+  async bytes(method: string, path: string, body: string | undefined, options: CallSettings): Promise<Uint8Array> {
     const { repeatable = true, deadline = this.deadline(), signal } = options;
     const whole = options.root ? path : (await this.#findCluster(deadline, signal)) + path;
     let mayHaveApplied = false;
     let hasRenewed = false;
     for (let attempt = 1; ; attempt++) {
       const answer = await this.#attempt(method, whole, body, { ...options, deadline });
-      if (typeof answer === "string") {
+      if (!Array.isArray(answer)) {
         return answer;
       }
       signal?.throwIfAborted();
@@ -124,7 +130,8 @@ export class Http {
         continue;
       }
       // With an idempotency key, some partitions may be written before a 503.
-      error.mayHaveApplied = mayHaveApplied ||= error.mayHaveApplied || (repeatable && error.status === 503);
+      const mayBePartial = repeatable && error.status === 503 && !NOTHING_STORED.includes(error.fields.error_code);
+      error.mayHaveApplied = mayHaveApplied ||= error.mayHaveApplied || mayBePartial;
       const pause = askedPauseMs + pauseMs(attempt);
       const isSafe = error.isTemporary && (repeatable || !mayHaveApplied);
       const isUnheardOf = !this.#hasAnswered && attempt >= ATTEMPTS_BEFORE_CONTACT;
@@ -157,7 +164,7 @@ export class Http {
     path: string,
     body: string | undefined,
     { headers, deadline, signal }: CallSettings & { deadline: number },
-  ): Promise<string | [TidemarkError, number]> {
+  ): Promise<Uint8Array | [TidemarkError, number]> {
     if (Date.now() - this.#answeredAt > 1000) {
       // Node.js closes an idle connection after a few seconds, with a timer. If Lambda has frozen the process, that timer
       // must run first: the connection may have died without a sign.
@@ -190,7 +197,7 @@ export class Http {
       this.#hasAnswered = true;
       this.#answeredAt = Date.now();
       return answer.status >= 200 && answer.status < 300
-        ? answer.text
+        ? answer.body
         : [this.#refusal(`${method} ${path}`, answer, login), Number(answer.retryAfter) * 1000 || 0];
     } catch (problem) {
       // This also drops an answer that is too large.
@@ -223,10 +230,10 @@ export class Http {
     return error;
   }
 
-  #refusal(call: string, { status, text }: Answer, login: Record<string, string>): TidemarkError {
+  #refusal(call: string, { status, body }: Answer, login: Record<string, string>): TidemarkError {
     let fields: { error_code?: number; message?: unknown; Message?: unknown; kafka_error?: string } = {};
     try {
-      fields = { ...(JSON.parse(text) as object) };
+      fields = { ...(JSON.parse(new TextDecoder().decode(body)) as object) };
     } catch {
       // A proxy may answer with a page.
     }

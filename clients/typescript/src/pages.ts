@@ -1,5 +1,6 @@
 /** Fetches the pages of a read. */
 
+import { parseBinaryPage } from "./binary-page.js";
 import type { Progress, Query } from "./cursor.js";
 import { toJson } from "./encoding.js";
 import { messageOf, warn } from "./errors.js";
@@ -26,6 +27,8 @@ export class Pages {
   readonly #path: string;
   readonly #settings: PageSettings;
   #maxWaitMs: number;
+  /** Turns false for good when a record needs the JSON form. */
+  #takesBinary = true;
   #ahead: { request: string; page: Promise<Page | undefined>; end: () => void } | undefined;
 
   constructor(http: Http, topicPath: string, settings: PageSettings) {
@@ -62,7 +65,9 @@ export class Pages {
     const over = new AbortController();
     const end = (): void => over.abort();
     this.#settings.signal?.addEventListener("abort", end, { signal: over.signal });
-    const page = this.#request(request, 0, over.signal).catch(() => undefined);
+    const page = (
+      this.#takesBinary ? this.#binary(request, over.signal) : this.#request(request, 0, over.signal)
+    ).catch(() => undefined);
     this.#ahead = { request: toJson(request), page, end };
   }
 
@@ -72,13 +77,29 @@ export class Pages {
     this.#ahead = undefined;
   }
 
+  async #binary(request: Query, signal: AbortSignal): Promise<Page> {
+    this.#takesBinary = false;
+    const settings = { signal, headers: { accept: "application/octet-stream" } };
+    const answer = await this.#http.bytes("POST", this.#path, toJson({ ...FORMATS, ...request }), settings);
+    // A gateway can drop the header.
+    if (answer[0] !== 0) return this.#checked(this.#http.parse(new TextDecoder().decode(answer)));
+    const page = parseBinaryPage(answer);
+    this.#takesBinary = true;
+    return page;
+  }
+
   async #request(request: Query, waitMs: number, signal: AbortSignal | undefined): Promise<Page> {
     const body = { ...FORMATS, ...request, max_wait_ms: waitMs || undefined };
     const deadline = this.#http.deadline(waitMs);
-    const page = await this.#http.json<Page | undefined>("POST", this.#path, body, { signal, deadline });
+    return this.#checked(await this.#http.json("POST", this.#path, body, { signal, deadline }));
+  }
+
+  #checked(answer: unknown): Page {
+    const page = answer as Page | undefined;
     if (page?.kind !== "KafkaRecordPage") {
       throw this.#http.strangeAnswer();
     }
+    this.#takesBinary &&= !page.data.some((fields) => fields.decoded_value ?? fields.decoded_key);
     return page;
   }
 }

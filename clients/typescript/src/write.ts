@@ -107,14 +107,14 @@ export class Writer {
   protected readonly path: string;
   protected readonly failed = new Map<number, NewRecord>();
   readonly #sendsKeys: boolean;
-  readonly #ownKey: string | undefined;
+  protected readonly ownKey: string | undefined;
   readonly #hasFixedSize: boolean;
   readonly #refused = new Map<number, string>();
   readonly #unknown: number[] = [];
   #requests = 0;
   #batchBytes: number;
   #hasWarned = false;
-  #hasMetEarlierCall = false;
+  protected hasMetEarlierCall = false;
   #isOtherRecord = false;
   #firstReport = "";
 
@@ -122,8 +122,8 @@ export class Writer {
     this.http = http;
     this.path = `${path}/records`;
     this.#sendsKeys = idempotencyKey !== false;
-    this.#ownKey = typeof idempotencyKey === "boolean" ? undefined : String(idempotencyKey);
-    if (this.#ownKey !== undefined && !/^[!-~]{1,200}$/.test(this.#ownKey)) {
+    this.ownKey = typeof idempotencyKey === "boolean" ? undefined : String(idempotencyKey);
+    if (this.ownKey !== undefined && !/^[!-~]{1,200}$/.test(this.ownKey)) {
       throw new RangeError("An idempotency key has 1 to 200 characters of ASCII, without spaces.");
     }
     if (batchBytes !== undefined && !(batchBytes > 0 && batchBytes <= BATCH_BYTES)) {
@@ -171,7 +171,7 @@ export class Writer {
     } finally {
       // If the iterator has failed, the caller can rely on what it has yielded, unless this throws a WriteError.
       // But a request that ends before a bad record would use up the caller's key.
-      while (waiting.length && !(bad && this.#ownKey)) {
+      while (waiting.length && !(bad && this.ownKey)) {
         await storeBatch();
       }
       if (bad) {
@@ -224,18 +224,18 @@ export class Writer {
     if (!this.cause) {
       return;
     }
-    if (this.#hasMetEarlierCall && !(taken === 1 && this.#isOtherRecord)) {
+    if (this.hasMetEarlierCall && !(taken === 1 && this.#isOtherRecord)) {
       const all = [...this.failed.keys()].sort((a, b) => a - b);
       const advice = " An earlier call with this key has stored records, so send none of these under another key.";
       throw new WriteError(this.cause, taken, new Map(), all, this.failed, advice);
     }
-    const advice = this.#ownKey && taken > 1 ? " Remove the cause, and repeat the whole call." : "";
+    const advice = this.ownKey && taken > 1 ? " Remove the cause, and repeat the whole call." : "";
     throw new WriteError(this.cause, taken, this.#refused, this.#unknown, this.failed, advice);
   }
 
   #mayHalve(failures: Failure[]): boolean {
     // When a bad record is mended, a repeated call needs no halves. It would store their records again.
-    return this.#ownKey
+    return this.ownKey
       ? !this.#hasFixedSize && failures.every(isOnlyTooMany)
       : failures.some(([, error]) => blamesARecord(error));
   }
@@ -279,11 +279,11 @@ export class Writer {
   }
 
   protected nextKey(): string {
-    return this.#ownKey ? `${this.#ownKey}-${++this.#requests}` : randomText();
+    return this.ownKey ? `${this.ownKey}-${++this.#requests}` : randomText();
   }
 
   protected noteAnswer(answer: string, firstReport: string): void {
-    this.#hasMetEarlierCall ||= this.#ownKey !== undefined && answer.includes('"repeated":true');
+    this.hasMetEarlierCall ||= this.ownKey !== undefined && answer.includes('"repeated":true');
     this.#firstReport = firstReport;
   }
 
@@ -308,7 +308,7 @@ export class Writer {
       return undefined;
     }
     const error = new TidemarkError(report.message ?? "", Math.floor(report.error_code / 100), report.kafka_error);
-    this.#hasMetEarlierCall ||= error.message.startsWith(USED_KEY);
+    this.hasMetEarlierCall ||= error.message.startsWith(USED_KEY);
     error.mayHaveApplied = error.kafkaError === "REQUEST_TIMED_OUT" || error.status === 500;
     error.isTemporary = error.status === 503 || error.kafkaError === "OPERATION_NOT_ATTEMPTED";
     return error;

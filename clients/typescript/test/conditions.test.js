@@ -49,16 +49,20 @@ test("a lost reply stays unknown after an unfinished check", async (t) => {
   await assert.rejects(api.topic.write("v", { key: "k", unlessChanged: 4 }), { name: "WriteError", unknown: [0] });
 });
 
-test("the last record names its partition", async (t) => {
-  const api = await start(t, STORED, STORED);
+test("an unknown outcome names the key that repeats the call", async (t) => {
+  const api = await start(t, refusal(504, {}), refusal(403, {}), STORED);
 
-  await api.topic.write("v", { unlessChanged: { partition: 1, offset: 4 } });
-  await api.topic.write("v", { key: "k", unlessChanged: TopicRecord.of("v", { topic: "t", partition: 1, offset: 4 }) });
+  const { message } = await api.topic.write("v", { key: "k", unlessChanged: 4 }).catch((thrown) => thrown);
+  const [, idempotencyKey] = /Do not decide again, .* key (\S+)\.$/.exec(message);
+  await api.topic.write("v", { key: "k", unlessChanged: 4, idempotencyKey });
 
-  const expected = ["partition", "key"].map((scope) => ({ scope, end_offsets: [end(5)] }));
-  assert.deepEqual(conditions(api), expected);
-  const partitions = api.requests.map(({ documents }) => documents[0].entries[0].partition_id);
-  assert.deepEqual(partitions, [1, undefined]);
+  assert.equal(new Set(api.keys()).size, 1);
+});
+
+test("an open transaction leaves no doubt", async (t) => {
+  const api = await start(t, refusal(503, { error_code: 50301 }), refusal(403, {}));
+
+  await assert.rejects(api.topic.write("v", { key: "k", unlessChanged: 4 }), /1 refused/);
 });
 
 test("what is no version is refused", async (t) => {
@@ -70,6 +74,7 @@ test("what is no version is refused", async (t) => {
   }
   await assert.rejects(api.topic.write("v", { key: "k", unless_changed: 4 }));
   await assert.rejects(api.topic.writeAll([{ value: "v", key: "k", unlessChanged: 4 }]));
+  assert.throws(() => api.topic.producer({ unlessChanged: 4 }), /no condition/);
 
   assert.deepEqual(api.requests, []);
 });

@@ -119,7 +119,7 @@ class Topic:
         With your own `idempotency_key`, the same call stores nothing for 24 hours, also in another process.
         False sends no key, which is cheaper, but leaves the outcome unknown if a reply is lost.
 
-        `unless_changed` takes a read of this topic, or the last record or offset that you have seen. The write then
+        `unless_changed` takes a read of this topic, or the last offset that you have seen. The write then
         raises a `Conflict` if its key has a later record; without a key, if its partition has one.
         """
         writer, _ = self._write(

@@ -32,23 +32,15 @@ class Condition(NamedTuple):
 
 
 class LastSeen(NamedTuple):
-    """The last record that the program has seen."""
+    """The offset of the last record that the program has seen."""
 
     offset: int
-    partition: int | None = None
-    topic: str | None = None
 
     def condition(self, target: Target) -> Condition:
-        lacks_key = None in target.keys
-        partition = target.partition(self.partition if lacks_key else None)
-        if self.topic not in (None, target.topic):
-            raise ValueError(f"unless_changed is a record of {self.topic}, not of {target.topic}.")
+        partition, lacks_key = target.partition(None), None in target.keys
         if lacks_key and partition is None:
             raise ValueError("With an offset in unless_changed, give a key or a partition.")
-        end = self.offset + 1
-        known = {"end_offsets": [{"partition_id": self.partition, "offset": end}]}
-        ends = {"end_offset": end} if self.partition is None else known
-        return Condition({"scope": "partition" if lacks_key else "key", **ends}, partition)
+        return Condition({"scope": "partition" if lacks_key else "key", "end_offset": self.offset + 1}, partition)
 
 
 class Witness:

@@ -2,25 +2,29 @@
 
 from __future__ import annotations
 
+import os
 from binascii import a2b_base64
 from collections.abc import Iterable
 from itertools import islice
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._condition import Condition, LastSeen, Target, Witness
 from ._encoder import Encoder, Entry
 from ._errors import TidemarkError
-from ._http import lacks_field
+from ._http import Http, lacks_field
 from ._json import parse_exactly, to_json
 from ._read import Records
-from ._records import Position, TopicRecord
 from ._write import WriteError, Writer, unwritable
+
+if TYPE_CHECKING:
+    from uuid import UUID
 
 _MAX_RECORDS = 1000
 _CONFLICT = 41200
 _UNFINISHED_CHECK = 40901
+_OTHER_CONTENT = "An earlier call with this idempotency key is stored, with other content. If it was for the same job, that job is done."
 
-UnlessChanged = Records | TopicRecord | Position | int
+UnlessChanged = Records | int
 
 
 class Conflict(WriteError):
@@ -32,6 +36,10 @@ class Conflict(WriteError):
 
 
 class ConditionalWriter(Writer):
+    def __init__(self, http: Http, path: str, idempotency_key: str | UUID | int) -> None:
+        # The program can repeat the call with this key if the outcome is unknown.
+        super().__init__(http, path, os.urandom(16).hex() if isinstance(idempotency_key, bool) else idempotency_key)
+
     def write_unless_changed(self, topic: str, encoder: Encoder, records: Iterable[Any], given: UnlessChanged) -> int:
         basis = _basis(given)
         batch: list[Entry] = []
@@ -61,6 +69,11 @@ class ConditionalWriter(Writer):
                 conflict = Conflict(error, len(batch), self._refused, [], self._failed)
                 conflict.partition, conflict.offset = error._fields["partition_id"], error._fields["offset"]
                 raise conflict from None
+        if self.cause and (self._is_other_record or self._has_met_earlier_call):
+            self.cause = TidemarkError(_OTHER_CONTENT, self.cause.status, self.cause.kafka_error)
+        elif self.cause and self._unknown:
+            advice = f"Do not decide again, but repeat this call with the idempotency key {self._own_key}."
+            raise WriteError(self.cause, len(batch), {}, self._unknown, self._failed, f" {advice}")
         self.raise_failure(len(batch))
 
     def _reports(self, entries: list[dict[str, Any]], condition: Condition) -> list[dict[str, Any]]:
@@ -71,7 +84,7 @@ class ConditionalWriter(Writer):
         except (LookupError, TypeError):
             raise self._http.strange_answer() from None
         self.first_report = to_json(reports[0]).encode()
-        self._has_met_earlier_call |= self._own_key is not None and "repeated" in reports[0]
+        self._has_met_earlier_call |= "repeated" in reports[0]
         return reports
 
     def _answer(self, entries: list[dict[str, Any]], condition: dict[str, Any]) -> bytes:
@@ -100,14 +113,10 @@ class ConditionalWriter(Writer):
 def _basis(given: UnlessChanged) -> Witness | LastSeen:
     if isinstance(given, Records):
         return given._witness
-    if isinstance(given, TopicRecord):
-        return LastSeen(given.offset, given.partition, given.topic)
-    if isinstance(given, Position):
-        return LastSeen(given.offset, given.partition)
     # A version that is missing must not turn into a write without a condition.
     if not isinstance(given, int) or isinstance(given, bool) or given < -1:
         raise ValueError(
-            "unless_changed takes what read has returned, or the last record or offset that you have seen; -1 if you"
+            "unless_changed takes what read has returned, or the last offset that you have seen; -1 if you"
             f" have seen none. It takes no {given if given is None or isinstance(given, int) else type(given).__name__}."
         )
     return LastSeen(given)

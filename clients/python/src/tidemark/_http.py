@@ -25,6 +25,8 @@ _LONGEST_PAUSE_S = 5.0
 _ATTEMPTS_BEFORE_CONTACT = 5
 # An answer of Tidemark has at most 6 MB.
 _MAX_ANSWER_BYTES = 64 << 20
+# A write on condition has met an open transaction, or a busy partition.
+_NOTHING_STORED = (50301, 50302)
 _CLOCK_ADVICE = "The clock of this machine differs from that of AWS by more than five minutes. Set it."
 
 
@@ -113,8 +115,9 @@ class Http:
             if error.status == 401 and self._login.can_renew and not has_renewed:
                 has_renewed = True
                 continue
+            is_undone = error._fields.get("error_code") in _NOTHING_STORED
             # With an idempotency key, some partitions may be written before a 503.
-            may_have_applied |= error._may_have_applied or (repeatable and error.status == 503)
+            may_have_applied |= error._may_have_applied or (repeatable and error.status == 503 and not is_undone)
             error._may_have_applied = may_have_applied
             pause = asked_pause_s + pause_s(attempt)
             is_safe = error._is_temporary and (repeatable or not may_have_applied)

@@ -27,6 +27,8 @@ final class Api {
     static final Duration OUTAGE_PAUSE = Duration.ofSeconds(2);
 
     private static final Map<String, String> JSON_BODY = Map.of("Content-Type", "application/json");
+    private static final Map<String, String> FOR_BINARY_ANSWER =
+            Map.of("Content-Type", "application/json", "Accept", "application/octet-stream");
     private static final String CLOCK_ADVICE =
             "The clock of this machine differs from that of AWS by more than five minutes. Set it.";
 
@@ -80,10 +82,19 @@ final class Api {
 
     /** Sends a request below the cluster that asks the server to wait. That wait comes on top of the timeout. */
     byte[] poll(String path, JsonNode body, long waitMs, BooleanSupplier isAbandoned) {
+        return poll(path, JSON_BODY, body, waitMs, isAbandoned);
+    }
+
+    byte[] pollBinary(String path, JsonNode body, BooleanSupplier isAbandoned) {
+        return poll(path, FOR_BINARY_ANSWER, body, 0, isAbandoned);
+    }
+
+    private byte[] poll(
+            String path, Map<String, String> headers, JsonNode body, long waitMs, BooleanSupplier isAbandoned) {
         URI uri = URI.create(root + cluster() + path);
         byte[] sent = Json.text(body).getBytes(StandardCharsets.UTF_8);
         return send(
-                new Request("POST", uri, JSON_BODY, sent, true, Optional.of(isAbandoned)), timeout.plusMillis(waitMs));
+                new Request("POST", uri, headers, sent, true, Optional.of(isAbandoned)), timeout.plusMillis(waitMs));
     }
 
     JsonNode parse(byte[] json) {

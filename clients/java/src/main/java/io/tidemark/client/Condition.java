@@ -32,8 +32,8 @@ record Condition(ObjectNode fields, Optional<Integer> partition) {
         }
     }
 
-    /** The last record that the program has seen. */
-    record LastSeen(long offset, Optional<Integer> partition) implements Basis {
+    /** The offset of the last record that the program has seen. */
+    record LastSeen(long offset) implements Basis {
         LastSeen {
             if (offset < -1) {
                 throw new IllegalArgumentException(
@@ -44,22 +44,12 @@ record Condition(ObjectNode fields, Optional<Integer> partition) {
         @Override
         public Condition conditionFor(Target target) {
             boolean lacksKey = target.keys().contains(Optional.empty());
-            Optional<Integer> chosen = target.partition(partition.filter(known -> lacksKey));
+            Optional<Integer> chosen = target.partition(Optional.empty());
             if (lacksKey && chosen.isEmpty()) {
                 throw new IllegalArgumentException("With an offset in unlessChanged, give a key or a partition.");
             }
             ObjectNode fields = Json.object().put("scope", lacksKey ? "partition" : "key");
-            partition.ifPresentOrElse(
-                    known -> setEnd(fields, known, offset + 1), () -> fields.put("end_offset", offset + 1));
-            return new Condition(fields, chosen);
+            return new Condition(fields.put("end_offset", offset + 1), chosen);
         }
-    }
-
-    static void setEnd(ObjectNode fields, int partition, long offset) {
-        fields.remove("end_offset");
-        fields.putArray("end_offsets")
-                .addObject()
-                .put("partition_id", partition)
-                .put("offset", offset);
     }
 }

@@ -11,18 +11,24 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /** Writes records on a condition: in one request, so that all are stored, or none. */
 final class ConditionalWriter extends Writer {
     private static final int MAX_ENTRIES = 1000;
     private static final int UNFINISHED_CHECK = 40901;
+    private static final String OTHER_CONTENT =
+            "An earlier call with this idempotency key is stored, with other content. If it was for the same job, that job is done.";
 
     private final String topic;
+    private final String key;
     private final Basis basis;
 
-    ConditionalWriter(Api api, String topic, String topicPath, Requests settings, Basis basis) {
-        super(api, topicPath, settings);
+    /** @param key the program can repeat the call with it if the outcome is unknown */
+    ConditionalWriter(Api api, String topic, String topicPath, String key, Basis basis) {
+        super(api, topicPath, new Requests(true, Optional.of(key), OptionalInt.empty()));
+        this.key = key;
         this.topic = topic;
         this.basis = basis;
     }
@@ -69,6 +75,23 @@ final class ConditionalWriter extends Writer {
         throwFailure(batch.size());
     }
 
+    @Override
+    WriteException failure(TidemarkException first, long taken) {
+        if (first.isConflict()) {
+            return new ConflictException(first, refused, failed);
+        }
+        if (hasMetEarlierCall) {
+            return super.failure(
+                    new TidemarkException(
+                            OTHER_CONTENT, first.status(), first.kafkaError().orElse(""), false, false),
+                    taken);
+        }
+        String advice = " Do not decide again, but repeat this call with the idempotency key " + key + ".";
+        return first.mayHaveApplied()
+                ? new WriteException(first, taken, refused, failed, advice)
+                : super.failure(first, taken);
+    }
+
     private ObjectNode request(List<Entry> batch) {
         List<ObjectNode> entries = batch.stream()
                 .map(entry ->
@@ -109,10 +132,12 @@ final class ConditionalWriter extends Writer {
                 if (e.field("error_code").asInt() != UNFINISHED_CHECK) {
                     throw e.having(mayHaveApplied);
                 }
-                Condition.setEnd(
-                        request.withObjectProperty("condition"),
-                        e.field("partition_id").asInt(),
-                        e.field("offset").asLong());
+                ObjectNode condition = request.withObjectProperty("condition").without("end_offset");
+                condition
+                        .putArray("end_offsets")
+                        .addObject()
+                        .put("partition_id", e.field("partition_id").asInt())
+                        .put("offset", e.field("offset").asLong());
             }
         }
     }

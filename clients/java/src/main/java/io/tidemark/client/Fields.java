@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param others the fields that most records lack, such as headers and decoded values
  */
 record Fields(int partition, long offset, long timestampMs, Payload key, Payload value, JsonNode others) {
-    private static final ObjectNode NO_OTHERS = Json.object();
+    static final ObjectNode NO_OTHERS = Json.object();
 
     /** A key or a value. */
     record Payload(@Nullable String data, boolean isBase64) {
-        private static final Payload NONE = new Payload(null, false);
+        static final Payload NONE = new Payload(null, false);
 
         Optional<byte[]> bytes() {
             return data == null
@@ -83,6 +83,10 @@ record Fields(int partition, long offset, long timestampMs, Payload key, Payload
             }
         }
         return new Fields(partition, offset, timestampMs, key, value, others == null ? NO_OTHERS : others);
+    }
+
+    boolean isDecoded() {
+        return others.has("decoded_value") || others.has("decoded_key");
     }
 
     boolean isTooLarge() {

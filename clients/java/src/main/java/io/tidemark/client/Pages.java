@@ -16,6 +16,10 @@ final class Pages {
     private final boolean keepsTrying;
     private final CountDownLatch closed = new CountDownLatch(1);
     private long maxWaitMs;
+
+    /** Turns false for good when a record needs the JSON form. */
+    private volatile boolean takesBinary = true;
+
     private volatile Optional<Ahead> ahead = Optional.empty();
 
     private record Ahead(ObjectNode request, Thread thread, CompletableFuture<Optional<Page>> page) {}
@@ -57,7 +61,7 @@ final class Pages {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        page.complete(Optional.of(request(request, 0, Thread.currentThread())));
+                        page.complete(requestAhead(request, Thread.currentThread()));
                     } catch (TidemarkException e) {
                         Api.LOG.log(Level.DEBUG, "The page ahead has failed.", e);
                     } finally {
@@ -93,10 +97,24 @@ final class Pages {
         return isClosed() || (follows && reading.isInterrupted());
     }
 
+    private Optional<Page> requestAhead(ObjectNode request, Thread reading) {
+        if (!takesBinary) {
+            return Optional.of(request(request, 0, reading));
+        }
+        takesBinary = false;
+        byte[] answer = api.pollBinary(path, Json.withFormats(request.deepCopy()), () -> isEnded(reading));
+        Optional<Page> page = BinaryPage.parse(answer);
+        takesBinary = page.isPresent();
+        // A gateway can drop the header.
+        return page.or(() -> Page.parse(answer));
+    }
+
     private Page request(ObjectNode request, long waitMs, Thread reading) {
         ObjectNode body = Json.withFormats(request.deepCopy());
         byte[] answer =
                 api.poll(path, waitMs > 0 ? body.put("max_wait_ms", waitMs) : body, waitMs, () -> isEnded(reading));
-        return Page.parse(answer).orElseThrow(api::strangeAnswer);
+        Page page = Page.parse(answer).orElseThrow(api::strangeAnswer);
+        takesBinary = takesBinary && page.records().stream().noneMatch(Fields::isDecoded);
+        return page;
     }
 }

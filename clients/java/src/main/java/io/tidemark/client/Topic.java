@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +98,7 @@ public final class Topic {
 
     /**
      * Returns a topic for one write, which stores all its records or none: at most 1,000. It throws a
-     * {@link ConflictException} if a record has come since the latest loop over this read. After a read by key, only that
+     * {@link ConflictException} if a record has come since the latest loop over this read began, so loop over it only once. After a read by key, only that
      * key counts.
      */
     public Topic unlessChanged(Records read) {
@@ -111,18 +112,7 @@ public final class Topic {
      * @param lastOffset -1 if you have seen no record
      */
     public Topic unlessChanged(long lastOffset) {
-        return with(new LastSeen(lastOffset, Optional.empty()));
-    }
-
-    public Topic unlessChanged(Position last) {
-        return with(new LastSeen(last.offset(), Optional.of(last.partition())));
-    }
-
-    public Topic unlessChanged(TopicRecord last) {
-        if (!last.topic().equals(name)) {
-            throw new IllegalArgumentException("This is a record of " + last.topic() + ", not of " + name + ".");
-        }
-        return unlessChanged(new Position(last.partition(), last.offset()));
+        return with(new LastSeen(lastOffset));
     }
 
     /** Creates the topic with a retention of 7 days, unless it exists. */
@@ -208,9 +198,11 @@ public final class Topic {
     }
 
     private Writer newWriter() {
-        return basis.isPresent()
-                ? new ConditionalWriter(api, name, path, requests, basis.get())
-                : new Writer(api, path, requests);
+        if (basis.isEmpty()) {
+            return new Writer(api, path, requests);
+        }
+        String key = requests.ownKey().orElseGet(() -> UUID.randomUUID().toString());
+        return new ConditionalWriter(api, name, path, key, basis.get());
     }
 
     /** Returns each record of the query once, up to the present end. Fetches pages as they are needed. */

@@ -45,13 +45,13 @@ sealed class Writer permits ConditionalWriter {
     private final Api api;
     private final String path;
     private final Requests settings;
-    private final Map<Long, String> refused = new HashMap<>();
-    private final Map<Long, NewRecord> failed = new HashMap<>();
+    final Map<Long, String> refused = new HashMap<>();
+    final Map<Long, NewRecord> failed = new HashMap<>();
     private volatile Optional<TidemarkException> cause = Optional.empty();
     private int batchBytes;
     private long requests;
     private boolean hasWarned;
-    private boolean hasMetEarlierCall;
+    boolean hasMetEarlierCall;
     private boolean isOtherRecord;
     private String firstReport = "";
 
@@ -187,19 +187,20 @@ sealed class Writer permits ConditionalWriter {
     }
 
     void throwFailure(long taken) {
-        cause.ifPresent(first -> {
-            if (first.isConflict()) {
-                throw new ConflictException(first, refused, failed);
-            }
-            if (hasMetEarlierCall && !(taken == 1 && isOtherRecord)) {
-                String advice =
-                        " An earlier call with this key has stored records, so send none of these under another key.";
-                throw new WriteException(first, taken, Map.of(), failed, advice);
-            }
-            boolean mayRepeat = settings.ownKey().isPresent() && taken > 1;
-            throw new WriteException(
-                    first, taken, refused, failed, mayRepeat ? " Remove the cause, and repeat the whole call." : "");
-        });
+        if (cause.isPresent()) {
+            throw failure(cause.get(), taken);
+        }
+    }
+
+    WriteException failure(TidemarkException first, long taken) {
+        if (hasMetEarlierCall && !(taken == 1 && isOtherRecord)) {
+            String advice =
+                    " An earlier call with this key has stored records, so send none of these under another key.";
+            return new WriteException(first, taken, Map.of(), failed, advice);
+        }
+        boolean mayRepeat = settings.ownKey().isPresent() && taken > 1;
+        return new WriteException(
+                first, taken, refused, failed, mayRepeat ? " Remove the cause, and repeat the whole call." : "");
     }
 
     private boolean mayHalve(List<Failure> failures) {

@@ -2,6 +2,7 @@ package io.tidemark.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -71,13 +72,24 @@ final class ConditionsTest {
     }
 
     @Test
-    void lastRecordNamesItsPartition() {
+    void unknownOutcomeNamesTheKeyThatRepeatsTheCall() {
+        api.answer(504, "{}");
+        api.answer(403, "{}");
         api.answer(207, STORED);
 
-        api.topic.unlessChanged(new Position(1, 4)).write("v");
+        Throwable unknown = catchThrowable(() -> api.topic.unlessChanged(4).write("v", "k"));
+        String key = String.valueOf(unknown.getMessage()).replaceAll(".*Do not decide again, .* key (\\S+)\\.$", "$1");
+        api.topic.withIdempotencyKey(key).unlessChanged(4).write("v", "k");
 
-        assertThat(conditions()).containsExactly("{'scope':'partition','end_offsets':[{'partition_id':1,'offset':5}]}");
-        assertThat(api.last().at("/entries/0/partition_id").asInt()).isEqualTo(1);
+        assertThat(api.keys()).hasSize(3).containsOnly(key + "-1");
+    }
+
+    @Test
+    void openTransactionLeavesNoDoubt() {
+        api.answer(503, "{'error_code':50301}");
+        api.answer(403, "{}");
+
+        assertThatThrownBy(() -> api.topic.unlessChanged(4).write("v", "k")).hasMessageContaining("1 refused");
     }
 
     @Test

@@ -14,12 +14,16 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /** Sends a request again if it had no effect, or if it may be repeated and its outcome is unknown. Thread-safe. */
 public final class Retrier {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
     private static final Set<Integer> TEMPORARY = Set.of(429, 502, 503, 504);
+
+    /** A write on condition has met an open transaction, or a busy partition. */
+    private static final Pattern NOTHING_STORED = Pattern.compile("\"error_code\":5030[12]\\b");
 
     private final HttpTransport http;
     private final Credentials credentials;
@@ -152,14 +156,15 @@ public final class Retrier {
         }
         int status = answer.status();
         boolean isOwn = text.contains("\"error_code\"");
-        // With an idempotency key, some partitions may be written before a 503. A gateway also answers 503 when it
-        // stops
-        // waiting for a function that goes on.
+        // With an idempotency key, some partitions may be written before a 503.
+        boolean mayBePartial =
+                request.isRepeatable() && !NOTHING_STORED.matcher(text).find();
+        // A gateway also answers 503 when it stops waiting for a function that goes on.
         return new Outcome(
                 Optional.of(
                         new Answer(status, text.getBytes(StandardCharsets.UTF_8), answer.user(), answer.retryAfter())),
                 Optional.empty(),
                 TEMPORARY.contains(status) || (status == 500 && !isOwn && patience.repeatsCrashes()),
-                status >= 500 && (status != 503 || !isOwn || request.isRepeatable()));
+                status >= 500 && (status != 503 || !isOwn || mayBePartial));
     }
 }
