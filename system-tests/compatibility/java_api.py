@@ -20,6 +20,7 @@ ENTRANCES = {
     "io.tidemark.testing.TidemarkServer",
     "io.tidemark.client.Tidemark",
     # No signature has these.
+    "io.tidemark.client.ConflictException",
     "io.tidemark.client.RejectException",
     "io.tidemark.client.WriteException",
 }
