@@ -13,6 +13,7 @@ import random
 import re
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 import urllib.request
@@ -166,7 +167,11 @@ def run_all(language):
     output(command(language, "write_many"))
     assert sum(each["high_watermark"] for each in call("GET", "/topics/readings/partitions")["data"]) == 1_000_000
     if "--full" in sys.argv:
-        assert output(command(language, "print_many")).count("sensor-") == 1_000_000
+        # Node.js keeps in memory what a full pipe does not take. That would look like a leak of the client.
+        with tempfile.TemporaryFile("w+") as printed:
+            subprocess.run(command(language, "print_many"), stdout=printed, check=True, timeout=600)
+            printed.seek(0)
+            assert printed.read().count("sensor-") == 1_000_000
 
     cursor.unlink()
     for topic in "orders", "readings":
