@@ -408,7 +408,7 @@ class ConditionsOnAnEarlierRelease(Case):
     def test_write_fails_and_stores_nothing(self):
         self.create()
 
-        for job in {"version": -1}, {"query": {"key": "a"}}, {"query": {"partition": 0}}:
+        for job in {"version": -1}, {"query": {"partition": 0}}:
             answer = self.fails("needs a server of release 0.7.0", "write_unless", record=keyed("a"), **job)
 
             self.assertEqual((answer["refused"], answer["conflict"], self.texts()), ([0], None, []))

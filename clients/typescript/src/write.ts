@@ -17,6 +17,8 @@ const OTHER_VERSION =
   "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of" +
   " its schema.";
 const TOO_MANY = /^Only the first .* max\.message\.bytes is (\d+)\.( Each fits alone)?/;
+/** Release 0.5.0 says this of any batch, and later ones of a single record. */
+const TOO_LARGE = /^the batch has \d+ bytes, max\.message\.bytes allows (\d+)/i;
 
 type Failure = [Entry, TidemarkError];
 
@@ -90,6 +92,10 @@ const blamesARecord = ({ status, kafkaError }: TidemarkError): boolean =>
 function isOnlyTooMany([entry, { status, kafkaError, message }]: Failure): boolean {
   if (!kafkaError) {
     return status === 413 || message.endsWith("send the rest in another request.");
+  }
+  const limit = TOO_LARGE.exec(message);
+  if (limit) {
+    return entry.size + BATCH_FRAME_BYTES <= Number(limit[1]);
   }
   const found = TOO_MANY.exec(message);
   // Releases before 0.7.0 do not say whether each record fits.

@@ -30,6 +30,8 @@ _OTHER_VERSION = (
     " its schema."
 )
 _TOO_MANY = r"Only the first .* max\.message\.bytes is (\d+)\.( Each fits alone)?"
+# Release 0.5.0 says this of any batch, and later ones of a single record.
+_TOO_LARGE = r"(?i)the batch has \d+ bytes, max\.message\.bytes allows (\d+)"
 
 
 class WriteError(TidemarkError):
@@ -229,6 +231,8 @@ def _is_only_too_many(entry: Entry, error: TidemarkError) -> bool:
     """Returns whether the record has failed only because the request is too large."""
     if error.kafka_error is None:
         return error.status == 413 or str(error).endswith("send the rest in another request.")
+    if limit := re.match(_TOO_LARGE, str(error)):
+        return entry.size + _BATCH_FRAME_BYTES <= int(limit[1])
     found = re.match(_TOO_MANY, str(error))
     # Releases before 0.7.0 do not say whether each record fits.
     return found is not None and (found[2] is not None or entry.size <= int(found[1]))

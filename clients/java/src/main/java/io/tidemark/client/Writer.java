@@ -42,6 +42,10 @@ sealed class Writer permits ConditionalWriter {
     private static final Pattern TOO_MANY =
             Pattern.compile("Only the first .* max\\.message\\.bytes is (\\d+)\\.( Each fits alone)?");
 
+    /** Release 0.5.0 says this of any batch, and later ones of a single record. */
+    private static final Pattern TOO_LARGE =
+            Pattern.compile("(?i)the batch has \\d+ bytes, max\\.message\\.bytes allows (\\d+)");
+
     private final Api api;
     private final String path;
     private final Requests settings;
@@ -215,6 +219,10 @@ sealed class Writer permits ConditionalWriter {
         TidemarkException error = failure.error();
         if (error.kafkaError().isEmpty()) {
             return error.status() == 413 || error.reason().endsWith("send the rest in another request.");
+        }
+        Matcher limit = TOO_LARGE.matcher(error.reason());
+        if (limit.lookingAt()) {
+            return failure.entry().encoded().size() + BATCH_FRAME_BYTES <= Long.parseLong(limit.group(1));
         }
         Matcher found = TOO_MANY.matcher(error.reason());
         // Releases before 0.7.0 do not say whether each record fits.
