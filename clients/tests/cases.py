@@ -391,11 +391,12 @@ class Conditions(Case):
         self.assertEqual(len({request.headers["idempotency-key"] for request in self.conditional_writes()}), 1)
 
     def test_records_that_are_too_many_for_a_batch_are_not_halved(self):
-        self.configure("max.message.bytes", 2000)
+        self.topic += "-2"
+        self.create(max_message_bytes=2000)
 
-        answer = self.fails("4 refused", "write_unless", version=2, records=4 * [keyed("a", "x" * 900)])
+        answer = self.fails("4 refused", "write_unless", version=-1, records=4 * [keyed("a", "x" * 900)])
 
-        self.assertEqual((answer["conflict"], len(self.conditional_writes()), len(self.texts())), (None, 1, 3))
+        self.assertEqual((answer["conflict"], len(self.conditional_writes()), self.texts()), (None, 1, []))
 
     def test_source_that_breaks_stores_nothing(self):
         self.fails("the source broke", "write_unless", query={"partition": 1}, count=5, size=1, breaks_at=3)
