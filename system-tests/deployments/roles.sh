@@ -4,5 +4,5 @@
 set -euo pipefail
 target=functions/target
 fixtures=$(printf ':%s' {storage,api}/target/*-tests.jar)
-"${JAVA_HOME:+$JAVA_HOME/bin/}java" -cp "$target/test-classes:$target/classes:$target/shipped/lib/*$fixtures" \
+"${JAVA_HOME:+$JAVA_HOME/bin/}java" -cp "$target/test-classes:$target/classes:$target/lib/*$fixtures" \
     io.tidemark.functions.shipped.TerraformRolesCheck "$TIDEMARK_APPLIED" "$TIDEMARK_TEST_ENDPOINT"

@@ -174,5 +174,5 @@ echo "server: its log is JSON, and has the line that the alarm counts"
 cd "$root"
 curl -fsS "$TIDEMARK_TEST_ENDPOINT/_recorded" >"$directory/calls"
 target=functions/target
-"$java" -cp "$target/test-classes:$target/classes:$target/shipped/lib/*" \
+"$java" -cp "$target/test-classes:$target/classes:$target/lib/*" \
     io.tidemark.functions.shipped.TerraformRolesCheck "$TIDEMARK_APPLIED" --server "$directory/calls"

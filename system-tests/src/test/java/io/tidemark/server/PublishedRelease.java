@@ -9,8 +9,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /** Builds an earlier release from the git history, and helps to run it. The build stays in {@code target/releases}. */
@@ -29,7 +31,14 @@ final class PublishedRelease {
             run(Path.of(".."), "git", "archive", "--output", archive.toString(), commit);
             run(unpacked, "tar", "-xf", archive.toString());
             Files.delete(archive);
-            Files.move(unpacked, directory);
+            try {
+                Files.move(unpacked, directory, StandardCopyOption.ATOMIC_MOVE);
+            } catch (FileSystemException e) {
+                // A test in another process may have been faster.
+                if (!Files.exists(directory)) {
+                    throw e;
+                }
+            }
         }
         Path script = directory.resolve("tidemark");
         // The script compiles the server if that is necessary.

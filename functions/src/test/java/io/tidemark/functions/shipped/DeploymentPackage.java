@@ -2,6 +2,7 @@ package io.tidemark.functions.shipped;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -25,14 +26,15 @@ import java.util.zip.ZipInputStream;
 record DeploymentPackage(Path root, String clientJars, Path clientLibrary) {
 
     /**
-     * Unpacks the deployment package into a new directory. If the directory already exists, deletes its files first.
+     * Unpacks the deployment package into a new directory, which is deleted when this process ends. Tests run side by
+     * side, so no two of them share a file.
      *
      * @param target the build directory of the module {@code functions}
-     * @param folder the name of the new directory in the build directory
      */
-    static DeploymentPackage unpack(Path target, String folder) throws IOException {
-        Path root = target.resolve(folder);
-        delete(root);
+    static DeploymentPackage unpack(Path target) throws IOException {
+        Path folder = Files.createTempDirectory(target, "unpacked");
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
+        Path root = folder.resolve("task");
         try (InputStream zip = Files.newInputStream(target.resolve("function.zip"));
                 ZipInputStream entries = new ZipInputStream(zip)) {
             for (ZipEntry entry = entries.getNextEntry(); entry != null; entry = entries.getNextEntry()) {
@@ -42,7 +44,7 @@ record DeploymentPackage(Path root, String clientJars, Path clientLibrary) {
             }
         }
         List<Path> jars = jars(target.resolve("runtime-interface"));
-        Path library = target.resolve("runtime-interface").resolve("client.so");
+        Path library = folder.resolve("client.so");
         for (Path jar : jars) {
             unpackLibrary(jar, library);
         }
@@ -54,13 +56,13 @@ record DeploymentPackage(Path root, String clientJars, Path clientLibrary) {
                 library.toAbsolutePath());
     }
 
-    private static void delete(Path root) throws IOException {
-        if (Files.exists(root)) {
-            try (Stream<Path> files = Files.walk(root)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
+    private static void delete(Path folder) {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -59,7 +59,7 @@ class DeploymentPackageIT {
 
     @BeforeAll
     static void start() throws IOException {
-        shipped = DeploymentPackage.unpack(Path.of("target"), "shipped");
+        shipped = DeploymentPackage.unpack(Path.of("target"));
         stores = AwsTestEndpoint.newStores();
         for (String handler : HANDLERS) {
             Map<String, String> environment = new TreeMap<>(environment(handler));

@@ -50,7 +50,7 @@ class FirstRequestIT {
 
     @BeforeAll
     static void fillTopics() throws IOException {
-        shipped = DeploymentPackage.unpack(Path.of("target"), "first-request");
+        shipped = DeploymentPackage.unpack(Path.of("target"));
         stores = AwsTestEndpoint.newStores();
         try (AwsStores opened = AwsTestEndpoint.open(stores)) {
             Tidemark tidemark = tidemark(opened, Duration.ZERO);

@@ -26,7 +26,7 @@ public final class PackagedApi {
      * @param arguments the build directory of this module, and the names of some {@link HttpLambdaFunction}s
      */
     public static void main(String[] arguments) throws IOException {
-        DeploymentPackage shipped = DeploymentPackage.unpack(Path.of(arguments[0]), "served");
+        DeploymentPackage shipped = DeploymentPackage.unpack(Path.of(arguments[0]));
         Map<String, String> routes = new ConcurrentHashMap<>();
         Map<String, PackagedFunction> functions = new ConcurrentHashMap<>();
         try (TerraformApiGateway gateway = new TerraformApiGateway(

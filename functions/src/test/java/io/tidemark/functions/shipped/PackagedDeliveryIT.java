@@ -62,7 +62,7 @@ class PackagedDeliveryIT {
 
     @Test
     void dynamoDbStreamEventTriggersDeliveryToSubscribedFunction() throws IOException {
-        DeploymentPackage shipped = DeploymentPackage.unpack(Path.of("target"), "delivery");
+        DeploymentPackage shipped = DeploymentPackage.unpack(Path.of("target"));
         AwsSettings stores = AwsTestEndpoint.newStores();
         HttpServer lambda = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         lambda.setExecutor(Executors.newCachedThreadPool());
@@ -88,7 +88,7 @@ class PackagedDeliveryIT {
     /** Each job takes a second. The first 20 also wait for each other, and job 0 waits for all others. */
     @Test
     void twoHundredJobsOfOnePartitionRunTwentyAtOnceBesideOneThatHangs() throws IOException {
-        DeploymentPackage shipped = DeploymentPackage.unpack(Path.of("target"), "queue-function");
+        DeploymentPackage shipped = DeploymentPackage.unpack(Path.of("target"));
         AwsSettings stores = AwsTestEndpoint.newStores();
         Jobs jobs = new Jobs();
         HttpServer lambda = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -42,7 +42,7 @@ public final class TerraformDeploymentCheck {
                 TerraformResources.read(MAPPER.readTree(Path.of(arguments[1]).toFile()));
         TerraformDeploymentCheck session = new TerraformDeploymentCheck(stack);
         try {
-            session.start(DeploymentPackage.unpack(Path.of(arguments[0]), "applied"), arguments[2]);
+            session.start(DeploymentPackage.unpack(Path.of(arguments[0])), arguments[2]);
             session.calls();
             session.scheduledCalls();
             session.session("README.md");
