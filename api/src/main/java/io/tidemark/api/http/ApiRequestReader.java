@@ -12,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.zip.GZIPInputStream;
 
 /** Checks the query, the media types and the body of a request against its route. */
 final class ApiRequestReader {
@@ -99,19 +98,9 @@ final class ApiRequestReader {
         return essence.equals(MediaType.OCTETS.value()) ? HttpLimits.MAX_BINARY_BYTES : HttpLimits.MAX_CARRIED_BYTES;
     }
 
-    /** The JDK's stream ends without an error if a member is followed by anything but a whole header. */
     private static Bytes unzip(Bytes zipped, int maxBytes) {
-        try (var members = new GZIPInputStream(new ByteArrayInputStream(zipped.toByteArray()), zipped.size() + 1) {
-            // The buffer takes the whole body, so the inflater knows what follows the last member's trailer of 8 bytes.
-            Bytes rest() {
-                return zipped.slice(zipped.size() - inf.getRemaining() + 8, inf.getRemaining() - 8);
-            }
-        }) {
-            Bytes content = atMost(Bytes.wrap(members.readNBytes(maxBytes + 1)), maxBytes);
-            if (!members.rest().utf8().matches("[\\x00\\s]*")) {
-                throw new IOException("More than padding follows the last member.");
-            }
-            return content;
+        try (var members = new GzipMembers(new ByteArrayInputStream(zipped.toByteArray()))) {
+            return atMost(Bytes.wrap(members.readNBytes(maxBytes + 1)), maxBytes);
         } catch (IOException e) {
             throw HttpErrorException.badRequest("The content encoding is gzip, but the body is not valid gzip.");
         }

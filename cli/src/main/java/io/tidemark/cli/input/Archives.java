@@ -1,5 +1,6 @@
 package io.tidemark.cli.input;
 
+import io.tidemark.api.http.GzipMembers;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /** Unpacks gzip and zstd as a stream, and names the other kinds of files that are not text. */
@@ -63,7 +63,7 @@ final class Archives {
     static InputStream unpack(InputStream file) throws IOException {
         String signature = firstBytes(file);
         if (GZIP.matcher(signature).lookingAt()) {
-            return new BufferedInputStream(new GZIPInputStream(file, BUFFER_BYTES), BUFFER_BYTES);
+            return new BufferedInputStream(new GzipMembers(file), BUFFER_BYTES);
         }
         return ZSTD.matcher(signature).lookingAt() ? new BufferedInputStream(new ZstdFrames(file), BUFFER_BYTES) : file;
     }

@@ -9,13 +9,18 @@ import com.github.luben.zstd.Zstd;
 import io.tidemark.Exhaustive;
 import io.tidemark.cli.input.Samples.Loaded;
 import io.tidemark.record.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +48,45 @@ class KindsOfFilesTest {
         assertThat(load("a.csv.zst", frames).records()).hasSize(2);
         assertThatThrownBy(() -> load("a.csv.zst", Arrays.copyOf(frames, frames.length - 3)))
                 .hasMessageContaining("zstd file is incomplete");
+    }
+
+    /** The second file has more than one buffer of bytes before the second member. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100_000})
+    void gzipWithADamagedLaterMemberIsRefused(int randomBytes) throws IOException {
+        byte[] noise = new byte[randomBytes];
+        new Random(1).nextBytes(noise);
+        byte[] first = gzip("t,v\n2024-03-09,x" + HexFormat.of().formatHex(noise) + "\n");
+        byte[] second = gzip("2024-03-10,y\n");
+        List<byte[]> damaged = new ArrayList<>();
+        for (int length : new int[] {1, 2, 9, 10, second.length - 9, second.length - 1}) {
+            damaged.add(join(first, Arrays.copyOf(second, length)));
+        }
+        damaged.add(join(first, "\n".getBytes(UTF_8), second));
+        damaged.add(join(first, new byte[200_000], second));
+        damaged.add(join(first, "2024-03-10,y\n".getBytes(UTF_8)));
+
+        assertThat(load("a.csv.gz", join(first, gzip(""), second)).records()).hasSize(2);
+        assertThat(load("a.csv.gz", join(first, second, new byte[200_000], "\r\n".getBytes(UTF_8)))
+                        .records())
+                .hasSize(2);
+        assertThat(damaged)
+                .allSatisfy(content -> assertThatThrownBy(() -> load("a.csv.gz", content))
+                        .hasMessageContaining("gzip file is incomplete or damaged"));
+    }
+
+    private static byte[] gzip(String text) throws IOException {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
+            gzip.write(text.getBytes(UTF_8));
+        }
+        return packed.toByteArray();
+    }
+
+    private static byte[] join(byte[]... parts) {
+        ByteArrayOutputStream joined = new ByteArrayOutputStream();
+        List.of(parts).forEach(joined::writeBytes);
+        return joined.toByteArray();
     }
 
     @ParameterizedTest
