@@ -1,16 +1,14 @@
 #!/usr/bin/env bash
 # Checks the Terraform code without AWS: format, validity, tests, and the policy check of the examples' plans.
 #
-# If terraform or python3 is missing, it prints a message and succeeds; in CI (CI=true) it fails. offline.sh finds the AWS
-# provider.
+# It needs terraform and python3. offline.sh finds the AWS provider.
 set -euo pipefail
 cd "$(dirname "$0")"
 
 for tool in terraform python3; do
     if ! command -v "$tool" >/dev/null; then
         echo "infra: not checked, $tool is missing; Terraform 1.11 or later: https://developer.hashicorp.com/terraform/install"
-        [ "${CI:-}" != true ]
-        exit
+        exit 1
     fi
 done
 

@@ -1093,4 +1093,8 @@ class OneLanguage(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    result = unittest.main(exit=False).result
+    # Before Python 3.12, a pattern that matches nothing is a success.
+    if result.testsRun == 0:
+        raise SystemExit("No case matches the pattern. Its upper and lower case count.")
+    raise SystemExit(not result.wasSuccessful())

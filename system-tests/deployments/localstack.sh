@@ -4,6 +4,7 @@
 # It takes them from the built archive, so that each run has its own Terraform state, and the archive lacks none of their
 # files.
 set -euo pipefail
+system-tests/shared/require-build localstack infra/modules
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT
 tar -xzf server/target/tidemark-*.tar.gz --strip-components=1 -C "$directory"
