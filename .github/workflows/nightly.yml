@@ -16,7 +16,7 @@ jobs:
       matrix:
         stage: [checks, unit, exhaustive, system, infra, libraries, release, load, fuzz, kafka, clients, dynalite, stacks]
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
         with:

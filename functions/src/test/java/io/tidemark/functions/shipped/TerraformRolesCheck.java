@@ -43,8 +43,7 @@ public final class TerraformRolesCheck {
             Map.entry("dynamodb:DescribeStream", "Lambda reads the stream with the role of the function"),
             Map.entry("dynamodb:GetRecords", "Lambda reads the stream with the role of the function"),
             Map.entry("dynamodb:GetShardIterator", "Lambda reads the stream with the role of the function"),
-            Map.entry("dynamodb:ListStreams", "Lambda reads the stream with the role of the function"),
-            Map.entry("produce s3:GetObject", "produce reads a segment only for an old repetition or condition"));
+            Map.entry("dynamodb:ListStreams", "Lambda reads the stream with the role of the function"));
 
     private static final Map<String, String> NOT_CALLED_BY_SERVER = Map.of(
             "kms:Decrypt", "DynamoDB and S3 use the keys with the role of the server",

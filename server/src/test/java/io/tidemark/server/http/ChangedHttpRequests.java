@@ -295,8 +295,8 @@ public final class ChangedHttpRequests implements AutoCloseable {
                 return Outcome.NOT_AWAITED;
             }
             String text = new String(body.readAllBytes(), UTF_8);
-            // A new producer that ends an open transaction is asked to try again, with status 503.
-            if (!text.contains("CONCURRENT_TRANSACTIONS")) {
+            // A new producer or a write on condition that meets an open transaction must try again, with status 503.
+            if (!text.contains("CONCURRENT_TRANSACTIONS") && !text.startsWith("{\"error_code\":50301,")) {
                 assertThat(answer.statusCode()).as("%s", text).isLessThan(500);
             }
             return answer.statusCode() < 300 ? Outcome.ACCEPTED : Outcome.REFUSED;
