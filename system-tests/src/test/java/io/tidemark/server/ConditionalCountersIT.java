@@ -159,12 +159,20 @@ final class ConditionalCountersIT {
                 .POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
-    /** Sends the same request again after status 503. */
+    /** Sends the same request again after status 503, or if a host has closed a connection that it took for idle. */
     private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        HttpResponse<String> answer;
-        do {
-            answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        } while (answer.statusCode() == 503);
-        return answer;
+        int closed = 0;
+        while (true) {
+            try {
+                HttpResponse<String> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+                if (answer.statusCode() != 503) {
+                    return answer;
+                }
+            } catch (IOException e) {
+                if (++closed > WRITERS) {
+                    throw new IOException("No answer from " + request.build().uri(), e);
+                }
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.functions.shipped;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -60,8 +61,7 @@ final class TerraformApiGateway implements AutoCloseable {
                 return;
             }
             Map.Entry<String, String> found = route.orElseThrow();
-            JsonNode response =
-                    functions.apply(found.getValue(), event(exchange).put("routeKey", found.getKey()));
+            JsonNode response = call(found.getValue(), event(exchange).put("routeKey", found.getKey()));
             String body = response.path("body").asText();
             byte[] bytes = response.path("isBase64Encoded").asBoolean()
                     ? Base64.getDecoder().decode(body)
@@ -70,6 +70,15 @@ final class TerraformApiGateway implements AutoCloseable {
                     .forEachEntry((name, value) -> exchange.getResponseHeaders().add(name, value.asText()));
             exchange.sendResponseHeaders(response.path("statusCode").asInt(), bytes.length == 0 ? -1 : bytes.length);
             exchange.getResponseBody().write(bytes);
+        }
+    }
+
+    /** The JDK's server would hide a failure, and only close the connection. */
+    private JsonNode call(String function, JsonNode event) {
+        try {
+            return functions.apply(function, event);
+        } catch (RuntimeException e) {
+            return JsonNodeFactory.instance.objectNode().put("statusCode", 500).put("body", e.toString());
         }
     }
 
