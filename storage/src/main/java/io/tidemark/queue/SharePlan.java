@@ -362,8 +362,15 @@ final class SharePlan {
                 .count();
     }
 
+    /** Returns the leases to take. A waiting one is among them if it has deleted offsets, which hold back new ones. */
     private List<LeaseToken> due() {
-        return leases.keySet().stream().filter(token -> isDue(lease(token))).toList();
+        return leases.keySet().stream()
+                .filter(token -> isDue(lease(token)) || waitsWithDeleted(lease(token)))
+                .toList();
+    }
+
+    private boolean waitsWithDeleted(Lease lease) {
+        return lease.first() < log.from() && !lease.isBusy() && !isDue(lease);
     }
 
     private List<LeaseToken> dueFor(boolean isWholeAnswer) {
@@ -425,6 +432,10 @@ final class SharePlan {
     /** Gives a lease to a new token, with up to {@code wanted} held offsets. Returns how many the taker still wants. */
     private int take(LeaseToken old, LeaseToken token, int wanted, long deadlineMs) {
         Lease lease = lease(old);
+        if (waitsWithDeleted(lease)) {
+            dropDeleted(old);
+            return wanted;
+        }
         leases.remove(old);
         List<Mark> marks = new ArrayList<>(lease.marks());
         count(QueueEvent.EXPIRED, lease.offsets(State.HELD).size());
@@ -448,6 +459,17 @@ final class SharePlan {
         }
         storeSplit(token, new Lease(lease.first(), deadlineMs, marks), cut);
         return cut == marks.size() ? left : 0;
+    }
+
+    /** The rest of the lease keeps its token and its wait. */
+    private void dropDeleted(LeaseToken token) {
+        long deadlineMs = lease(token).deadlineMs();
+        List<Long> deleted = offsets(token, State.FREE).stream()
+                .filter(offset -> offset < log.from())
+                .toList();
+        count(QueueEvent.SKIPPED, deleted.size());
+        change(token, deleted, mark -> Mark.DONE);
+        leases.computeIfPresent(token, (same, rest) -> new Lease(rest.first(), deadlineMs, rest.marks()));
     }
 
     /** Adds a lease, whose marks from {@code cut} on other workers can have at once, if the item has room for that. */

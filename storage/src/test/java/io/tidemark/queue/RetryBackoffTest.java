@@ -9,11 +9,13 @@ import static io.tidemark.queue.QueueTestLog.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.simulation.TopicEnvironment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +90,30 @@ final class RetryBackoffTest {
 
         assertThat(List.of(log.receive(1), log.receive(1)))
                 .allMatch(empty -> empty.records().isEmpty() && empty.isFull());
+    }
+
+    /** The 100 records that wait are in two leases, and the log start moves into the second or behind it. */
+    @ParameterizedTest
+    @CsvSource({"1, 100", "1, 70", "20, 70"})
+    void deletedRecordsMakeRoomAtOnceAndTheirNeighboursGoOnWaiting(int partitions, int deleted) {
+        QueueTestLog log = queue(partitions, 600_000);
+        log.configure("share.partition.max.record.locks", 100);
+        log.append(0, 200);
+        log.acknowledge(say(RELEASE, log.receive(50)));
+        log.acknowledge(say(RELEASE, log.receive(50)));
+
+        log.env.deleteBefore(TopicEnvironment.partition(0), deleted);
+        List<Long> received = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            log.env.passes(Duration.ofSeconds(5));
+            received.addAll(offsets(log.receive(100)));
+        }
+
+        assertThat(received)
+                .isEqualTo(LongStream.range(100, 100 + deleted).boxed().toList());
+        QueueStatus.Partition status = log.status().partitions().get(0);
+        assertThat(status.skipped()).isEqualTo(deleted);
+        assertThat(status.waiting()).isEqualTo(100 - deleted);
     }
 
     @ParameterizedTest

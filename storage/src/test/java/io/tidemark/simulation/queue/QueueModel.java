@@ -255,6 +255,7 @@ public final class QueueModel implements WatchedItemStore.Listener {
         before.leases().forEach((token, lease) -> {
             if (!lease.isBusy()
                     && lease.deadlineMs() != Lease.DUE
+                    && lease.end() > head.offsets().low()
                     && after.lease(token).isEmpty()) {
                 require(env.clock().millis() + MAX_CLOCK_ERROR_MS >= lease.deadlineMs(), "a wait ended early");
                 count("wait");
