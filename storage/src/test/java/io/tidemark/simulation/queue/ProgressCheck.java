@@ -47,6 +47,8 @@ final class ProgressCheck {
                     && simulation.nowMs() > troubles.lastCrashMs() + PROMISED_AFTER_CRASH_MS - PROMISED_MS) {
                 due.forEach(this::waits);
             }
+            // A read that misses a write for longer than a step is a fault too, and those have ended.
+            simulation.catchUpReads();
             simulation.pause(STEP_MS);
         }
     }

@@ -53,6 +53,7 @@ public final class QueueSimulation {
 
     private final Random random;
     private final EmbeddedStore store = EmbeddedStore.inMemory();
+    private final WatchedItemStore items;
     private final TopicEnvironment env;
     private final VirtualTime time;
     private final GroupConfig config;
@@ -70,7 +71,7 @@ public final class QueueSimulation {
     public QueueSimulation(long seed) {
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.isCrowded = seed % 8 == 0;
-        WatchedItemStore items = new WatchedItemStore(store.items(), random());
+        this.items = new WatchedItemStore(store.items(), random());
         this.env = new TopicEnvironment(
                 new HeadChangeNotifyingItemStore(items, this::headChanged),
                 store.objects(),
@@ -131,6 +132,10 @@ public final class QueueSimulation {
         time.execute(endingAllOnFailure(new ProgressCheck(this, function.orElseThrow(), ending)::run));
         function.orElseThrow().letNextCallHang();
         producer.append(random.nextInt(30), 1_500);
+    }
+
+    void catchUpReads() {
+        items.catchUp();
     }
 
     private void headChanged(PartitionId partition) {

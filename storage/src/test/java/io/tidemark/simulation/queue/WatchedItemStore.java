@@ -42,6 +42,11 @@ final class WatchedItemStore extends ForwardingItemStore {
         listener = newListener;
     }
 
+    /** Makes all writes so far visible to each read. */
+    void catchUp() {
+        versionsBefore.clear();
+    }
+
     @Override
     public Map<ItemKey, Item> getAllEventuallyConsistent(Set<ItemKey> keys) {
         Map<ItemKey, Item> found = new HashMap<>();
