@@ -147,10 +147,11 @@ class Writing(Case):
     def test_producer_takes_only_a_full_buffer_while_the_server_is_away(self):
         self.proxy.fate = lambda _: (429, {}, {})
 
-        answer = self.fails("429", "produce", count=1000, size=100_000, connect={"timeout_ms": 3000})
+        # The time can end during the last attempt. Its records are then unknown.
+        answer = self.fails("429|no answer in time", "produce", count=1000, size=100_000, connect={"timeout_ms": 3000})
 
         self.assertEqual(answer["stored"], [])
-        self.assertLess(len(answer["refused"]), 100)
+        self.assertIn(len(answer["refused"]) + len(answer["unknown"]), range(1, 100))
 
     def test_create_does_nothing_if_the_topic_exists_even_without_the_right(self):
         self.do("create", partitions=3, retention="30d")

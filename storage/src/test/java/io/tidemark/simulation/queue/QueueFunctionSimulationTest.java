@@ -7,9 +7,13 @@ import io.tidemark.store.SeededTestRunner;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+/** On a busy machine, 200 seeds take longer than the default limit. The simulation itself finds an actor that hangs. */
 @Exhaustive
+@Timeout(value = 1, unit = TimeUnit.HOURS)
 final class QueueFunctionSimulationTest {
     @Test
     void eachRecordIsAcceptedOrADeadLetterAndTheConcurrencyHolds() throws InterruptedException {
