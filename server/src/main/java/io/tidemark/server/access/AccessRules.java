@@ -165,7 +165,10 @@ public final class AccessRules {
     private void use(AccessStore.Contents next) {
         if (!next.acls().equals(contents.acls())) {
             Map<Uuid, StandardAcl> byId = new HashMap<>();
-            next.acls().forEach(acl -> byId.put(new Uuid(1, byId.size()), StandardAcl.fromAclBinding(acl)));
+            for (AclBinding acl : next.acls()) {
+                AclBinding escaped = new AclBinding(AclPermissions.forAuthorizer(acl.pattern()), acl.entry());
+                byId.put(new Uuid(1, byId.size()), StandardAcl.fromAclBinding(escaped));
+            }
             authorizer.loadSnapshot(byId);
         }
         contents = next;

@@ -14,6 +14,19 @@ import org.apache.kafka.server.authorizer.Authorizer;
 /** Asks Kafka's authorizer about one caller. Each call sees the ACLs of that moment. */
 record AclPermissions(Authorizer authorizer, AuthorizableRequestContext caller, AccessLog.Port port, AccessLog log)
         implements Permissions {
+    private static final char ESCAPE = '~';
+
+    /**
+     * Kafka's authorizer can throw, or loop for ever, if the name of an ACL sorts before the wildcard, as "$jobs" does. So
+     * it gets such names behind an escape character, in ACLs and in questions. That keeps equal names and prefixes. It
+     * changes no valid name of a topic, so the group coordinator can ask about topics directly.
+     */
+    static ResourcePattern forAuthorizer(ResourcePattern pattern) {
+        String name = pattern.name();
+        return !name.isEmpty() && (name.charAt(0) < '*' || name.charAt(0) == ESCAPE)
+                ? new ResourcePattern(pattern.resourceType(), ESCAPE + name, pattern.patternType())
+                : pattern;
+    }
 
     @Override
     public boolean allows(AclOperation operation, ResourceType type, String name) {
@@ -28,7 +41,7 @@ record AclPermissions(Authorizer authorizer, AuthorizableRequestContext caller, 
     public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {
         Action action = new Action(
                 operation,
-                new ResourcePattern(type, name, PatternType.LITERAL),
+                forAuthorizer(new ResourcePattern(type, name, PatternType.LITERAL)),
                 1,
                 /* logIfAllowed= */ false,
                 /* logIfDenied= */ false);

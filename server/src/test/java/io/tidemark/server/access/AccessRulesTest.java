@@ -4,6 +4,7 @@ import static io.tidemark.server.access.SecureServer.allowing;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
+import static org.apache.kafka.common.resource.ResourceType.GROUP;
 import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,10 +21,17 @@ import io.tidemark.store.StoreUnavailableException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.logging.Level;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated // captures the log
@@ -49,6 +57,35 @@ final class AccessRulesTest {
         assertThat(app.allowsAny(READ, TOPIC)).isTrue();
         assertThat(app.allowsAny(WRITE, TOPIC)).isFalse();
         assertThat(app.allowsQuietly(READ, TOPIC, "salaries")).isFalse();
+    }
+
+    /** The characters sort before the wildcard, equal it, and come after it. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void eachAclAppliesToExactlyItsNamesWhateverTheyBeginWith() {
+        List<String> names = Stream.of("", "$", "(", "*", "a", "~")
+                .flatMap(first -> Stream.of("$", "(", "*", "a", "~").map(first::concat))
+                .flatMap(name -> Stream.of(name, name + "1", name + "2"))
+                .toList();
+        for (PatternType type : List.of(PatternType.LITERAL, PatternType.PREFIXED)) {
+            for (String granted : names) {
+                List<AclBinding> acl = List.of(new AclBinding(
+                        new ResourcePattern(GROUP, granted, type),
+                        new AccessControlEntry("User:app", "*", READ, AclPermissionType.ALLOW)));
+                rules.change(store -> store.addAcls(acl));
+
+                // In Kafka's authorizer, the wildcard leaves out longer names that begin with it.
+                Predicate<String> covers = type == PatternType.PREFIXED
+                        ? name -> name.startsWith(granted)
+                        : name -> name.equals(granted) || (granted.equals("*") && !name.startsWith("*"));
+                assertThat(names.stream().filter(name -> app.allowsQuietly(READ, GROUP, name)))
+                        .as("%s %s", type, granted)
+                        .containsExactlyElementsOf(names.stream().filter(covers).toList());
+                assertThat(app.allowsAny(READ, GROUP)).isTrue();
+                assertThat(rules.acls(AclBindingFilter.ANY)).isEqualTo(acl);
+                rules.change(store -> store.removeAcls(acl));
+            }
+        }
     }
 
     @Test

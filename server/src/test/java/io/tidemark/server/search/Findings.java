@@ -125,7 +125,7 @@ public final class Findings implements AutoCloseable {
 
     /** Also shortens each long repetition, because the end of an input may be what matters. */
     private static String shortened(String text) {
-        String plain = text.substring(0, Math.min(text.length(), 200_000)).replaceAll("(.)\\1{20,}+", "$1$1$1…");
+        String plain = text.substring(0, Math.min(text.length(), 200_000)).replaceAll("(%..|.)\\1{20,}+", "$1$1$1…");
         return plain.length() <= MAX_SHOWN_CHARS ? plain : plain.substring(0, MAX_SHOWN_CHARS) + "…";
     }
 
