@@ -228,7 +228,7 @@ class FindPageIT extends PageWithLogins {
         browser.run("held.forEach((go) => go())");
         ConditionWaiter.until(() -> user.texts(".bars .certain").size(), bars -> bars == 30);
         assertThat(user.texts(".bars .possible, .legend")).isEmpty();
-        admin.send("DELETE", "topics/" + topic, "");
+        deleteAfterwards("topics/" + topic);
     }
 
     private void seesOffsets(String offsets) {

@@ -21,10 +21,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -49,7 +50,7 @@ final class HeadlessBrowser implements AutoCloseable {
     /** Receives DevTools messages, and matches responses to requests by id. */
     private static final class Answers implements WebSocket.Listener {
         private final Map<Integer, CompletableFuture<JsonNode>> waiting = new ConcurrentHashMap<>();
-        private final List<String> exceptions = new CopyOnWriteArrayList<>();
+        private final BlockingQueue<String> exceptions = new LinkedBlockingQueue<>();
         private final StringBuilder message = new StringBuilder();
 
         CompletableFuture<JsonNode> to(int id) {
@@ -152,7 +153,7 @@ final class HeadlessBrowser implements AutoCloseable {
                 .textValue());
     }
 
-    private void closeTab() {
+    void closeTab() {
         session = Optional.empty();
         tab.ifPresent(id -> call("Target.closeTarget", Map.of("targetId", id)));
         tab = Optional.empty();
@@ -196,9 +197,11 @@ final class HeadlessBrowser implements AutoCloseable {
         call("Emulation.setEmulatedMedia", Map.of("features", features));
     }
 
-    /** Returns the uncaught JavaScript errors of the page. */
+    /** Returns the uncaught JavaScript errors since the last call, so that an error fails only one test. */
     List<String> exceptions() {
-        return answers.exceptions;
+        List<String> taken = new ArrayList<>();
+        answers.exceptions.drainTo(taken);
+        return taken;
     }
 
     /** Evaluates JavaScript in the page, and returns the result. Waits if it is a promise. */

@@ -33,6 +33,13 @@ record PageUser(HeadlessBrowser browser) {
         browser.pointAt(control(label), "mouseMoved", "mousePressed", "mouseReleased");
     }
 
+    /** Clicks a control, and waits until the view has been drawn anew. The old view may have the same text. */
+    void clickForNewView(String label) {
+        browser.run("void (window.oldTitle = document.querySelector('main h1'))");
+        click(label);
+        browser.await("!oldTitle.isConnected");
+    }
+
     /** Sends the second click of a double click. */
     void clickAgain(String label) {
         browser.pointAt(control(label), 2, "mousePressed", "mouseReleased");

@@ -10,7 +10,9 @@ import io.tidemark.server.http.SecureHttpClient;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -31,6 +33,7 @@ abstract class PageWithLogins {
     HeadlessBrowser browser;
     PageUser user;
 
+    private final List<String> pathsToDelete = new ArrayList<>();
     private int names;
     private String loggedIn = "";
     private double expectedDenials;
@@ -67,7 +70,22 @@ abstract class PageWithLogins {
     }
 
     @AfterEach
-    void pageHasNoErrorsAndAsksForNothingForbidden() {
+    void endTest() {
+        try {
+            pageHasNoErrorsAndAsksForNothingForbidden();
+        } finally {
+            browser.closeTab();
+            pathsToDelete.forEach(path -> admin.send("DELETE", path, ""));
+            pathsToDelete.clear();
+        }
+    }
+
+    /** Deletes a resource once the page is closed. An open page may still ask for it, and would report the 404. */
+    void deleteAfterwards(String path) {
+        pathsToDelete.add(path);
+    }
+
+    private void pageHasNoErrorsAndAsksForNothingForbidden() {
         assertThat(browser.exceptions()).isEmpty();
         assertThat(browser.text("#notice")).isEmpty();
         assertThat(user.texts("u")).as("names that have become markup").isEmpty();

@@ -47,11 +47,11 @@ class SubscriptionsPageIT extends PageWithLogins {
         topic = newTopic("sales", 2);
         path = "topics/" + topic + "/subscriptions/mailer";
         view = "subscriptions/" + topic + "/mailer";
+        deleteAfterwards(path);
     }
 
     @AfterEach
     void stopFunction() {
-        admin.send("DELETE", path, "");
         function.stop(0);
     }
 
@@ -68,10 +68,10 @@ class SubscriptionsPageIT extends PageWithLogins {
         user.looksAt("subscription");
         isRepaired.set(true);
 
-        user.click("Retry");
+        user.clickForNewView("Retry");
 
         awaitSum("lag", 0);
-        user.click("Refresh");
+        user.clickForNewView("Refresh");
         assertThat(user.sees("main", "active · 0 records behind")).doesNotContain(ERROR);
     }
 
