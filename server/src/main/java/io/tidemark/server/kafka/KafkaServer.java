@@ -249,18 +249,7 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
     private void accept() {
         while (socket.isOpen()) {
             try {
-                SocketChannel client = socket.accept();
-                client.configureBlocking(false);
-                client.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-                if (quotas.writes().hasQuotas()) {
-                    client.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BYTES_WITH_QUOTAS);
-                }
-                if (tls.isPresent()) {
-                    // Kafka's authenticator asks for this name on the network thread. The address remembers the answer.
-                    String unused = client.socket().getLocalAddress().getHostName();
-                }
-                connections.add(client);
+                serve(socket.accept());
             } catch (ClosedChannelException e) {
                 LOG.debug("no longer accepting Kafka connections: the server is shutting down", e);
             } catch (IOException e) {
@@ -268,6 +257,25 @@ public final class KafkaServer implements CostRoute.Cluster, AutoCloseable {
                 LOG.warn("cannot accept a Kafka connection", e);
                 environment.sleep(ACCEPT_PAUSE);
             }
+        }
+    }
+
+    private void serve(SocketChannel client) throws IOException {
+        try {
+            client.configureBlocking(false);
+            client.setOption(StandardSocketOptions.TCP_NODELAY, true);
+            client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+            if (quotas.writes().hasQuotas()) {
+                client.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BYTES_WITH_QUOTAS);
+            }
+            if (tls.isPresent()) {
+                // Kafka's authenticator asks for this name on the network thread. The address remembers the answer.
+                String unused = client.socket().getLocalAddress().getHostName();
+            }
+            connections.add(client);
+        } catch (IOException e) {
+            client.close();
+            throw e;
         }
     }
 

@@ -96,10 +96,21 @@ public final class NetworkThread implements Runnable, AutoCloseable {
         return budgets.all();
     }
 
-    /** Adds a new connection, which this thread then serves. */
+    /** Adds a new connection, which this thread then serves. After {@link #close}, closes it instead. */
     public void add(SocketChannel channel) {
         accepted.add(channel);
-        selector.wakeup();
+        if (isClosing) {
+            closeAccepted();
+        } else {
+            selector.wakeup();
+        }
+    }
+
+    /** Closes the connections that the selector does not have yet. Their clients would wait for an answer. */
+    private void closeAccepted() {
+        for (SocketChannel next = accepted.poll(); next != null; next = accepted.poll()) {
+            closeQuietly(next);
+        }
     }
 
     @Override
@@ -390,6 +401,7 @@ public final class NetworkThread implements Runnable, AutoCloseable {
     @Override
     public void close() {
         isClosing = true;
+        closeAccepted();
         selector.wakeup();
     }
 }
