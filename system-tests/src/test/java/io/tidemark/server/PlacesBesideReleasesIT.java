@@ -41,9 +41,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -86,6 +88,7 @@ class PlacesBesideReleasesIT {
 
     @ParameterizedTest
     @MethodSource("releases")
+    @Timeout(value = 1, unit = TimeUnit.HOURS) // it may have to build the release, and starts many processes
     void lookupsStayExactWhileAReleaseChangesTheLog(String version, long layout) throws Exception {
         script = PublishedRelease.script(version);
         try (ServerProcess server =
