@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -30,6 +31,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Eight writers add to five counters, by reading and writing on condition. They use two servers and the functions of the
@@ -48,12 +50,15 @@ final class ConditionalCountersIT {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<URI> hosts = new ArrayList<>();
     private final Set<URI> winners = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger additions = new AtomicInteger();
     private final AtomicInteger conflicts = new AtomicInteger();
+    private final Semaphore otherRecords = new Semaphore(0);
 
     @AutoClose("shutdownNow")
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
     void eachCounterHasExactlyTheNumbersFromOneOn() throws Exception {
         int kafkaPort = FreePort.find();
         try (ServerProcess first = startServer(kafkaPort);
@@ -68,7 +73,7 @@ final class ConditionalCountersIT {
                     .toList();
             Future<Integer> others = threads.submit(() -> produceOtherKeys(kafkaPort, writers));
             for (Future<Boolean> writer : writers) {
-                writer.get(3 * ConditionWaiter.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                awaitEnd(writer);
             }
 
             assertThat(others.get()).isGreaterThan(1);
@@ -93,13 +98,26 @@ final class ConditionalCountersIT {
                 "--bucket=" + stores.bucket());
     }
 
-    private static int produceOtherKeys(int kafkaPort, List<Future<Boolean>> writers) throws Exception {
+    /** Waits as long as any writer makes progress, however slow the machine is. */
+    private void awaitEnd(Future<Boolean> writer) throws Exception {
+        while (!writer.isDone()) {
+            int before = additions.get();
+            ConditionWaiter.holds(
+                    "more than " + before + " additions", () -> additions.get() > before || writer.isDone());
+        }
+        writer.get();
+    }
+
+    /** Sends one record for each turn of a writer. Without that limit, it would slow all tests on the emulator. */
+    private int produceOtherKeys(int kafkaPort, List<Future<Boolean>> writers) throws Exception {
         Map<String, Object> config = Map.of("bootstrap.servers", "127.0.0.1:" + kafkaPort);
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
             int sent = 0;
             while (!writers.stream().allMatch(Future::isDone)) {
-                producer.send(new ProducerRecord<>("counters", "other-" + sent++, "0"))
-                        .get();
+                if (otherRecords.tryAcquire(100, TimeUnit.MILLISECONDS)) {
+                    producer.send(new ProducerRecord<>("counters", "other-" + sent++, "0"))
+                            .get();
+                }
             }
             return sent;
         }
@@ -110,6 +128,7 @@ final class ConditionalCountersIT {
         for (int added = 0, turn = writer; added < ADDITIONS_PER_WRITER; turn++) {
             int counter = (added + writer / 4) % COUNTERS;
             Read last = read(hosts.get(turn % hosts.size()), counter, "order=newest&limit=1");
+            otherRecords.release();
             URI host = hosts.get((turn + 1) % hosts.size());
             String body = """
                 {"entries":[{"id":"1","key":{"type":"STRING","data":"counter-%d"},"value":{"type":"JSON","data":%d}}],
@@ -126,6 +145,7 @@ final class ConditionalCountersIT {
                         .as(answer.body())
                         .hasSize(1);
                 winners.add(host);
+                additions.incrementAndGet();
                 added++;
             }
         }
