@@ -66,8 +66,10 @@ final class CommitIntervalIT {
     void serverKeepsReadingWhileHundredsOfRequestsOfAConnectionWait() throws Exception {
         try (TestServer server = start(YEARS);
                 RawClient client = new RawClient(server.port())) {
-            offset(client, client.send(produce()));
-            long uploads = calls.count(CallType.PUT_OBJECT);
+            // After a request with acks=0, the server never takes the client for a narrow one (see ClientPace).
+            // An early flush for that reason would split the requests, and the rest would wait for the interval.
+            client.send(produce((short) 0));
+            long uploads = ConditionWaiter.until(() -> calls.count(CallType.PUT_OBJECT), count -> count > 0);
             List<RequestHeader> sent = new ArrayList<>();
             for (int i = 0; i < 512; i++) {
                 sent.add(client.send(produce()));
@@ -77,6 +79,7 @@ final class CommitIntervalIT {
                 assertThat(offset(client, sent.get(i))).isEqualTo(1 + i);
             }
             assertThat(calls.count(CallType.PUT_OBJECT)).isEqualTo(uploads + 1);
+            assertThat(server.earlyRequests(EarlyFlushCause.NARROW)).isZero();
         }
     }
 
@@ -197,8 +200,12 @@ final class CommitIntervalIT {
     }
 
     private static ProduceRequest produce() {
+        return produce((short) -1);
+    }
+
+    private static ProduceRequest produce(short acks) {
         Bytes batch = RawBatchBuilder.plain("v", System.currentTimeMillis());
-        ProduceRequestData data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
+        ProduceRequestData data = new ProduceRequestData().setAcks(acks).setTimeoutMs(30_000);
         data.topicData()
                 .add(new ProduceRequestData.TopicProduceData()
                         .setName(TOPIC)
