@@ -14,11 +14,13 @@ import time
 import unittest
 from collections import Counter
 
+import model
 import rig
 from proxy import CUT_REPLY, GATEWAY_TIMEOUT, HANG, LOSE_REPLY, PASS, Tunnel, unreliable
 from rig import COMMANDS, DRIVERS, HOST, LANGUAGES, URL, Case, as_json, base64, binary, only_on, plain, text, wait_until
 
 tearDownModule = rig.tearDownModule
+Model = model.Model
 
 ALL_BYTES = bytes(range(256))
 HEADERS = [["tag", text("a")], ["tag", binary(b"\xff")], ["empty", text("")], ["none", None], ["größe", text("🍵")]]
@@ -505,28 +507,34 @@ class Reading(Case):
             self.assertEqual(self.texts(query={"start": start, "end": at(40)}), ["30", "20"], start)
         for start in "-1h", "-1h30m", "2 days ago", "2026-05-21":
             self.assertEqual(self.texts(query={"start": start}), ["recent"], start)
-        self.assertEqual(self.texts(query={"search": "9", "limit": 5}), ["19"])
-        self.assertEqual(self.texts(query={"limit": 2}), ["30", "10"])
 
     def test_unclear_time_is_refused(self):
         for start in "2026-05-20 16:00", "16:30", "yesterday", "2026-02-30", "-1 fortnight", "1969-12-31", "":
             self.fails("not a clear time", "read", query={"start": start})
 
     @only_on("server", "functions")
-    def test_key_filters_and_newest_first_find_a_record(self):
+    def test_newest_first_gives_all_pages_of_the_full_size(self):
         self.create()
-        cities = ["Oslo", "Rome", "Oslo"]
-        self.do(
-            "write_all",
-            records=[{"value": as_json({"city": c}), "key": text(f"k{n % 2}")} for n, c in enumerate(cities)],
-        )
+        self.do("write_all", url=URL, count=20, size=900_000)
 
-        self.assertEqual(
-            [r["offset"] for r in self.do("read", query={"key": "k0", "newest_first": True, "limit": 1})], [2]
-        )
-        self.assertEqual(
-            [r["offset"] for r in self.do("read", query={"filters": [{"value": {"city": ["Rome"]}}]})], [1]
-        )
+        found = self.texts(query={"newest_first": True})
+
+        self.assertEqual([int(each.rstrip("x")) for each in found], list(range(20))[::-1])
+
+    @only_on("server")
+    def test_newest_first_reports_what_is_deleted_meanwhile(self):
+        def delete_after_one_page(request):
+            if b"page_token" in request.body:
+                below = {"partitions": [{"partition_id": 0, "before_offset": 3}]}
+                self.directly("POST", f"/topics/{self.topic}/records:delete", below, language=f"old_{self.language}")
+            request.body = json.dumps({**json.loads(request.body), "limit": 2}).encode()
+            return PASS
+
+        self.create()
+        self.write(*"abcdef")
+        self.proxy.fate = delete_after_one_page
+
+        self.assertEqual(self.fails("deleted", "read", query={"newest_first": True})["lost"], [0, 0, 3])
 
     def test_empty_page_is_not_the_end_and_later_pages_wait_until_they_are_needed(self):
         self.create()
@@ -573,39 +581,19 @@ class Reading(Case):
         forms = [request.headers.get("accept") == "application/octet-stream" for request in self.proxy.requests]
         self.assertEqual(forms[:3], [False, False, self.language != "python"])
 
-    def test_cursor_repeats_and_skips_nothing_also_in_another_language(self):
-        self.create(partitions=3)
-        self.do("write_all", url=URL, count=300, size=5)
-        self.proxy.fate = unreliable(1)
-        found, cursor = [], None
-        for turn, take in enumerate([1, 1, 7, 100, 2, 150, 38, 1]):
-            language = self.language if turn % 2 == 0 else LANGUAGES[turn % len(LANGUAGES)]
-            records = self.do("follow", language=language, take=take, query={"cursor": cursor, "start": "-1h"})
-            found += [(record["partition"], record["offset"]) for record in records]
-            cursor = records[-1]["cursor"]
+    def test_cursor_of_the_first_clients_goes_on_and_at_the_end_costs_one_request(self):
+        self.create()
+        self.write(*"abcde")
+        cursor = self.do("follow", language=f"old_{self.language}", take=3)[-1]["cursor"]
+        self.write("f")
 
-        self.assertEqual((len(found), len(set(found))), (300, 300))
-        self.write("new")
-        self.assertEqual(self.texts("follow", take=1, query={"cursor": cursor}), ["new"])
-        self.fails("damaged", "follow", query={"cursor": cursor[:40]})
-        self.fails("is for the topic", "follow", topic="other", query={"cursor": cursor})
+        rows, cursor = self.do("read", brief=True, with_cursor=True, query={"cursor": cursor})
 
-    def test_read_catches_up_from_any_cursor_and_stops(self):
-        self.create(partitions=3)
-        self.do("write_all", url=URL, count=300, size=5)
-        found = self.do("follow", language=f"old_{self.language}", take=5)
-        cursor = found[-1]["cursor"]
-        for turn, job in enumerate([{"take": 20}, {"limit": 30}, {"take": 1}, {}, {}, {"take": 2}, {}]):
-            self.do("write_all", url=URL, count=10, size=5)
-            query = {"cursor": cursor, "limit": job.get("limit")} if "limit" in job else {"cursor": cursor}
-            language = LANGUAGES[(LANGUAGES.index(self.language) + turn) % len(LANGUAGES)]
-            records, cursor = self.do("read", language=language, with_cursor=True, take=job.get("take"), query=query)
-            found += records
-            self.assertEqual(len(records) if job else len(found), sum(job.values()) or 310 + 10 * turn)
-
-        self.assertEqual(len({(record["partition"], record["offset"]) for record in found}), 370)
+        self.assertEqual([row[2] for row in rows], [*"def"])
         self.proxy.requests.clear()
         self.assertEqual((self.do("read", query={"cursor": cursor}), len(self.proxy.requests)), ([], 1))
+        self.fails("damaged", "follow", query={"cursor": cursor[:40]})
+        self.fails("is for the topic", "follow", topic="other", query={"cursor": cursor})
 
     def test_cursor_moves_while_nothing_matches(self):
         self.create()

@@ -77,7 +77,8 @@ export class PageCursors {
   after(count: number): Cursor {
     const [done, known] = this.#last[0] <= count ? this.#last : [0, this.#start.seen];
     const seen = { ...known };
-    for (let i = done; i < count; i++) {
+    // Newest first, the offsets below those of this page are still to come.
+    for (let i = done; i < count && !this.#start.query.order; i++) {
       const partition = this.#partitions[i] as number;
       seen[partition] = Math.max(this.#offsets[i] as number, seen[partition] ?? -1);
     }

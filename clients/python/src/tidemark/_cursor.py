@@ -59,7 +59,8 @@ class PageCursors:
         """Returns the cursor after so many records of the page."""
         done, known = self._last if self._last[0] <= count else (0, self._start.seen)
         seen = dict(known)
-        for partition, offset in self._places[done:count]:
+        # Newest first, the offsets below those of this page are still to come.
+        for partition, offset in () if "order" in self._start.query else self._places[done:count]:
             if offset > seen.get(partition, -1):
                 seen[partition] = offset
         self._last = (count, seen)

@@ -30,7 +30,8 @@ final class PageCursors {
             seen = new HashMap<>(start.seen());
             seenCount = 0;
         }
-        for (; seenCount < count; seenCount++) {
+        // Newest first, the offsets below those of this page are still to come.
+        for (; seenCount < count && !start.query().has("order"); seenCount++) {
             seen.merge(partitions[seenCount], offsets[seenCount], Math::max);
         }
         return (count == offsets.length ? end : start).having(Map.copyOf(seen));
