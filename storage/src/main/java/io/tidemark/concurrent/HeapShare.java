@@ -18,7 +18,9 @@ public enum HeapShare {
     /** Cached heads of partitions. */
     PARTITION_HEADS(48),
     /** What threads unpack for a moment; see {@link WorkMemory}. */
-    WORK(24),
+    WORK(32),
+    /** Batches that queues keep for their next receives. */
+    QUEUE_BATCHES(96),
     /** Batches that are being delivered to subscribers. */
     DELIVERED_BATCHES(32),
     /** The decompressed records of the calls to subscribers, and to the functions of queues. */

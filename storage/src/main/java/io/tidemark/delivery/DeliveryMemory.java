@@ -88,6 +88,15 @@ public final class DeliveryMemory {
             return isFree;
         }
 
+        /** Holds this many bytes if they are free, and else what it held before. Returns how many it holds. */
+        int growIfFree(int bytes) {
+            if (bytes > heldBytes && freeBytes.tryAcquire(bytes - heldBytes)) {
+                budget.add(bytes - heldBytes);
+                heldBytes = bytes;
+            }
+            return heldBytes;
+        }
+
         /** Gives up what is not needed, so that a subscriber that hangs with a few records delays nobody. */
         void shrinkTo(long bytes) {
             int spare = (int) Math.max(0, heldBytes - bytes);

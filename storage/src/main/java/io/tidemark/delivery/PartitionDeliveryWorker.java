@@ -19,6 +19,7 @@ import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.record.HeldBatches;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
@@ -152,7 +153,10 @@ final class PartitionDeliveryWorker {
         private final KeptRecords kept = new KeptRecords(recordMemory);
         private Subscription subscription;
         private DeliveryRetryPolicy rules;
-        private Optional<FetchedBatches> ahead = Optional.empty();
+        private Optional<HeldBatches> ahead = Optional.empty();
+
+        /** The last stable offset at the time of the last fetch. */
+        private long fetchedStable;
 
         /** The offset of the last fetch; empty before the first. */
         private Optional<Long> fetchedFrom = Optional.empty();
@@ -238,7 +242,7 @@ final class PartitionDeliveryWorker {
                     new TopicPartition(subscription.topic(), id.partition().partition());
             kept.dropIfChanged(subscription, cursor);
             long from = kept.unreadFrom(cursor);
-            if (ahead.filter(fetched -> contains(fetched, from)).isEmpty()) {
+            if (ahead.filter(fetched -> fetched.contains(from)).isEmpty()) {
                 ahead = Optional.empty();
                 reserved.renew(FETCH_BYTES);
                 if (deadline.hasPassed(environment.clock())) {
@@ -255,9 +259,15 @@ final class PartitionDeliveryWorker {
                             cursor,
                             "cannot read the records: " + failed.details().message());
                 }
-                ahead = Optional.of((FetchedBatches) fetched);
+                FetchedBatches found = (FetchedBatches) fetched;
+                ahead = Optional.of(new HeldBatches(
+                        from,
+                        found.nextOffset(),
+                        found.visibleBatches(IsolationLevel.READ_COMMITTED),
+                        found.sizeBytes()));
+                fetchedStable = found.lastStableOffset();
                 // A busy partition keeps a run going. Records that are newer than a change of the settings must see it.
-                if (fetchedFrom.isPresent() && !ahead.get().batches().isEmpty() && !readSettings()) {
+                if (fetchedFrom.isPresent() && !found.batches().isEmpty() && !readSettings()) {
                     subscriptions.deleteCursor(id, subscription.incarnationId());
                     return Optional.empty();
                 }
@@ -267,6 +277,10 @@ final class PartitionDeliveryWorker {
                     // The new settings apply to the kept records too.
                     return Optional.of(cursor);
                 }
+            }
+            if (ahead.orElseThrow().countRead(from)) {
+                ahead = Optional.of(ahead.get().split(from, reserved.growIfFree(FETCH_BYTES)));
+                reserved.shrinkTo(ahead.get().sizeBytes());
             }
             List<String> patterns = subscription.settings().filters();
             ResultOrError<RecordFilter> filter = patterns.isEmpty()
@@ -319,6 +333,7 @@ final class PartitionDeliveryWorker {
                     cursor,
                     kept.records(),
                     ahead.orElseThrow(),
+                    fetchedStable,
                     reader.decoders().get(),
                     filter));
             Optional<RecordsToDeliver> next = Optional.of(records.get());
@@ -386,12 +401,6 @@ final class PartitionDeliveryWorker {
 
         private Duration batchWindow() {
             return subscription.settings().batchWindow();
-        }
-
-        private static boolean contains(FetchedBatches fetched, long offset) {
-            return !fetched.batches().isEmpty()
-                    && fetched.batches().get(0).baseOffset() <= offset
-                    && offset < fetched.nextOffset();
         }
 
         private FetchResult fetch(TopicPartition name, long offset) {

@@ -6,8 +6,7 @@ import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.RecordFilter.Verdict;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
-import io.tidemark.log.FetchedBatches;
-import io.tidemark.log.IsolationLevel;
+import io.tidemark.record.HeldBatches;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.topic.TopicPartition;
@@ -47,10 +46,11 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
             TopicPartition partition,
             SubscriptionCursor cursor,
             Optional<RecordsToDeliver> before,
-            FetchedBatches fetched,
+            HeldBatches fetched,
+            long lastStableOffset,
             UnaryOperator<DeliveredRecord> decoder,
             RecordFilter filter) {
-        long stable = Math.min(fetched.lastStableOffset(), cursor.until().orElse(Long.MAX_VALUE));
+        long stable = Math.min(lastStableOffset, cursor.until().orElse(Long.MAX_VALUE));
         int limit = cursor.attempts().batchSize() == 0
                 ? subscription.settings().batchSize()
                 : cursor.attempts().batchSize();
@@ -58,13 +58,14 @@ record RecordsToDeliver(List<DeliveredRecord> records, long end, long stable, in
         Collector collector = new Collector(subscription, decoder, filter, partition, from, limit);
         before.ifPresent(collector::beginWith);
         try (collector.memory) {
-            for (StoredBatch batch : fetched.visibleBatches(IsolationLevel.READ_COMMITTED)) {
-                if (collector.cutAt.isEmpty() && batch.baseOffset() < stable) {
-                    collector.read(batch);
+            for (StoredBatch batch : fetched.from(from)) {
+                if (collector.cutAt.isPresent() || batch.baseOffset() >= stable) {
+                    break;
                 }
+                collector.read(batch);
             }
         }
-        long end = Math.min(stable, collector.cutAt.orElse(fetched.nextOffset()));
+        long end = Math.min(stable, collector.cutAt.orElse(fetched.end()));
         int room = collector.cutAt.isPresent() ? 0 : limit - collector.records.size();
         return new RecordsToDeliver(collector.records, end, stable, room, collector.isTooLarge);
     }

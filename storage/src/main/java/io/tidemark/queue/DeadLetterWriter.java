@@ -45,11 +45,13 @@ final class DeadLetterWriter {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
 
     private final PartitionFetcher fetcher;
+    private final BatchCache cache;
     private final DeadLetterTopics topics;
     private final StoreClock clock;
 
-    DeadLetterWriter(PartitionFetcher fetcher, DeadLetterTopics topics, StoreClock clock) {
+    DeadLetterWriter(PartitionFetcher fetcher, BatchCache cache, DeadLetterTopics topics, StoreClock clock) {
         this.fetcher = fetcher;
+        this.cache = cache;
         this.topics = topics;
         this.clock = clock;
     }
@@ -72,7 +74,8 @@ final class DeadLetterWriter {
             return List.of();
         }
         PageLimits limits = new PageLimits(dead.size(), PAGE_BYTES, DeadLetterWriter::sizeOf, RequestDeadline.NONE);
-        LeaseReader.Found found = new LeaseReader(fetcher, partition, limits, HeapShare.LARGEST_PIECE_BYTES).read(dead);
+        LeaseReader.Found found =
+                new LeaseReader(fetcher, cache, partition, limits, HeapShare.LARGEST_PIECE_BYTES).read(dead);
         List<Long> finished = new ArrayList<>(found.withoutRecord());
         for (List<RangeRecord> batch : batches(found.records(), reasons)) {
             ResultOrError<?> appended = PartitionErrorConverter.guard(

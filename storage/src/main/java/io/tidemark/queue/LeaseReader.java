@@ -11,6 +11,7 @@ import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangeRecord;
+import io.tidemark.record.HeldBatches;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
@@ -35,14 +36,13 @@ final class LeaseReader {
     private static final int MAX_FETCHES = 8;
 
     private final PartitionFetcher fetcher;
+    private final BatchCache cache;
     private final SharedPartition partition;
     private final PageLimits limits;
     private final int maxRecordBytes;
     private long usedBytes;
     private OffsetRange ahead = OffsetRange.NONE;
-    private Optional<Fetched> last = Optional.empty();
-
-    private record Fetched(long from, FetchedBatches batches) {}
+    private Optional<HeldBatches> last = Optional.empty();
 
     /**
      * The result of a read.
@@ -60,8 +60,14 @@ final class LeaseReader {
             Optional<KafkaErrorDetails> failure) {}
 
     /** @param maxRecordBytes a larger record comes without its content. Only the first record can exceed the page. */
-    LeaseReader(PartitionFetcher fetcher, SharedPartition partition, PageLimits limits, int maxRecordBytes) {
+    LeaseReader(
+            PartitionFetcher fetcher,
+            BatchCache cache,
+            SharedPartition partition,
+            PageLimits limits,
+            int maxRecordBytes) {
         this.fetcher = fetcher;
+        this.cache = cache;
         this.partition = partition;
         this.limits = limits;
         this.maxRecordBytes = maxRecordBytes;
@@ -110,16 +116,20 @@ final class LeaseReader {
         Optional<KafkaErrorDetails> fetchAll() {
             for (int i = 0; i < MAX_FETCHES && !isOver && next <= wanted.last(); i++) {
                 next = Objects.requireNonNull(wanted.ceiling(next));
-                FetchResult result = fetch();
-                if (result instanceof FetchResult.FailedFetch failed) {
-                    return Optional.of(failed.details());
-                }
                 long from = next;
-                if (result instanceof FetchedBatches fetched) {
-                    collect(fetched);
-                } else {
-                    next = Math.max(next, ((FetchResult.OutOfRange) result).logStartOffset());
+                last = cache.find(partition, from).or(() -> last.filter(held -> held.contains(from)));
+                if (last.isEmpty()) {
+                    FetchResult result = fetch();
+                    if (result instanceof FetchResult.FailedFetch failed) {
+                        return Optional.of(failed.details());
+                    }
+                    if (result instanceof FetchedBatches fetched) {
+                        last = Optional.of(hold(fetched));
+                    } else {
+                        next = Math.max(next, ((FetchResult.OutOfRange) result).logStartOffset());
+                    }
                 }
+                last.ifPresent(this::collect);
                 // Without progress, the lease is beyond the end that this request knows.
                 isOver |= next == from;
             }
@@ -127,11 +137,6 @@ final class LeaseReader {
         }
 
         private FetchResult fetch() {
-            if (last.isPresent()
-                    && last.get().from() <= next
-                    && next < last.get().batches().nextOffset()) {
-                return last.get().batches();
-            }
             OpenQueue queue = partition.queue();
             FetchRequest request = new FetchRequest(
                     queue.topicPartition(partition.number()),
@@ -143,23 +148,27 @@ final class LeaseReader {
                     Math.max(wanted.last() + 1, ahead.skip(next)) - next);
             var found = new TopicAndPartitionFinder.ResolvedPartition(
                     queue.topic(), queue.topic().partition(partition.number()));
-            FetchResult result = fetcher.fetch(request, found, partition.head());
-            if (result instanceof FetchedBatches batches) {
-                last = Optional.of(new Fetched(next, batches));
-            }
-            return result;
+            return fetcher.fetch(request, found, partition.head());
         }
 
-        private void collect(FetchedBatches fetched) {
-            for (StoredBatch batch : fetched.visibleBatches(partition.queue().isolation())) {
-                if (batch.lastOffset() >= next) {
-                    batch.visit(maxRecordBytes, (record, isTooLarge) -> take(batch, record, isTooLarge));
-                }
+        private HeldBatches hold(FetchedBatches fetched) {
+            // The batches are a slice of a buffer, and keep all of it in memory.
+            HeldBatches held = new HeldBatches(
+                    next,
+                    fetched.nextOffset(),
+                    fetched.visibleBatches(partition.queue().isolation()),
+                    fetched.bytes().array().length);
+            return held.end() > wanted.last() + 1 ? cache.keep(partition, held, next) : held;
+        }
+
+        private void collect(HeldBatches held) {
+            for (StoredBatch batch : held.from(next)) {
+                batch.visit(maxRecordBytes, (record, isTooLarge) -> take(batch, record, isTooLarge));
                 if (isOver) {
                     return;
                 }
             }
-            next = Math.max(next, fetched.nextOffset());
+            next = Math.max(next, held.end());
         }
 
         private boolean take(StoredBatch batch, StoredRecord record, boolean isTooLarge) {

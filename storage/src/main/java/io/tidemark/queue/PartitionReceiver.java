@@ -37,6 +37,7 @@ final class PartitionReceiver {
 
     private final ShareStore shares;
     private final PartitionFetcher fetcher;
+    private final BatchCache cache;
     private final DeadLetterWriter deadLetters;
 
     /**
@@ -66,9 +67,10 @@ final class PartitionReceiver {
 
     private record Planned(List<Result> results, List<LeaseToken> acquired) {}
 
-    PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, DeadLetterWriter deadLetters) {
+    PartitionReceiver(ShareStore shares, PartitionFetcher fetcher, BatchCache cache, DeadLetterWriter deadLetters) {
         this.shares = shares;
         this.fetcher = fetcher;
+        this.cache = cache;
         this.deadLetters = deadLetters;
     }
 
@@ -138,7 +140,7 @@ final class PartitionReceiver {
             Stream.concat(acknowledgements.stream().map(each -> each.lock().token()), acquired.stream())
                     .distinct()
                     .forEach(token -> writeDeadLetters(token, acknowledgements));
-            page.map(limits -> new LeaseReader(fetcher, partition, limits, limits.maxBytes()))
+            page.map(limits -> new LeaseReader(fetcher, cache, partition, limits, limits.maxBytes()))
                     .ifPresent(reader -> {
                         reader.expect(acquired.stream()
                                 .flatMap(token -> partition.share().lease(token).stream())

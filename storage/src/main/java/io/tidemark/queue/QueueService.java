@@ -1,6 +1,7 @@
 package io.tidemark.queue;
 
 import io.tidemark.admin.GroupStore;
+import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeadLetterTopics;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.log.IdlePause;
@@ -74,8 +75,9 @@ public final class QueueService {
         this.shares = new ShareStore(items, clock, environment);
         this.queues = new QueueFinder(log.topics(), log.groups(), shares, log.listOffsets(), environment.executor());
         this.work = new WorkFinder(items, shares, clock, environment.random());
-        DeadLetterWriter deadLetters = new DeadLetterWriter(log.fetcher(), log.deadLetterTopics(), clock);
-        this.receiver = new PartitionReceiver(shares, log.fetcher(), deadLetters);
+        BatchCache fetched = new BatchCache(HeapShare.QUEUE_BATCHES.bytes(), environment.clock());
+        DeadLetterWriter deadLetters = new DeadLetterWriter(log.fetcher(), fetched, log.deadLetterTopics(), clock);
+        this.receiver = new PartitionReceiver(shares, log.fetcher(), fetched, deadLetters);
         ShareCache cache = new ShareCache(environment.clock());
         this.admin = new QueueAdmin(log, queues, shares, work, cache, environment);
         this.batches = new BatchService(log, queues, admin, shares, cache, deadLetters, environment);

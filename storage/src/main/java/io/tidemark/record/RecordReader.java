@@ -67,6 +67,7 @@ final class RecordReader implements AutoCloseable {
     private final WorkMemory.Share codecMemory;
     private final WorkMemory.Share recordMemory = WorkMemory.PROCESS.newShare();
     private int read;
+    private long copiedOffset;
     private byte[] buffer = new byte[FIRST_BUFFER_SIZE_BYTES];
 
     private RecordReader(
@@ -242,6 +243,7 @@ final class RecordReader implements AutoCloseable {
     long copyNext(DataOutputStream out, long baseTimestampMs, OptionalInt offsetDelta) {
         return next(size -> {
             Start start = parseStart(size);
+            copiedOffset = baseOffset + start.offsetDelta();
             long timestampDelta = start.timestampMs() - baseTimestampMs;
             int delta = offsetDelta.orElse(start.offsetDelta());
             long rest = start.end() - input.position();
@@ -254,6 +256,11 @@ final class RecordReader implements AutoCloseable {
             transfer(rest, out);
             return start.timestampMs();
         });
+    }
+
+    /** Returns the offset of the record that {@link #copyNext} has read last. */
+    long copiedOffset() {
+        return copiedOffset;
     }
 
     private <T> T next(Parser<T> parser) {

@@ -2,6 +2,8 @@ package io.tidemark.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
+import io.tidemark.record.ExpandingBatches;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.StoreUsage;
@@ -9,8 +11,11 @@ import io.tidemark.store.metered.StoreUsage.ItemReads;
 import io.tidemark.store.metered.StoreUsage.ItemWrites;
 import io.tidemark.store.metered.StoreUsageCounter;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks how many requests, read units and write units a delivery needs. The table in docs/internals/inner-costs.md contains
@@ -58,6 +63,33 @@ final class DeliveryCostTest {
         assertThat(cost.itemReads().readUnits())
                 .as("many calls share one fetch")
                 .isLessThan(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 20_000})
+    @Exhaustive
+    void tenTimesTheBacklogAllocatesAboutTenTimesAsMuch(int recordsInBatch) {
+        env.subscribe();
+
+        long small = allocatedByDelivery(2_000, recordsInBatch);
+        long large = allocatedByDelivery(20_000, recordsInBatch);
+
+        assertThat(large).isLessThan(15 * small);
+    }
+
+    private long allocatedByDelivery(int records, int recordsInBatch) {
+        List<String> values =
+                IntStream.range(0, records).mapToObj(Integer::toString).toList();
+        for (int from = 0; from < records; from += recordsInBatch) {
+            env.append(
+                    0,
+                    values.subList(from, Math.min(records, from + recordsInBatch))
+                            .toArray(String[]::new));
+        }
+        env.calls.clear();
+        long bytes = ExpandingBatches.allocatedBy(env::deliver);
+        assertThat(env.calls.stream().flatMap(List::stream).toList()).isEqualTo(values);
+        return bytes;
     }
 
     @Test
