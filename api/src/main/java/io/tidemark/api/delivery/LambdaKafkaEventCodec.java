@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
@@ -144,7 +145,9 @@ public final class LambdaKafkaEventCodec {
                     : new Answer.Handled();
         }
         JsonNode failures = answer.path(FAILURES);
-        if (failures.isEmpty() && UnreadFailures.areInStatus(answer, records)) {
+        if (failures.isEmpty()
+                && hasErrorStatus(answer)
+                && records.stream().noneMatch(record -> isEcho(answer, record))) {
             return wrongForm("the answer has the statusCode of an error", body, records);
         }
         if (failures.isMissingNode() || failures.isNull()) {
@@ -250,6 +253,30 @@ public final class LambdaKafkaEventCodec {
             memory.growTo((long) body.length * TREE_BYTES);
             return MAPPER.readTree(body);
         }
+    }
+
+    private static boolean hasErrorStatus(JsonNode answer) {
+        JsonNode status = answer.path("statusCode");
+        return status.isIntegralNumber() && status.doubleValue() >= 400;
+    }
+
+    /** Returns whether the whole answer equals the record's value as JSON. JavaScript gives back 1.0 as 1. */
+    private static boolean isEcho(JsonNode answer, DeliveredRecord record) {
+        Bytes value = record.decodedValue()
+                .map(DeliveredRecord.Json::text)
+                .or(record.record()::value)
+                .orElse(Bytes.EMPTY);
+        try {
+            return answer.equals((a, b) -> isSameScalar(a, b) ? 0 : 1, tree(value.toByteArray()))
+                    && StrictJsonMapper.isJson(value.utf8(), 0);
+        } catch (IOException notJson) {
+            return false;
+        }
+    }
+
+    private static boolean isSameScalar(JsonNode a, JsonNode b) {
+        boolean hasFraction = a.isNumber() && b.isNumber() && (a.isDouble() || b.isDouble());
+        return hasFraction ? a.doubleValue() == b.doubleValue() : a.equals(b);
     }
 
     static String shown(byte[] body) {

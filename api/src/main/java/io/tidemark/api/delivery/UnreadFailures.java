@@ -1,6 +1,5 @@
 package io.tidemark.api.delivery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.record.Bytes;
 import java.util.List;
@@ -30,12 +29,6 @@ final class UnreadFailures {
         boolean hasList = isJson ? LIST_WITH_ENTRIES.matcher(text).find() : text.contains(NAME);
         // A function may echo its records. If they have the word too, only an entry that names one of them counts.
         return (hasList && !anyHas(records, NAME)) || (text.contains("itemidentifier") && namesOneOf(records, text));
-    }
-
-    /** Returns whether an answer in the style of API Gateway has the status of an error, and is no echo of a record. */
-    static boolean areInStatus(JsonNode answer, List<DeliveredRecord> records) {
-        JsonNode status = answer.path("statusCode");
-        return status.isIntegralNumber() && status.doubleValue() >= 400 && !anyHas(records, "statuscode:" + status);
     }
 
     private static boolean anyHas(List<DeliveredRecord> records, String bareText) {

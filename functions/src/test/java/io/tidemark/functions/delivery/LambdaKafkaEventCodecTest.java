@@ -249,12 +249,19 @@ class LambdaKafkaEventCodecTest {
             {"statusCode":500,"body":"db down"}       | {}                          | true
             {"statusCode":400,"batchItemFailures":[]} | {}                          | true
             {"statusCode":500}                        | {"statusCode": 200}         | true
-            {"statusCode":500,"url":"/"}              | {"statusCode": 500,"url":1} | false
+            {"statusCode":500,"url":"/"}              | {"statusCode": 500,"url":1} | true
+            {"statusCode":500}                        | {"status_code":500}         | true
+            {"statusCode":500}                        | {"statusCode":5000}         | true
+            {"statusCode":500}                        | {"statusCode":500,"n":1}    | true
+            {"statusCode":500}                        | [{"statusCode":500}]        | true
+            {"statusCode":500}                        | {"statusCode":500} at noon  | true
+            {"statusCode":500}                        | got "statusCode":500        | true
+            {"statusCode":500,"n":1}                  | {"n":1.0, "statusCode":500} | false
             {"statusCode":399}                        | {}                          | false
             {"statusCode":"500"}                      | {}                          | false
             {"seen":{"statusCode":500}}               | {}                          | false
             """)
-    void statusCodeOfAnErrorFailsTheCallUnlessARecordHasIt(String body, String value, boolean fails) {
+    void statusCodeOfAnErrorFailsTheCallUnlessTheAnswerIsARecordsValue(String body, String value, boolean fails) {
         Answer answer = LambdaKafkaEventCodec.answer(
                 body.getBytes(StandardCharsets.UTF_8),
                 List.of(record(16, Optional.empty(), Optional.of(value), List.of())));
