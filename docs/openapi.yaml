@@ -548,6 +548,7 @@ paths:
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/search_in"
         - $ref: "#/components/parameters/range_key"
+        - $ref: "#/components/parameters/range_exact_key"
         - $ref: "#/components/parameters/range_filters"
         - name: max_wait_ms
           in: query
@@ -634,6 +635,7 @@ paths:
         - $ref: "#/components/parameters/range_ignore_case"
         - $ref: "#/components/parameters/range_contains"
         - $ref: "#/components/parameters/range_key"
+        - $ref: "#/components/parameters/range_exact_key"
         - $ref: "#/components/parameters/range_filters"
         - name: page_token
           in: query
@@ -2924,9 +2926,14 @@ components:
       name: key
       in: query
       description: |
-        Only records with exactly this key, of at most 16 KiB: its text, its JSON if it has a schema, or `base64:` and its
+        Only records with this key, of at most 16 KiB: its text, its JSON if it has a schema, or `base64:` and its
         bytes. A JSON string needs no quotes, and its escapes do not count. An empty value means the empty key. A bare `+`
         is a space.
+      schema: {type: string}
+    range_exact_key:
+      name: exact_key
+      in: query
+      description: Only records whose stored key has exactly these bytes, at most 16 KiB, in base64. An empty value means the empty key.
       schema: {type: string}
     range_filters:
       name: filters
@@ -5097,6 +5104,7 @@ components:
         value_format:
           $ref: "#/components/schemas/Format"
         key: {type: [string, "null"]}
+        exact_key: {type: [string, "null"]}
         filters:
           description: an array of up to 10 patterns, or its JSON text
         max_wait_ms: {type: [integer, "null"], format: int32, minimum: 0, maximum: 20000}

@@ -177,6 +177,7 @@ public class Driver {
                 case "end" -> query.end(value.asText());
                 case "search" -> query.search(value.asText());
                 case "key" -> query.key(value.asText());
+                case "exact_key" -> query.exactKey(value.isTextual() ? value.asText() : untagged(value));
                 case "filters" -> query.filters(value.toString());
                 case "partition" -> query.partition(value.asInt());
                 case "newest_first" -> query.newestFirst();

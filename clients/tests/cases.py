@@ -302,7 +302,7 @@ class Conditions(Case):
 
     def test_each_way_to_read_notices_a_change_and_then_stores_nothing(self):
         _, cursor = self.do("read", query={"key": "a", "limit": 1}, with_cursor=True)
-        reads = [{"key": "a"}, {"partition": 1}, {"key": "a", "start": "now"}, {"cursor": cursor}]
+        reads = [{"key": "a"}, {"exact_key": "a"}, {"partition": 1}, {"key": "a", "start": "now"}, {"cursor": cursor}]
         reads += [{"key": "a", "newest_first": True, "limit": 1}, {"partition": 1, "newest_first": True, "limit": 1}]
         for query in reads:
             _, offset = self.do("write_unless", query=query, record=keyed("a"))
@@ -318,6 +318,18 @@ class Conditions(Case):
         self.fails("1 refused", "write_unless", query={"key": "new"}, meanwhile=[keyed("new")], record=keyed("new"))
         self.do("write_unless", version=-1, record=keyed("newer"))
         self.assertTrue(self.fails("1 refused", "write_unless", version=-1, record=keyed("newer"))["conflict"])
+
+    def test_each_spelling_of_a_name_is_claimed_by_its_exact_key(self):
+        keys = [
+            *map(text, ['"tea"', "tea", "base64:dGVh", '"t\\u0065a"', "", "🍵"]),
+            binary(b"\xfb"),
+            as_json({"a": 1}),
+        ]
+        for n, key in enumerate(keys):
+            self.do("write_unless", query={"exact_key": key}, record={"key": key, "value": text(f"user-{n}")})
+
+        for n, key in enumerate(keys):
+            self.assertEqual([each["value"] for each in self.do("read", query={"exact_key": key})], [text(f"user-{n}")])
 
     def test_offset_covers_the_key_or_else_the_partition(self):
         keyless = {"value": text("v"), "partition": 1}
@@ -350,6 +362,8 @@ class Conditions(Case):
             ("several partitions", {"query": {"key": "split"}, "records": [keyed("split")]}),
             ("other bytes", {"query": {"key": "quoted"}, "records": [keyed("quoted")]}),
             ("is of one key", {"query": {"key": "c"}}),
+            ("is of one key", {"query": {"exact_key": "base64:YQ=="}}),
+            ("neither with key", {"query": {"exact_key": "a", "key": "a"}}),
             ("is of one key", {"query": {"key": "a"}, "records": [keyed("a"), {"value": text("v")}]}),
             ("goes to another", {"query": {"key": "a"}, "records": [keyed("a", partition=0)]}),
             ("at most 1000 records", {"query": {"key": "a"}, "records": 1001 * [keyed("a")]}),
@@ -409,6 +423,12 @@ class Conditions(Case):
 
 @only_on("release")
 class ConditionsOnAnEarlierRelease(Case):
+    def test_read_by_exact_key_names_the_release(self):
+        self.create()
+
+        for do in "read", "follow":
+            self.fails("needs a server of release 0.8.0", do, query={"exact_key": "a"})
+
     def test_write_fails_and_stores_nothing(self):
         self.create()
 
@@ -594,6 +614,17 @@ class Reading(Case):
         self.assertEqual((self.do("read", query={"cursor": cursor}), len(self.proxy.requests)), ([], 1))
         self.fails("damaged", "follow", query={"cursor": cursor[:40]})
         self.fails("is for the topic", "follow", topic="other", query={"cursor": cursor})
+
+    @only_on("server", "functions")
+    def test_cursor_of_another_key_or_of_none_is_refused(self):
+        self.create()
+        self.do("write_all", records=2 * [keyed("ann"), keyed("bob"), keyed("")])
+        queries = [{}, {"key": "ann"}, {"key": "bob"}, {"key": ""}, {"exact_key": "ann"}, {"exact_key": ""}]
+        for own in queries:
+            cursor = self.do("follow", take=1, query=own)[0]["cursor"]
+
+            for do, other in itertools.product(["read", "follow"], [each for each in queries[1:] if each != own]):
+                self.fails("not for this key", do, take=1, query={**other, "cursor": cursor})
 
     def test_cursor_moves_while_nothing_matches(self):
         self.create()

@@ -96,6 +96,7 @@ async function run(job) {
   const log = new Tidemark(job.url, camel(job.connect));
   const topic = log.topic(job.topic, { form: job.form, subject: job.subject });
   const idempotencyKey = job.idempotency_key;
+  if (typeof job.query?.exact_key === "object") job.query.exact_key = native(job.query.exact_key);
   switch (job.do) {
     case "create":
       return topic.create({ partitions: job.partitions, retention: job.retention });

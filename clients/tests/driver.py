@@ -94,6 +94,8 @@ def run(job):
     topic = log.topic(job["topic"], form=job.get("form", "auto"), subject=job.get("subject"))
     key = job.get("idempotency_key", True)
     lost = []
+    if isinstance(job.get("query", {}).get("exact_key"), dict):
+        job["query"]["exact_key"] = native(job["query"]["exact_key"])
     match job["do"]:
         case "create":
             return topic.create(job["partitions"], job.get("retention"))

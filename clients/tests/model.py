@@ -48,6 +48,7 @@ class Written(NamedTuple):
             "end": lambda time: iso(self.second) < time,
             "partition": lambda partition: self.partition == partition,
             "key": lambda key: self.key in SPELLINGS[key],
+            "exact_key": lambda key: self.key is not None and binary(self.key) == key,
             "search": lambda word: word.encode() in (self.value or b""),
             "filters": lambda _: self.value in VALUES[:2],
         }
@@ -94,11 +95,12 @@ class Model(Case):
         self.do("write_all", url=URL, records=[each.to_write() for each in self.log[-count:]])
 
     def draw_query(self) -> Json:
+        keys: list[Json] = [{"key": key} for key in SPELLINGS] + [{"exact_key": binary(key)} for key in KEYS[1:-1]]
         options = {
             "start": iso(FIRST_SECOND + self.chance.randrange(75)),
             "end": iso(FIRST_SECOND + self.chance.randrange(75, 150)),
             "partition": self.chance.randrange(self.partitions),
-            "key": self.chance.choice(list(SPELLINGS)),
+            **self.chance.choice(keys),
             "search": self.chance.choice(["red", "green"]),
             "filters": [{"value": {"colour": ["red", "green"]}}],
         }

@@ -92,5 +92,7 @@ def test_option_that_contradicts_the_cursor_gets_a_warning(topic, caplog, call):
 
     getattr(topic, call)("now", cursor=cursor, partition=0, filters=({"key": ["a"]},))
     assert caplog.messages == []
-    getattr(topic, call)(cursor=cursor.encode(), partition=1, key="k")
-    assert caplog.messages == ["A cursor keeps the selection of its first read, so this call ignores: key, partition."]
+    getattr(topic, call)(cursor=cursor.encode(), partition=1, search="k")
+    assert caplog.messages == [
+        "A cursor keeps the selection of its first read, so this call ignores: partition, search."
+    ]

@@ -49,6 +49,8 @@ interface SearchOptions extends ReaderOptions {
   /** A text in the key, the value or a header. */
   search?: string;
   key?: string | number | bigint | Uint8Array | object;
+  /** Finds only the bytes that `write` stores for this key. `key` also finds other spellings. */
+  exactKey?: string | number | bigint | Uint8Array | object;
   /** Patterns as for a subscription, such as `[{ value: { city: ["Oslo"] } }]`. */
   filters?: object[];
   partition?: number;
@@ -81,6 +83,7 @@ const SEARCH = [
   "cursor",
   "search",
   "key",
+  "exactKey",
   "filters",
   "partition",
   "readCommitted",
@@ -275,6 +278,9 @@ export class Topic<V = unknown> {
   }
 
   #records(query: Cursor["query"], token: string | null, options: FollowOptions, follows: boolean): Records<V> {
+    if (query.exact_key !== undefined && (query.key ?? this.#encoding.keySubject) !== undefined) {
+      throw new RangeError("exactKey goes neither with key, nor with a key that has a schema.");
+    }
     const first = { topic: this.name, query, token, seen: {}, caught_up: true };
     const start = options.cursor ? parseCursor(this.name, options.cursor, query) : first;
     const pages = new Pages(this.#http, this.#path, options);
@@ -300,6 +306,7 @@ function queryOf({
   start,
   search,
   key,
+  exactKey,
   filters,
   partition,
   readCommitted = true,
@@ -308,6 +315,7 @@ function queryOf({
     from: forApi(start),
     search,
     key: key === undefined ? undefined : keyText(key),
+    exact_key: exactKey === undefined ? undefined : toBase64(toStored(exactKey)),
     filters,
     partition,
     isolation_level: readCommitted ? "read_committed" : "read_uncommitted",

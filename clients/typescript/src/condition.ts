@@ -1,6 +1,6 @@
 /** Turns `unlessChanged` into the condition of a request. */
 
-import type { Cursor } from "./cursor.js";
+import { type Cursor, KEYS } from "./cursor.js";
 import { toBase64 } from "./encoding.js";
 import type { Page } from "./pages.js";
 
@@ -57,18 +57,20 @@ export class Witness {
   hasGivenARecord = false;
   hasLost = false;
   readonly #start: Cursor;
+  readonly #hasKey: boolean;
   readonly #partitions: Set<number>;
   readonly #keys = new Set<string>();
   #ends: Pick<Page, "end_offsets" | "topic_id"> = {};
 
   constructor(start: Cursor) {
     this.#start = start;
+    this.#hasKey = KEYS.some((name) => start.query[name] !== undefined);
     this.#partitions = new Set(Object.keys(start.seen).map(Number));
   }
 
   see({ data, end_offsets, topic_id }: Page): void {
     this.#ends = end_offsets ? { end_offsets, topic_id } : this.#ends;
-    for (const { partition_id: partition, key } of this.#start.query.key === undefined ? [] : data) {
+    for (const { partition_id: partition, key } of this.#hasKey ? data : []) {
       this.#partitions.add(partition);
       this.#keys.add(key.type === "BINARY" ? (key.data ?? "") : toBase64(key.data ?? ""));
     }
@@ -79,7 +81,7 @@ export class Witness {
     if (flaw) {
       throw new RangeError(`The read in unlessChanged ${flaw}.`);
     }
-    const hasKey = this.#start.query.key !== undefined;
+    const hasKey = this.#hasKey;
     const all = this.#ends.end_offsets ?? [];
     const [found, other] = hasKey ? this.#partitions : all.map((each) => each.partition_id);
     if (other !== undefined) {
@@ -105,11 +107,12 @@ export class Witness {
     if (!(this.hasEnded || (query.order && this.hasGivenARecord))) {
       return "has not reached its end. Only one that is newest first may stop after a record";
     }
-    if (typeof query.key !== "string") {
+    if (!this.#hasKey) {
       return undefined;
     }
     const [key] = target.keys;
-    if (target.keys.size > 1 || (toBase64(query.key) !== key && query.key !== `base64:${key}`)) {
+    const asked = query.exact_key ?? toBase64(query.key as string);
+    if (target.keys.size > 1 || (asked !== key && query.key !== `base64:${key}`)) {
       return "is of one key, which each record of the write must have. That key cannot have a schema";
     }
     return [...this.#keys].some((each) => each !== key)

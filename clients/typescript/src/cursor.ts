@@ -23,6 +23,8 @@ export interface Progress {
   caught_up?: boolean;
 }
 
+export const KEYS = ["key", "exact_key"];
+
 export const NO_CURSOR = "Only follow has a cursor, and a read that has no end and is not newest first.";
 
 export const textOf = (cursor: Cursor): string =>
@@ -46,7 +48,10 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
     throw new TidemarkError(`The cursor is for the topic ${saved.topic}, not for ${topic}.`);
   }
   const { query } = saved;
-  const ignored = ["filters", "key", "partition", "search"].filter(
+  if (KEYS.some((name) => asked[name] !== undefined && asked[name] !== query[name])) {
+    throw new TidemarkError("The cursor is not for this key. Give the key as the first read did, or no cursor.");
+  }
+  const ignored = ["filters", "partition", "search"].filter(
     (name) => asked[name] !== undefined && toJson(asked[name]) !== toJson(query[name] ?? null),
   );
   if (ignored.length) {

@@ -3,7 +3,7 @@
 import { parseBinaryPage } from "./binary-page.js";
 import type { Progress, Query } from "./cursor.js";
 import { toJson } from "./encoding.js";
-import { messageOf, warn } from "./errors.js";
+import { messageOf, TidemarkError, warn } from "./errors.js";
 import { type Http, isOutage, lacksField, OUTAGE_PAUSE_MS, sleep } from "./http.js";
 import { type Fields, FORMATS } from "./records.js";
 
@@ -50,6 +50,8 @@ export class Pages {
       } catch (error) {
         if (this.#maxWaitMs && lacksField(error, "max_wait_ms")) {
           this.#maxWaitMs = 0;
+        } else if (lacksField(error, "exact_key")) {
+          throw new TidemarkError("exactKey needs a server of release 0.8.0 or later.", 400);
         } else if (this.#settings.keepTrying && isOutage(error)) {
           warn(`The follower goes on after this error: ${messageOf(error)}`);
           await sleep(OUTAGE_PAUSE_MS, this.#settings.signal);

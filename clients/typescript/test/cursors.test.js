@@ -101,10 +101,10 @@ test("an option that contradicts the cursor gets a warning", async (t) => {
   const { cursor } = api.topic.read({ start: "-1h", partition: 0, filters: [{ key: ["a"] }] });
 
   api.topic.read({ start: "now", cursor, partition: 0, filters: [{ key: ["a"] }] });
-  api.topic.follow({ cursor: Buffer.from(cursor), partition: 1, key: "k" });
+  api.topic.follow({ cursor: Buffer.from(cursor), partition: 1, search: "k" });
 
   assert.deepEqual(
     api.warnings.calls.map((call) => call.arguments[1]),
-    ["A cursor keeps the selection of its first read, so this call ignores: key, partition."],
+    ["A cursor keeps the selection of its first read, so this call ignores: partition, search."],
   );
 });

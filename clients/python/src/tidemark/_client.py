@@ -18,7 +18,7 @@ from ._pages import Pages
 from ._producer import Producer
 from ._queue import Queue
 from ._read import OnLost, Records
-from ._records import Form, Headers, NewRecord, Position, checked_form, to_bytes
+from ._records import Form, Headers, NewRecord, Position, checked_form, to_base64, to_bytes
 from ._times import Time, duration_ms, for_api, time_ms
 from ._write import Writer
 
@@ -157,6 +157,7 @@ class Topic:
         cursor: str | bytes | None = None,
         search: str | None = None,
         key: Any = None,
+        exact_key: Any = None,
         filters: Filters | None = None,
         partition: int | None = None,
         newest_first: bool = False,
@@ -166,12 +167,13 @@ class Topic:
     ) -> Records:
         """Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed.
 
+        `exact_key` finds only the bytes that `write` stores for that key. `key` also finds other spellings.
         Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
         With the `cursor` of an earlier read, it goes on from there to the present end, with that read's search.
         """
         if limit is not None and limit < 0:
             raise ValueError("limit must be 0 or more. For all records, leave it out.")
-        query = _query(start, search, key, filters, partition, read_committed)
+        query = _query(start, search, self._keys(key, exact_key), filters, partition, read_committed)
         query |= ({} if end is None else {"to": for_api(end)}) | ({"order": "newest"} if newest_first else {})
         if cursor and (end is not None or newest_first):
             raise ValueError("A read with a cursor has no end, and is not newest first.")
@@ -185,6 +187,7 @@ class Topic:
         cursor: str | bytes | None = None,
         search: str | None = None,
         key: Any = None,
+        exact_key: Any = None,
         filters: Filters | None = None,
         partition: int | None = None,
         read_committed: bool = True,
@@ -199,11 +202,12 @@ class Topic:
         With `max_wait_ms`, each request waits for records: that is free on a server, but not on Lambda.
         With `keep_trying`, an outage of any length only gives warnings.
         """
+        keys = self._keys(key, exact_key)
         if cursor:
-            first = parse_cursor(self.name, cursor, _query(None, search, key, filters, partition, read_committed))
+            first = parse_cursor(self.name, cursor, _query(None, search, keys, filters, partition, read_committed))
         else:
             token = "latest" if start == "latest" else None
-            query = _query(None if token else start, search, key, filters, partition, read_committed)
+            query = _query(None if token else start, search, keys, filters, partition, read_committed)
             first = Cursor(self.name, query, token, {}, True)
         pages = Pages(self._http, self._path, max_wait_ms, keep_trying)
         records = Records(pages, first, self._encoder.form, on_lost, True)
@@ -242,6 +246,11 @@ class Topic:
         writer = ConditionalWriter(self._http, self._path, key)
         return writer, writer.write_unless_changed(self.name, self._encoder, records, unless_changed)
 
+    def _keys(self, key: Any, exact_key: Any) -> dict[str, str | None]:
+        if exact_key is not None and (key is not None or self._encoder.key_subject is not None):
+            raise ValueError("exact_key goes neither with key, nor with a key that has a schema.")
+        return {"key": None if key is None else _key_text(key), "exact_key": to_base64(exact_key)}
+
     def _is_visible(self) -> bool:
         try:
             return bool(self._http.json("GET", self._path))
@@ -268,7 +277,7 @@ def _key_text(key: Any) -> str:
 def _query(
     start: Time | None,
     search: str | None,
-    key: Any,
+    keys: dict[str, str | None],
     filters: Filters | None,
     partition: int | None,
     read_committed: bool,
@@ -276,7 +285,7 @@ def _query(
     query = {
         "from": None if start is None else for_api(start),
         "search": search,
-        "key": None if key is None else _key_text(key),
+        **keys,
         "filters": filters,
         "partition": partition,
         "isolation_level": "read_committed" if read_committed else "read_uncommitted",

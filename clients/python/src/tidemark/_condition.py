@@ -5,7 +5,7 @@ from __future__ import annotations
 from binascii import a2b_base64
 from typing import Any, NamedTuple
 
-from ._cursor import Cursor
+from ._cursor import KEYS, Cursor
 from ._records import to_base64
 
 
@@ -49,6 +49,7 @@ class Witness:
     def __init__(self, start: Cursor) -> None:
         self.has_ended = self.has_given_a_record = self.has_lost = False
         self._start = start
+        self._has_key = any(name in start.query for name in KEYS)
         self._ends: dict[str, Any] = {"end_offsets": []}
         self._partitions = set(start.seen)
         self._keys: set[tuple[str, str]] = set()
@@ -56,14 +57,14 @@ class Witness:
     def see(self, page: dict[str, Any]) -> None:
         if "end_offsets" in page:
             self._ends = {name: page[name] for name in ("end_offsets", "topic_id")}
-        if "key" in self._start.query:
+        if self._has_key:
             self._partitions.update(each["partition_id"] for each in page["data"])
             self._keys.update((each["key"]["type"], each["key"]["data"] or "") for each in page["data"])
 
     def condition(self, target: Target) -> Condition:
         if flaw := self._flaw(target):
             raise ValueError(f"The read in unless_changed {flaw}.")
-        has_key = "key" in self._start.query
+        has_key = self._has_key
         partitions = self._partitions if has_key else {each["partition_id"] for each in self._ends["end_offsets"]}
         if len(partitions) > 1:
             cure = "All writers of a key must choose the same" if has_key else "Give it a key or a partition"
@@ -82,13 +83,19 @@ class Witness:
             return "has lost records"
         if not (self.has_ended or ("order" in query and self.has_given_a_record)):
             return "has not reached its end. Only one that is newest first may stop after a record"
-        if "key" not in query:
+        if not self._has_key:
             return None
         key, *others = target.keys
-        if others or key is None or (query["key"].encode() != key and query["key"] != f"base64:{to_base64(key)}"):
+        if others or key is None or not _asks_for(query, key):
             return "is of one key, which each record of the write must have. That key cannot have a schema"
         if any((a2b_base64(data) if kind == "BINARY" else data.encode()) != key for kind, data in self._keys):
             return (
                 "has found the key with other bytes, such as quotes or a schema. A condition would miss those records"
             )
         return None
+
+
+def _asks_for(query: dict[str, Any], key: bytes) -> bool:
+    if "exact_key" in query:
+        return bool(query["exact_key"] == to_base64(key))
+    return query["key"].encode() in (key, f"base64:{to_base64(key)}".encode())

@@ -10,7 +10,8 @@ from ._errors import TidemarkError
 from ._json import to_json
 from ._log import warn
 
-_SELECTION = ("filters", "key", "partition", "search")
+KEYS = ("key", "exact_key")
+_SELECTION = ("filters", "partition", "search")
 
 
 class Cursor(NamedTuple):
@@ -38,6 +39,8 @@ def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Curso
         raise TidemarkError("The cursor is damaged. Pass it exactly as a record gave it.") from None
     if cursor.topic != topic:
         raise TidemarkError(f"The cursor is for the topic {cursor.topic}, not for {topic}.")
+    if any(name in asked and asked[name] != cursor.query.get(name) for name in KEYS):
+        raise TidemarkError("The cursor is not for this key. Give the key as the first read did, or no cursor.")
     plain = json.loads(to_json(asked))
     if ignored := [name for name in _SELECTION if name in plain and plain[name] != cursor.query.get(name)]:
         warn(f"A cursor keeps the selection of its first read, so this call ignores: {', '.join(ignored)}.")

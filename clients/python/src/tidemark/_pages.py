@@ -42,6 +42,8 @@ class Pages:
             except TidemarkError as error:
                 if self._max_wait_ms and lacks_field(error, "max_wait_ms"):
                     self._max_wait_ms = 0
+                elif lacks_field(error, "exact_key"):
+                    raise TidemarkError("exact_key needs a server of release 0.8.0 or later.", 400) from None
                 elif self.cancellation.is_cancelled:
                     break
                 elif self._keeps_trying and is_outage(error):

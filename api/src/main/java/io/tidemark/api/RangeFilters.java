@@ -1,6 +1,7 @@
 package io.tidemark.api;
 
 import io.tidemark.api.http.QueryParameters;
+import io.tidemark.api.json.ExactKeyFilter;
 import io.tidemark.api.json.KeyFilter;
 import io.tidemark.api.json.RecordSearch;
 import io.tidemark.range.RecordFilter;
@@ -11,11 +12,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Selects the records that meet all of the parameters {@code key}, {@code filters} and {@code search}. Thread-safe. */
+/** Selects the records that meet all of the parameters {@code exact_key}, {@code key}, {@code filters} and {@code search}. Thread-safe. */
 record RangeFilters(List<RecordFilter> all) implements RecordFilter {
     /** Returns the filter for one page; empty if none of the parameters is given. */
     static Optional<RecordFilter> of(QueryParameters parameters, SchemaLookup schemas) {
         List<RecordFilter> all = Stream.of(
+                        ExactKeyFilter.of(parameters),
                         KeyFilter.of(parameters, schemas),
                         PatternFilter.of(parameters, schemas),
                         RecordSearch.of(parameters, schemas))

@@ -71,7 +71,7 @@ final class TimeRangeRoutes {
 
     /** An empty key is a key. To take it for none would answer with the records of all keys. */
     private static QueryParameters filled(QueryParameters parameters) {
-        return parameters.withoutEmptyValues(/* except...= */ "key");
+        return parameters.withoutEmptyValues(/* except...= */ "key", "exact_key");
     }
 
     private static QueryParameters parametersInBody(ApiRequest request) {

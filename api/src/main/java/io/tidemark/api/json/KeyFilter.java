@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 
 /** Selects the records of one page by the parameter {@code key}. Thread-safe. */
 public final class KeyFilter implements RecordFilter {
-    private static final int MAX_KEY_BYTES = 16 << 10;
+    static final int MAX_KEY_BYTES = 16 << 10;
 
     /** Longer JSON is not parsed. Even if it escapes each character, it cannot be that of a wanted key. */
     private static final int MAX_JSON_BYTES = 8 * MAX_KEY_BYTES;

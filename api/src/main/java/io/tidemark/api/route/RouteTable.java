@@ -89,6 +89,7 @@ public final class RouteTable {
             "key_format",
             "value_format",
             "key",
+            "exact_key",
             "filters",
             "max_wait_ms");
 
@@ -138,6 +139,7 @@ public final class RouteTable {
                             "ignore_case",
                             "contains",
                             "key",
+                            "exact_key",
                             "filters",
                             "page_token")
                     .with(LARGE),

@@ -60,6 +60,10 @@ abstract class FindRecordsTest {
         key=O+1&ignore_case=true            | ``
         key=                                | 60
         key=base64:/wA=                     | 70
+        exact_key=byAx                      | 10 40 30
+        exact_key=byAx&search=sum           | 10 40
+        exact_key=/wA=                      | 70
+        exact_key=                          | 60
         key=o+1&partition=0                 | 10
         key=o+1&search=sum&from=11          | 40
         filters=%5B%5D&to=30                | 10 20
@@ -94,6 +98,31 @@ abstract class FindRecordsTest {
                 nameAndText[0] + "=" + URLEncoder.encode(nameAndText[1], UTF_8) + "&ignore_case="
                         + query.contains("ignore_case"),
                 timestamps);
+    }
+
+    @Test
+    void exactKeyFindsNoOtherSpelling() {
+        produce(0, 90, text("tea"), "null");
+        produce(0, 91, "{'type':'JSON','data':'tea'}", "null");
+        produce(0, 92, "{'type':'BINARY','data':'++++'}", "null");
+
+        assertSelects("key=tea", "90 91");
+        assertSelects("exact_key=dGVh", "90");
+        assertSelects("exact_key=++++", "92");
+        assertThat(timestamps(read("{'exact_key':'InRlYSI='}"))).isEqualTo("91");
+    }
+
+    @Test
+    void exactKeyRefusesTextAndALongKeyAndTheTokenOfAnotherKey() {
+        String token = read("{'exact_key':'byAx','limit':1}")
+                .json()
+                .path("next_page_token")
+                .asText();
+
+        assertThat(read("{'exact_key':'o-17'}").text()).contains("exact_key is not base64");
+        assertThat(read("{'exact_key':'" + "A".repeat(24_000) + "'}").text()).contains("can have 16384 bytes");
+        assertThat(read("{'exact_key':'dGVh','page_token':'" + token + "'}").status())
+                .isEqualTo(400);
     }
 
     @Test

@@ -70,7 +70,15 @@ record Cursor(String topic, ObjectNode query, Optional<String> token, Map<Intege
 
     /** Returns the options of a later call that differ from those of the first. */
     List<String> ignoredOf(ObjectNode asked) {
-        return Stream.of("filters", "key", "partition", "search")
+        return differing(asked, "filters", "partition", "search");
+    }
+
+    boolean lacksKeyOf(ObjectNode asked) {
+        return !differing(asked, "key", "exact_key").isEmpty();
+    }
+
+    private List<String> differing(ObjectNode asked, String... names) {
+        return Stream.of(names)
                 .filter(name -> asked.has(name) && !asked.get(name).equals(query.get(name)))
                 .toList();
     }

@@ -44,6 +44,9 @@ final class Pages {
             } catch (TidemarkException e) {
                 if (maxWaitMs > 0 && e.lacksField("max_wait_ms")) {
                     maxWaitMs = 0;
+                } else if (e.lacksField("exact_key")) {
+                    throw new TidemarkException(
+                            "exactKey needs a server of release 0.8.0 or later.", 400, "", false, false);
                 } else if (!e.isOutage() || !(keepsTrying || isEnded(caller))) {
                     throw e;
                 } else if (!isEnded(caller)) {

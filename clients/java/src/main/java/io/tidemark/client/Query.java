@@ -65,12 +65,21 @@ public final class Query {
 
     /** Selects the records that were written with this key, such as bytes, a number or {@link TopicRecord#key()}. */
     public Query key(Object key) {
-        byte[] stored = Values.stored(key, Form.AUTO)
-                .orElseThrow(() -> new IllegalArgumentException("A read cannot select the records without a key."));
+        byte[] stored = stored(key);
         return key(
                 Values.unwrapped(key) instanceof byte[]
                         ? "base64:" + Base64.getEncoder().encodeToString(stored)
                         : new String(stored, StandardCharsets.UTF_8));
+    }
+
+    /** Selects only the bytes that {@code write} stores for this key. {@code key} also finds other spellings. */
+    public Query exactKey(Object key) {
+        return with(copy -> copy.selection.put("exact_key", Base64.getEncoder().encodeToString(stored(key))));
+    }
+
+    private static byte[] stored(Object key) {
+        return Values.stored(key, Form.AUTO)
+                .orElseThrow(() -> new IllegalArgumentException("A read cannot select the records without a key."));
     }
 
     /** @param json patterns as for a subscription, such as <code>[{"value":{"city":["Oslo"]}}]</code> */
@@ -130,6 +139,10 @@ public final class Query {
         return keepsTrying;
     }
 
+    boolean has(String field) {
+        return selection.has(field);
+    }
+
     void requireRead() {
         if (startsAtLatest) {
             throw new IllegalArgumentException("Only follow takes the start \"latest\".");
@@ -145,6 +158,10 @@ public final class Query {
             return Cursor.first(topic, selection, startsAtLatest);
         }
         Cursor saved = Cursor.parse(topic, cursor.get());
+        if (saved.lacksKeyOf(selection)) {
+            throw new TidemarkException(
+                    "The cursor is not for this key. Give the key as the first read did, or no cursor.");
+        }
         String ignored = String.join(", ", saved.ignoredOf(selection));
         if (!ignored.isEmpty()) {
             Api.LOG.log(

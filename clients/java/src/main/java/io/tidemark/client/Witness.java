@@ -25,7 +25,7 @@ final class Witness implements Condition.Basis {
 
     Witness(Cursor start) {
         this.start = start;
-        this.hasKey = start.query().has("key");
+        this.hasKey = start.query().has("key") || start.query().has("exact_key");
         this.partitions = new HashSet<>(start.seen().keySet());
     }
 
@@ -69,7 +69,8 @@ final class Witness implements Condition.Basis {
                 "has not reached its end. Only one that is newest first may stop after a record");
         if (hasKey) {
             String text = query.path("key").asText();
-            String base64 = Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+            String base64 = query.path("exact_key")
+                    .asText(Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
             Optional<String> key = target.keys().iterator().next();
             require(
                     target.keys().size() == 1

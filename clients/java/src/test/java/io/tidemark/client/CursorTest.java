@@ -36,8 +36,9 @@ final class CursorTest {
 
         assertThat(cursor.ignoredOf(first.start("now").firstCursor("t").query()))
                 .isEmpty();
-        assertThat(cursor.ignoredOf(first.partition(1).key("k").firstCursor("t").query()))
-                .containsExactly("key", "partition");
+        assertThat(cursor.ignoredOf(
+                        first.partition(1).search("k").firstCursor("t").query()))
+                .containsExactly("partition", "search");
     }
 
     @Test
