@@ -3749,6 +3749,18 @@ components:
       description: Kafka's name of the error, or NONE
       type: string
       pattern: "^[A-Z_]+$"
+    ErrorName:
+      description: |
+        Tells apart errors that share an `error_code`. A name never changes, and later releases can add others.
+
+        | name | meaning |
+        |---|---|
+        | UNKNOWN_FIELD | this release does not know the `field` of the body |
+        | TOO_MANY_RECORDS | send the same records in smaller requests |
+        | TOO_LARGE | a single record, or a batch of Kafka, is too large |
+        | IDEMPOTENCY_KEY_REUSED | the key was used for another number of records |
+        | IDEMPOTENCY_KEY_HAS_RECORDS | the request is invalid, but its key has stored records, which may be the same |
+      type: string
     Problem:
       type: object
       required: [error_code, message]
@@ -3762,6 +3774,8 @@ components:
         kafka_error:
           $ref: "#/components/schemas/KafkaError"
         kafka_error_code: {type: integer}
+        error_name: {$ref: "#/components/schemas/ErrorName"}
+        field: {type: string, description: only with UNKNOWN_FIELD}
         error: {type: object, description: "only below `/iceberg`: the error in the form of Iceberg"}
         partition_id: {type: integer, format: int32, description: "only from the check of a `condition`, with `offset`"}
         offset: {type: integer, format: int64}
@@ -4955,6 +4969,7 @@ components:
         kafka_error:
           $ref: "#/components/schemas/KafkaError"
         kafka_error_code: {type: integer}
+        error_name: {$ref: "#/components/schemas/ErrorName"}
         repeated:
           $ref: "#/components/schemas/Repeated"
         content_differs:
@@ -4993,6 +5008,7 @@ components:
               kafka_error:
                 $ref: "#/components/schemas/KafkaError"
               kafka_error_code: {type: integer}
+              error_name: {$ref: "#/components/schemas/ErrorName"}
               record_errors: {type: array}
               warning:
                 $ref: "#/components/schemas/Warning"

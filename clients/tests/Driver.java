@@ -2,6 +2,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tidemark.client.ConflictException;
 import io.tidemark.client.Form;
+import io.tidemark.client.IdempotencyKeyReusedException;
 import io.tidemark.client.NewRecord;
 import io.tidemark.client.Position;
 import io.tidemark.client.Producer;
@@ -52,6 +53,8 @@ public class Driver {
                 answer.putAll(Map.of(
                         "stored", e.stored().toArray(), "refused", e.refused().keySet(), "unknown", e.unknown()));
                 answer.put("conflict", e instanceof ConflictException c ? List.of(c.partition(), c.offset()) : null);
+                answer.put("key", e.idempotencyKey().orElse(null));
+                answer.put("reused", e instanceof IdempotencyKeyReusedException);
             } catch (RecordsLostException e) {
                 answer.putAll(Map.of("error", e.getMessage(), "lost", lost(e)));
             } catch (TidemarkException | IllegalArgumentException e) {

@@ -279,6 +279,31 @@ class OwnKey(Case):
             self.fails("not stored", "write", record={"value": text("b")}, idempotency_key="k")["refused"], [0]
         )
 
+    @only_on("server", "functions")
+    def test_errors_are_known_by_their_name_alone_and_by_their_sentence_alone(self):
+        for field in b"message", b"error_name":
+            self.proxy.change_answer = lambda body, field=field: body.replace(b'"%b":' % field, b'"hidden":')
+            self.topic += "-2"
+            self.create(max_message_bytes=2000)
+
+            self.assertEqual(self.attempt("write_all", idempotency_key="halved", count=9, size=400), {"result": 9})
+            self.assertEqual(self.write_job(count=2, size=400), {"result": 2})
+            for job, is_reused in ({"count": 3, "size": 400}, True), ({"count": 2, "size": 3000}, False):
+                answer = self.write_job(**job)
+                self.assertEqual((answer["refused"], answer["reused"]), ([], is_reused))
+
+    @only_on("server")
+    def test_unknown_field_is_known_by_its_name_alone(self):
+        def misspell(request):
+            request.body = request.body.replace(b"exact_key", b"later_key")
+            return PASS
+
+        self.create()
+        self.proxy.fate = misspell
+        self.proxy.change_answer = lambda body: body.replace(b'"field":"later_key"', b'"field":"exact_key"')
+
+        self.fails("needs a server of release 0.8.0", "read", query={"exact_key": "a"})
+
 
 def keyed(key, value="v", **others):
     return {"key": text(key), "value": text(value), **others}
@@ -396,9 +421,44 @@ class Conditions(Case):
 
         self.assertEqual(self.do("write_unless", **job), self.do("write_unless", **job))
         for other in [keyed("new", "other")], 2 * [keyed("new")]:
-            self.fails(
-                "that job is done", "write_unless", query=job["query"], records=other, idempotency_key="payment-7"
-            )
+            answer = self.attempt("write_unless", query=job["query"], records=other, idempotency_key="payment-7")
+
+            self.assertNotIn("done", answer["error"])
+            self.assertEqual((answer["reused"], answer["key"]), (True, "payment-7"))
+
+    def test_repeated_write_is_unknown_until_the_server_has_looked_its_key_up(self):
+        job = {"version": 2, "record": keyed("a", "paid")}
+        self.proxy.fate = first(LOSE_REPLY, FORBIDDEN)
+        self.fails("1 unknown", "write_unless", idempotency_key="pay", **job)
+
+        with socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            for path in "", "/v3/clusters/local":
+                url = f"http://127.0.0.1:{closed.getsockname()[1]}{path}"
+                self.fails("1 unknown.*Do not decide again", "write_unless", url=url, idempotency_key="pay", **job)
+        for status, body, key, outcome in [
+            (429, {}, "pay", "1 unknown"),
+            (429, {"error_code": 42900}, "pay", "1 unknown"),
+            (503, {"error_code": 50302}, "pay", "1 unknown"),
+            (503, {"error_code": 50301}, "other", r"1 refused.*This call stored nothing\."),
+            (403, {}, "pay", "1 refused.*This call stored nothing, but an earlier one"),
+            (429, {}, True, r"1 refused.*This call stored nothing\."),
+        ]:
+            self.proxy.fate = first((status, body, {"Retry-After": "3600"}))
+            self.fails(outcome, "write_unless", idempotency_key=key, **job)
+
+        self.assertEqual(self.do("write_unless", idempotency_key="pay", **job), [1, 3])
+
+    def test_key_of_an_error_repeats_its_call(self):
+        for do in "write_unless", "write":
+            job = {"version": 2, "record": keyed("a", do)}
+            self.proxy.fate = first(LOSE_REPLY, FORBIDDEN)
+
+            self.do(do, idempotency_key=self.fails("1 unknown", do, **job)["key"], **job)
+
+            self.assertEqual(self.texts().count(do), 1)
+        self.proxy.fate = first(PASS, FORBIDDEN)
+        self.assertIsNone(self.fails("403", "write_all", count=2, size=100, batch_bytes=200)["key"])
 
     def test_write_goes_on_after_an_unfinished_check(self):
         self.proxy.fate = first((409, {"error_code": 40901, "partition_id": 1, "offset": 2}, {}))

@@ -2,7 +2,7 @@
 import { appendFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
-import { onRecords, RecordsLost, Reject, Tidemark, TidemarkError, TopicRecord, WriteError } from "tidemark";
+import { IdempotencyKeyReused, onRecords, RecordsLost, Reject, Tidemark, TidemarkError, TopicRecord, WriteError } from "tidemark";
 
 const camel = (options) =>
   Object.fromEntries(
@@ -162,6 +162,8 @@ function failure(e) {
       stored: e.stored,
       refused: [...e.refused.keys()].sort((a, b) => a - b),
       unknown: e.unknown,
+      key: e.idempotencyKey ?? null,
+      reused: e instanceof IdempotencyKeyReused,
       conflict: e.name === "Conflict" ? [e.partition, e.offset] : null,
     };
   }

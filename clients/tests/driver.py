@@ -7,7 +7,17 @@ import time
 from base64 import b64decode, b64encode
 from itertools import islice
 
-from tidemark import NewRecord, RecordsLost, Reject, Tidemark, TidemarkError, TopicRecord, WriteError, on_records
+from tidemark import (
+    IdempotencyKeyReused,
+    NewRecord,
+    RecordsLost,
+    Reject,
+    Tidemark,
+    TidemarkError,
+    TopicRecord,
+    WriteError,
+    on_records,
+)
 
 
 def native(tagged):
@@ -157,6 +167,7 @@ for line in sys.stdin:
     except WriteError as e:
         answer = {"error": str(e), "stored": e.stored, "refused": sorted(e.refused), "unknown": e.unknown}
         answer["conflict"] = [e.partition, e.offset] if hasattr(e, "offset") else None
+        answer |= {"key": e.idempotency_key, "reused": isinstance(e, IdempotencyKeyReused)}
     except RecordsLost as e:
         answer = {"error": str(e), "lost": [e.partition, e.from_offset, e.to_offset]}
     except (TidemarkError, ValueError) as e:

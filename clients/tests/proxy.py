@@ -44,6 +44,7 @@ class Proxy(http.server.ThreadingHTTPServer):
         self.target = urlsplit(target)
         self.url = f"http://127.0.0.1:{self.server_port}{self.target.path}"
         self.fate = lambda _: PASS
+        self.change_answer = lambda body: body
         self.requests = []
         self.lock = threading.Lock()
         self.tls = ssl.create_default_context(cafile=os.environ["TIDEMARK_CA"]) if "https:" in target else None
@@ -79,7 +80,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             upstream = http.client.HTTPConnection(proxy.target.netloc)
         upstream.request(request.method, request.path, request.body or None, request.headers)
         response = upstream.getresponse()
-        body = response.read()
+        body = proxy.change_answer(response.read())
         upstream.close()
         if fate == GATEWAY_TIMEOUT:
             return self.answer(504, b'{"message":"Endpoint request timed out"}', {})

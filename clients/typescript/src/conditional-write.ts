@@ -11,8 +11,8 @@ import { type Many, type Report, requireMany, unwritable, WriteError, Writer } f
 const MAX_RECORDS = 1000;
 const CONFLICT = 41200;
 const UNFINISHED_CHECK = 40901;
-const OTHER_CONTENT =
-  "An earlier call with this idempotency key is stored, with other content. If it was for the same job, that job is done.";
+/** The answers of the check. The server begins it only if the idempotency key has stored nothing. */
+const AFTER_KEY_LOOKUP: unknown[] = [CONFLICT, UNFINISHED_CHECK, 41601, 41602, 50301];
 
 interface Line {
   key?: { data: string; subject?: string };
@@ -38,6 +38,7 @@ export class ConditionalWriter extends Writer {
   constructor(http: Http, path: string, idempotencyKey: string | boolean = true) {
     // The program can repeat the call with this key if the outcome is unknown.
     super(http, path, typeof idempotencyKey === "boolean" ? randomText() : idempotencyKey);
+    this.mayRepeatACall = typeof idempotencyKey !== "boolean";
   }
 
   async writeUnlessChanged(topic: string, records: Many, encoding: Encoding, given: unknown): Promise<number> {
@@ -63,18 +64,19 @@ export class ConditionalWriter extends Writer {
     } catch (problem) {
       const error = problem instanceof TidemarkError ? problem : this.http.strangeAnswer();
       batch.forEach((entry) => this.fail(entry.number, asSent(entry), error));
-      if (error.fields.error_code === CONFLICT) {
-        throw new Conflict(error, this.failed);
-      }
-    }
-    if (this.cause && this.hasMetEarlierCall) {
-      this.cause = new TidemarkError(OTHER_CONTENT, this.cause.status, this.cause.kafkaError);
-    } else if (this.cause?.mayHaveApplied) {
-      const advice = ` Do not decide again, but repeat this call with the idempotency key ${this.ownKey}.`;
-      throw new WriteError(this.cause, batch.length, new Map(), [...this.failed.keys()], this.failed, advice);
     }
     this.throwFailure(batch.length);
     return batch.length;
+  }
+
+  protected override failure(cause: TidemarkError, taken: number): WriteError {
+    if (cause.fields.error_code === CONFLICT) {
+      return new Conflict(cause, this.failed);
+    }
+    const advice = ` Do not decide again, but repeat this call with the idempotency key ${this.ownKey}.`;
+    return cause.mayHaveApplied
+      ? new WriteError(cause, taken, new Map(), [...this.failed.keys()], this.failed, advice)
+      : super.failure(cause, taken);
   }
 
   async #encodeAll(records: Many, encoding: Encoding): Promise<Entry[]> {
@@ -121,8 +123,11 @@ export class ConditionalWriter extends Writer {
           throw error;
         }
         const { error_code: code, partition_id, offset } = error.fields;
-        // The server looks for an earlier request with this key before it reports a conflict.
-        mayHaveApplied = error.mayHaveApplied = code !== CONFLICT && (mayHaveApplied || error.mayHaveApplied);
+        this.mayRepeatACall &&= !AFTER_KEY_LOOKUP.includes(code);
+        const isUnanswered = !error.status || error.status === 429 || error.status >= 500;
+        mayHaveApplied ||= error.mayHaveApplied || (this.mayRepeatACall && isUnanswered);
+        // After a conflict, no earlier try can be stored any more.
+        error.mayHaveApplied = mayHaveApplied && code !== CONFLICT;
         if (code !== UNFINISHED_CHECK) {
           throw error;
         }

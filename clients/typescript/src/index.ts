@@ -13,4 +13,4 @@ export { TopicRecord } from "./records.js";
 export type { Form, NewRecord, Position, RecordOptions } from "./records.js";
 export type { Time } from "./times.js";
 export type { WorkOptions } from "./worker.js";
-export { WriteError } from "./write.js";
+export { IdempotencyKeyReused, WriteError } from "./write.js";

@@ -12,10 +12,11 @@ export const BATCH_BYTES = 1 << 20;
 /** At most what a batch needs beside its records. */
 const BATCH_FRAME_BYTES = 64;
 
-const USED_KEY = "An earlier request with this Idempotency-Key";
 const OTHER_VERSION =
   "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of" +
   " its schema.";
+// Releases before 0.8.0 give no error_name, but these sentences.
+const USED_KEY = "An earlier request with this Idempotency-Key";
 const TOO_MANY = /^Only the first .* max\.message\.bytes is (\d+)\.( Each fits alone)?/;
 /** Release 0.5.0 says this of any batch, and later ones of a single record. */
 const TOO_LARGE = /^the batch has \d+ bytes, max\.message\.bytes allows (\d+)/i;
@@ -29,6 +30,7 @@ export interface Report {
   partition_id: number;
   offset: number;
   message?: string;
+  error_name?: string;
   kafka_error?: string;
   warning?: string;
   content_differs?: boolean;
@@ -39,10 +41,12 @@ export interface Report {
 /** A write has stopped. Records are numbered from 0, in the order in which the call or the producer took them. */
 export class WriteError extends TidemarkError {
   override name = "WriteError";
-  /** The records that are certainly not stored, each with the reason. */
+  /** The records that this call has certainly not stored, each with the reason. */
   readonly refused: ReadonlyMap<number, string>;
   /** The records that may or may not be stored. */
   readonly unknown: readonly number[];
+  /** The key with which to repeat the whole call. Undefined if it sent no key, or several of the client's own. */
+  readonly idempotencyKey: string | undefined;
   readonly #records: ReadonlyMap<number, NewRecord>;
   readonly #taken: number;
 
@@ -74,6 +78,11 @@ export class WriteError extends TidemarkError {
   }
 }
 
+/** An earlier call has used this idempotency key for other records, or for another version of their schema. */
+export class IdempotencyKeyReused extends WriteError {
+  override name = "IdempotencyKeyReused";
+}
+
 export function requireMany(records: Many): Many {
   if (typeof records !== "object" || !(records && (Symbol.iterator in records || Symbol.asyncIterator in records))) {
     throw new TypeError("writeAll takes many records, such as an array. For one, call write.");
@@ -88,8 +97,18 @@ export const unwritable = (problem: unknown): TidemarkError =>
 const blamesARecord = ({ status, kafkaError }: TidemarkError): boolean =>
   status === 413 || status === 422 || (status === 400 && !kafkaError);
 
+function nameOfUsedKey(message: string): string | undefined {
+  if (message.startsWith(`${USED_KEY} had another number`)) {
+    return "IDEMPOTENCY_KEY_REUSED";
+  }
+  return message.startsWith(USED_KEY) ? "IDEMPOTENCY_KEY_HAS_RECORDS" : undefined;
+}
+
 /** Returns whether the record has failed only because the request is too large. */
-function isOnlyTooMany([entry, { status, kafkaError, message }]: Failure): boolean {
+function isOnlyTooMany([entry, { status, kafkaError, message, fields }]: Failure): boolean {
+  if (fields.error_name) {
+    return fields.error_name === "TOO_MANY_RECORDS";
+  }
   if (!kafkaError) {
     return status === 413 || message.endsWith("send the rest in another request.");
   }
@@ -120,7 +139,10 @@ export class Writer {
   #requests = 0;
   #batchBytes: number;
   #hasWarned = false;
+  #keyOfCall: string | undefined;
+  protected mayRepeatACall: boolean;
   protected hasMetEarlierCall = false;
+  #isKeyReused = false;
   #isOtherRecord = false;
   #firstReport = "";
 
@@ -135,6 +157,8 @@ export class Writer {
     if (batchBytes !== undefined && !(batchBytes > 0 && batchBytes <= BATCH_BYTES)) {
       throw new RangeError(`batchBytes must be 1 to ${BATCH_BYTES}.`);
     }
+    this.#keyOfCall = this.ownKey;
+    this.mayRepeatACall = this.ownKey !== undefined;
     this.#hasFixedSize = batchBytes !== undefined;
     this.#batchBytes = batchBytes === undefined ? BATCH_BYTES : batchBytes - BATCH_FRAME_BYTES;
   }
@@ -227,16 +251,22 @@ export class Writer {
   }
 
   throwFailure(taken: number): void {
-    if (!this.cause) {
-      return;
+    if (this.cause) {
+      throw Object.assign(this.failure(this.cause, taken), { idempotencyKey: this.#keyOfCall });
     }
+  }
+
+  protected failure(cause: TidemarkError, taken: number): WriteError {
+    const Kind = this.#isKeyReused ? IdempotencyKeyReused : WriteError;
     if (this.hasMetEarlierCall && !(taken === 1 && this.#isOtherRecord)) {
       const all = [...this.failed.keys()].sort((a, b) => a - b);
       const advice = " An earlier call with this key has stored records, so send none of these under another key.";
-      throw new WriteError(this.cause, taken, new Map(), all, this.failed, advice);
+      return new Kind(cause, taken, new Map(), all, this.failed, advice);
     }
-    const advice = this.ownKey && taken > 1 ? " Remove the cause, and repeat the whole call." : "";
-    throw new WriteError(this.cause, taken, this.#refused, this.#unknown, this.failed, advice);
+    const doubt = this.mayRepeatACall && !this.#isKeyReused ? ", but an earlier one with its key may have" : "";
+    let advice = this.ownKey && this.#refused.size === taken ? ` This call stored nothing${doubt}.` : "";
+    advice += this.ownKey && taken > 1 ? " Remove the cause, and repeat the whole call." : "";
+    return new Kind(cause, taken, this.#refused, this.#unknown, this.failed, advice);
   }
 
   #mayHalve(failures: Failure[]): boolean {
@@ -285,7 +315,13 @@ export class Writer {
   }
 
   protected nextKey(): string {
-    return this.ownKey ? `${this.ownKey}-${++this.#requests}` : randomText();
+    this.#requests++;
+    if (this.ownKey) {
+      return `${this.ownKey}-${this.#requests}`;
+    }
+    const key = randomText();
+    this.#keyOfCall = this.#requests === 1 ? key : undefined;
+    return `${key}-1`;
   }
 
   protected noteAnswer(answer: string, firstReport: string): void {
@@ -303,6 +339,7 @@ export class Writer {
       throw this.http.strangeAnswer();
     }
     if (report.content_differs) {
+      this.#isKeyReused = true;
       this.#isOtherRecord = (report.key?.schema_id ?? report.value?.schema_id) === undefined;
       return new TidemarkError(this.#isOtherRecord ? (report.warning ?? "") : OTHER_VERSION, 409);
     }
@@ -314,7 +351,10 @@ export class Writer {
       return undefined;
     }
     const error = new TidemarkError(report.message ?? "", Math.floor(report.error_code / 100), report.kafka_error);
-    this.hasMetEarlierCall ||= error.message.startsWith(USED_KEY);
+    error.fields = { ...report };
+    const name = report.error_name ?? nameOfUsedKey(error.message);
+    this.#isKeyReused ||= name === "IDEMPOTENCY_KEY_REUSED";
+    this.hasMetEarlierCall ||= this.#isKeyReused || name === "IDEMPOTENCY_KEY_HAS_RECORDS";
     error.mayHaveApplied = error.kafkaError === "REQUEST_TIMED_OUT" || error.status === 500;
     error.isTemporary = error.status === 503 || error.kafkaError === "OPERATION_NOT_ATTEMPTED";
     return error;

@@ -24,7 +24,7 @@ test("a producer makes each key when it sends the request", async (t) => {
   await producer.send("a");
   await producer.close();
 
-  assert.deepEqual(api.keys(), ["7-7-7-7"]);
+  assert.deepEqual(api.keys(), ["7-7-7-7-1"]);
 });
 
 test("the caller's key halves records that fit alone", async (t) => {

@@ -8,10 +8,11 @@ from ._producer import Producer
 from ._queue import Queue
 from ._read import Records
 from ._records import NewRecord, Position, TopicRecord
-from ._write import WriteError
+from ._write import IdempotencyKeyReused, WriteError
 
 __all__ = [
     "Conflict",
+    "IdempotencyKeyReused",
     "NewRecord",
     "Position",
     "Producer",

@@ -22,7 +22,8 @@ if TYPE_CHECKING:
 _MAX_RECORDS = 1000
 _CONFLICT = 41200
 _UNFINISHED_CHECK = 40901
-_OTHER_CONTENT = "An earlier call with this idempotency key is stored, with other content. If it was for the same job, that job is done."
+# The answers of the check. The server begins it only if the idempotency key has stored nothing.
+_AFTER_KEY_LOOKUP = (_CONFLICT, _UNFINISHED_CHECK, 41601, 41602, 50301)
 
 UnlessChanged = Records | int
 
@@ -39,6 +40,7 @@ class ConditionalWriter(Writer):
     def __init__(self, http: Http, path: str, idempotency_key: str | UUID | int) -> None:
         # The program can repeat the call with this key if the outcome is unknown.
         super().__init__(http, path, os.urandom(16).hex() if isinstance(idempotency_key, bool) else idempotency_key)
+        self._may_repeat_a_call = not isinstance(idempotency_key, bool)
 
     def write_unless_changed(self, topic: str, encoder: Encoder, records: Iterable[Any], given: UnlessChanged) -> int:
         basis = _basis(given)
@@ -65,16 +67,17 @@ class ConditionalWriter(Writer):
             self._fail([(entry, error) for entry, each in zip(batch, reports) if (error := self._problem(each))])
         except TidemarkError as error:
             self._fail([(entry, error) for entry in batch])
-            if error._fields.get("error_code") == _CONFLICT:
-                conflict = Conflict(error, len(batch), self._refused, [], self._failed)
-                conflict.partition, conflict.offset = error._fields["partition_id"], error._fields["offset"]
-                raise conflict from None
-        if self.cause and (self._is_other_record or self._has_met_earlier_call):
-            self.cause = TidemarkError(_OTHER_CONTENT, self.cause.status, self.cause.kafka_error)
-        elif self.cause and self._unknown:
-            advice = f"Do not decide again, but repeat this call with the idempotency key {self._own_key}."
-            raise WriteError(self.cause, len(batch), {}, self._unknown, self._failed, f" {advice}")
         self.raise_failure(len(batch))
+
+    def _failure(self, cause: TidemarkError, taken: int) -> WriteError:
+        if cause._fields.get("error_code") == _CONFLICT:
+            conflict = Conflict(cause, taken, self._refused, [], self._failed)
+            conflict.partition, conflict.offset = cause._fields["partition_id"], cause._fields["offset"]
+            return conflict
+        if self._unknown:
+            advice = f" Do not decide again, but repeat this call with the idempotency key {self._own_key}."
+            return WriteError(cause, taken, {}, self._unknown, self._failed, advice)
+        return super()._failure(cause, taken)
 
     def _reports(self, entries: list[dict[str, Any]], condition: Condition) -> list[dict[str, Any]]:
         answer = self._http.parse(self._answer(entries, condition.fields))
@@ -97,10 +100,11 @@ class ConditionalWriter(Writer):
                 return self._http.send("POST", self._path + ":batch", body, headers, True, self._http.deadline())
             except TidemarkError as error:
                 code = error._fields.get("error_code")
-                # The server looks for an earlier request with this key before it reports a conflict.
-                may_have_applied = error._may_have_applied = code != _CONFLICT and (
-                    may_have_applied or error._may_have_applied
-                )
+                self._may_repeat_a_call &= code not in _AFTER_KEY_LOOKUP
+                is_unanswered = error.status is None or error.status == 429 or error.status >= 500
+                may_have_applied |= error._may_have_applied or (self._may_repeat_a_call and is_unanswered)
+                # After a conflict, no earlier try can be stored any more.
+                error._may_have_applied = may_have_applied and code != _CONFLICT
                 if lacks_field(error, "condition"):
                     raise TidemarkError("unless_changed needs a server of release 0.7.0 or later.", 400) from None
                 if code != _UNFINISHED_CHECK:

@@ -24,11 +24,12 @@ BATCH_BYTES = 1 << 20
 # At most what a batch needs beside its records.
 _BATCH_FRAME_BYTES = 64
 
-_USED_KEY = "An earlier request with this Idempotency-Key"
 _OTHER_VERSION = (
     "An earlier call with this idempotency key has stored other bytes. They may be this record, in an earlier version of"
     " its schema."
 )
+# Releases before 0.8.0 give no error_name, but these sentences.
+_USED_KEY = "An earlier request with this Idempotency-Key"
 _TOO_MANY = r"Only the first .* max\.message\.bytes is (\d+)\.( Each fits alone)?"
 # Release 0.5.0 says this of any batch, and later ones of a single record.
 _TOO_LARGE = r"(?i)the batch has \d+ bytes, max\.message\.bytes allows (\d+)"
@@ -36,6 +37,9 @@ _TOO_LARGE = r"(?i)the batch has \d+ bytes, max\.message\.bytes allows (\d+)"
 
 class WriteError(TidemarkError):
     """A write has stopped. Records are numbered from 0, in the order in which the call or the producer took them."""
+
+    idempotency_key: str | None = None
+    """The key with which to repeat the whole call. None if it sent no key, or several of the client's own."""
 
     def __init__(
         self,
@@ -50,7 +54,7 @@ class WriteError(TidemarkError):
         super().__init__(f"{cause} (Records: {counts}.){advice}", cause.status, cause.kafka_error)
         self._taken = taken
         self.refused = refused
-        """The records that are certainly not stored, each with the reason."""
+        """The records that this call has certainly not stored, each with the reason."""
         self.unknown = unknown
         """The records that may or may not be stored."""
         self.records = records
@@ -60,6 +64,10 @@ class WriteError(TidemarkError):
     def stored(self) -> list[int]:
         """The records that are stored."""
         return [number for number in range(self._taken) if number not in self.records]
+
+
+class IdempotencyKeyReused(WriteError):
+    """An earlier call has used this idempotency key for other records, or for another version of their schema."""
 
 
 class Writer:
@@ -80,6 +88,9 @@ class Writer:
         self._has_fixed_size = batch_bytes is not None
         self._batch_bytes = BATCH_BYTES if batch_bytes is None else batch_bytes - _BATCH_FRAME_BYTES
         self._requests = 0
+        self._key_of_call = self._own_key
+        self._may_repeat_a_call = self._own_key is not None
+        self._is_key_reused = False
         self._has_warned = False
         self._has_met_earlier_call = False
         self._is_other_record = False
@@ -160,11 +171,16 @@ class Writer:
 
     def _next_key(self) -> str:
         self._requests += 1
+        if self._own_key:
+            return f"{self._own_key}-{self._requests}"
         # Copies of a process that resume from one snapshot share all that was chosen before.
-        return f"{self._own_key}-{self._requests}" if self._own_key else os.urandom(16).hex()
+        key = os.urandom(16).hex()
+        self._key_of_call = key if self._requests == 1 else None
+        return f"{key}-1"
 
     def _problem(self, report: dict[str, Any]) -> TidemarkError | None:
         if report.get("content_differs"):
+            self._is_key_reused = True
             if any("schema_id" in report.get(part, ()) for part in ("key", "value")):
                 return TidemarkError(_OTHER_VERSION, 409)
             self._is_other_record = True
@@ -175,7 +191,10 @@ class Writer:
         if report["error_code"] == 200:
             return None
         error = TidemarkError(report.get("message", ""), report["error_code"] // 100, report.get("kafka_error"))
-        self._has_met_earlier_call |= str(error).startswith(_USED_KEY)
+        error._fields = report
+        name = report.get("error_name") or _name_of_used_key(str(error))
+        self._is_key_reused |= name == "IDEMPOTENCY_KEY_REUSED"
+        self._has_met_earlier_call |= name in ("IDEMPOTENCY_KEY_REUSED", "IDEMPOTENCY_KEY_HAS_RECORDS")
         error._may_have_applied = error.kafka_error == "REQUEST_TIMED_OUT" or error.status == 500
         error._is_temporary = error.status == 503 or error.kafka_error == "OPERATION_NOT_ATTEMPTED"
         return error
@@ -197,13 +216,22 @@ class Writer:
             self.fail(entry.number, entry.as_sent(), TidemarkError(f"It was not sent, because {culprit} has failed."))
 
     def raise_failure(self, taken: int) -> None:
-        if self.cause is None:
-            return
+        if self.cause:
+            failure = self._failure(self.cause, taken)
+            failure.idempotency_key = self._key_of_call
+            raise failure
+
+    def _failure(self, cause: TidemarkError, taken: int) -> WriteError:
+        kind = IdempotencyKeyReused if self._is_key_reused else WriteError
         if self._has_met_earlier_call and not (taken == 1 and self._is_other_record):
             advice = " An earlier call with this key has stored records, so send none of these under another key."
-            raise WriteError(self.cause, taken, {}, sorted(self._failed), self._failed, advice)
-        advice = " Remove the cause, and repeat the whole call." if self._own_key and taken > 1 else ""
-        raise WriteError(self.cause, taken, self._refused, self._unknown, self._failed, advice)
+            return kind(cause, taken, {}, sorted(self._failed), self._failed, advice)
+        doubt = (
+            ", but an earlier one with its key may have" if self._may_repeat_a_call and not self._is_key_reused else ""
+        )
+        advice = f" This call stored nothing{doubt}." if self._own_key and len(self._refused) == taken else ""
+        advice += " Remove the cause, and repeat the whole call." if self._own_key and taken > 1 else ""
+        return kind(cause, taken, self._refused, self._unknown, self._failed, advice)
 
     def finish(self, waiting: deque[Entry], bad: tuple[int, NewRecord, TidemarkError] | None) -> None:
         # A request that ends before the bad record would use up its key.
@@ -227,8 +255,16 @@ def _checked_key(given: str | UUID | int) -> str:
     return key
 
 
+def _name_of_used_key(message: str) -> str | None:
+    if message.startswith(_USED_KEY + " had another number"):
+        return "IDEMPOTENCY_KEY_REUSED"
+    return "IDEMPOTENCY_KEY_HAS_RECORDS" if message.startswith(_USED_KEY) else None
+
+
 def _is_only_too_many(entry: Entry, error: TidemarkError) -> bool:
     """Returns whether the record has failed only because the request is too large."""
+    if "error_name" in error._fields:
+        return bool(error._fields["error_name"] == "TOO_MANY_RECORDS")
     if error.kafka_error is None:
         return error.status == 413 or str(error).endswith("send the rest in another request.")
     if limit := re.match(_TOO_LARGE, str(error)):

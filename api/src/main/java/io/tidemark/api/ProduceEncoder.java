@@ -57,8 +57,7 @@ final class ProduceEncoder implements NewPayload.Encoder, AutoCloseable {
     @Override
     public NewPayload encode(SchemaChoice choice, Bytes json, String where) {
         if (!chosen.containsKey(choice) && chosen.size() == MAX_CHOICES) {
-            throw HttpErrorException.badRequest(
-                    "The request has more than " + MAX_CHOICES + " schemas: send the rest in another request.");
+            throw HttpErrorException.tooMany("The request has more than " + MAX_CHOICES + " schemas");
         }
         if (request.invocation().isLate()) {
             throw new HttpErrorException(HttpError.unavailable(

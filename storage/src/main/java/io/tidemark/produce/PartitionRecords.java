@@ -111,7 +111,8 @@ final class PartitionRecords {
             answers.put(
                     indexedRecords.get(i).requestIndex(),
                     own == null
-                            ? ResultOrError.failure(common.error(), common.message())
+                            ? ResultOrError.failure(
+                                    new KafkaErrorDetails(common.error(), common.message(), List.of(), common.name()))
                             : ResultOrError.failure(own.error(), own.message()));
         }
         keep(List.of());

@@ -8,6 +8,7 @@ import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.producer.IdempotencyKey;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.ErrorName;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.NewRecord;
@@ -253,14 +254,15 @@ public final class RecordProduceService {
             prepared = write(request, topic, records.subList(0, count));
         }
         if (count < records.size() && group.isOneBatch()) {
-            return ResultOrError.failure(KafkaError.MESSAGE_TOO_LARGE, whyNotOneBatch(request, topic, group, count));
+            return ResultOrError.failure(whyNotOneBatch(request, topic, group, count));
         }
         group.limitPart(count);
         return prepared;
     }
 
-    /** The clients read this text: they halve a request with the caller's key only if each record fits alone. */
-    private String whyNotOneBatch(ProduceRecordsRequest request, Topic topic, PartitionRecords group, int fitting) {
+    /** Clients up to 0.7.0 read this text. They halve a request with the caller's key only if each record fits alone. */
+    private KafkaErrorDetails whyNotOneBatch(
+            ProduceRecordsRequest request, Topic topic, PartitionRecords group, int fitting) {
         List<NewRecord> records = group.part();
         int maxBytes = topic.config().batchRules().maxBatchSizeBytes();
         String limit = "; max.message.bytes is " + maxBytes + ". ";
@@ -268,15 +270,17 @@ public final class RecordProduceService {
             List<NewRecord> alone = records.subList(i, i + 1);
             // No codec doubles a batch.
             if (BatchWriter.countFitting(alone, maxBytes / 2) == 0 && isTooLarge(write(request, topic, alone))) {
-                return "Record " + (i + 1) + " of the " + records.size() + " for partition " + group.partition()
+                String text = "Record " + (i + 1) + " of the " + records.size() + " for partition " + group.partition()
                         + " is too large, with " + records.get(i).payloadBytes() + " bytes" + limit
                         + "Raise that, or leave the record out.";
+                return new KafkaErrorDetails(KafkaError.MESSAGE_TOO_LARGE, text);
             }
         }
-        return "Only the first " + fitting + " of the " + records.size() + " records for partition "
+        String text = "Only the first " + fitting + " of the " + records.size() + " records for partition "
                 + group.partition() + " fit into one batch" + limit
                 + "Each fits alone. Send fewer: a request with an Idempotency-Key, a producer id or a condition is not"
                 + " split.";
+        return new KafkaErrorDetails(KafkaError.MESSAGE_TOO_LARGE, text).named(ErrorName.TOO_MANY_RECORDS);
     }
 
     private static boolean isTooLarge(ResultOrError<ValidatedBatch> prepared) {

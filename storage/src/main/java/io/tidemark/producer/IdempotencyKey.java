@@ -1,5 +1,6 @@
 package io.tidemark.producer;
 
+import io.tidemark.record.ErrorName;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ProducerIdAndSequence;
@@ -24,18 +25,20 @@ public final class IdempotencyKey {
     public static final long LOWEST_PRODUCER_ID = 1L << 62;
 
     public static final KafkaErrorDetails REUSED = new KafkaErrorDetails(
-            KafkaError.INVALID_REQUEST,
-            "An earlier request with this Idempotency-Key had another number of records. Repeat that request unchanged,"
-                    + " or choose a new key.");
+                    KafkaError.INVALID_REQUEST,
+                    "An earlier request with this Idempotency-Key had another number of records. Repeat that request unchanged,"
+                            + " or choose a new key.")
+            .named(ErrorName.IDEMPOTENCY_KEY_REUSED);
 
     private IdempotencyKey() {}
 
     /** Returns the error for a request that is invalid, but whose key has stored records. It begins like {@link #REUSED}. */
     public static KafkaErrorDetails refusedRepetition(KafkaErrorDetails reason) {
         return new KafkaErrorDetails(
-                KafkaError.INVALID_REQUEST,
-                "An earlier request with this Idempotency-Key has stored records, which may be these. This request is"
-                        + " refused: " + reason.message());
+                        KafkaError.INVALID_REQUEST,
+                        "An earlier request with this Idempotency-Key has stored records, which may be these. This request is"
+                                + " refused: " + reason.message())
+                .named(ErrorName.IDEMPOTENCY_KEY_HAS_RECORDS);
     }
 
     /**

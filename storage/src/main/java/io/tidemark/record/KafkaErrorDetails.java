@@ -1,6 +1,7 @@
 package io.tidemark.record;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A Kafka error for a whole request or for one partition.
@@ -9,7 +10,8 @@ import java.util.List;
  * @param message what was wrong, what was expected, and what to do
  * @param recordErrors the invalid records of a rejected batch (KIP-467); empty for other errors
  */
-public record KafkaErrorDetails(KafkaError error, String message, List<RecordError> recordErrors) {
+public record KafkaErrorDetails(
+        KafkaError error, String message, List<RecordError> recordErrors, Optional<ErrorName> name) {
     public KafkaErrorDetails {
         if (error == KafkaError.NONE) {
             throw new IllegalArgumentException("NONE is not an error");
@@ -19,5 +21,13 @@ public record KafkaErrorDetails(KafkaError error, String message, List<RecordErr
 
     public KafkaErrorDetails(KafkaError error, String message) {
         this(error, message, List.of());
+    }
+
+    public KafkaErrorDetails(KafkaError error, String message, List<RecordError> recordErrors) {
+        this(error, message, recordErrors, Optional.empty());
+    }
+
+    public KafkaErrorDetails named(ErrorName given) {
+        return new KafkaErrorDetails(error, message, recordErrors, Optional.of(given));
     }
 }

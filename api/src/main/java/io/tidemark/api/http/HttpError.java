@@ -3,8 +3,10 @@ package io.tidemark.api.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.record.KafkaErrorDetails;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * An error that is sent to a client. It is about the whole request, or about one part such as a record.
@@ -13,9 +15,14 @@ import java.util.Optional;
  *     the code 409.
  * @param message what was wrong, what was expected and what to do
  * @param refusal Kafka's error; absent if Kafka has no error for this problem
+ * @param fields further fields of the JSON
  */
 public record HttpError(
-        int errorCode, String message, Optional<KafkaErrorDetails> refusal, Map<String, String> headers) {
+        int errorCode,
+        String message,
+        Optional<KafkaErrorDetails> refusal,
+        Map<String, String> headers,
+        Map<String, String> fields) {
     public static final HttpError NOTHING_AT_PATH = new HttpError(40404, "There is nothing at this path.");
 
     public static final HttpError BODY_TOO_LARGE = new HttpError(
@@ -27,6 +34,11 @@ public record HttpError(
 
     public HttpError {
         headers = Map.copyOf(headers);
+        fields = Collections.unmodifiableMap(new TreeMap<>(fields));
+    }
+
+    public HttpError(int errorCode, String message, Optional<KafkaErrorDetails> refusal, Map<String, String> headers) {
+        this(errorCode, message, refusal, headers, Map.of());
     }
 
     public HttpError(int errorCode, String message) {
@@ -48,6 +60,7 @@ public record HttpError(
      */
     public ObjectNode toJson() {
         ObjectNode json = StrictJsonMapper.object().put("error_code", errorCode).put("message", message);
+        fields.forEach(json::put);
         refusal.ifPresent(refused -> {
             json.put("kafka_error", refused.error().name());
             json.put("kafka_error_code", refused.error().code());

@@ -1,6 +1,7 @@
 package io.tidemark.api.http;
 
 import io.tidemark.produce.BatchAppendResult;
+import io.tidemark.record.ErrorName;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.KafkaErrorDetails;
 import io.tidemark.record.ResultOrError;
@@ -18,7 +19,11 @@ public final class HttpErrorConverter {
     public static HttpError problem(KafkaErrorDetails refusal) {
         int code = errorCode(refusal.error());
         Map<String, String> headers = code / 100 == 503 ? RETRY_AFTER_ONE_SECOND : Map.of();
-        return new HttpError(code, refusal.message(), Optional.of(refusal), headers);
+        Map<String, String> fields = refusal.name()
+                .or(() -> code / 100 == 413 ? Optional.of(ErrorName.TOO_LARGE) : Optional.empty())
+                .map(name -> Map.of("error_name", name.name()))
+                .orElse(Map.of());
+        return new HttpError(code, refusal.message(), Optional.of(refusal), headers, fields);
     }
 
     /**

@@ -1,5 +1,10 @@
 package io.tidemark.api.http;
 
+import io.tidemark.record.ErrorName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /** Thrown to answer a request with an error. {@link HttpApi} catches it and sends the error. */
 public final class HttpErrorException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -14,6 +19,24 @@ public final class HttpErrorException extends RuntimeException {
     /** Returns an exception with status 400 for an invalid request. */
     public static HttpErrorException badRequest(String message) {
         return new HttpErrorException(new HttpError(40000, message));
+    }
+
+    private static HttpErrorException badRequest(String message, Map<String, String> fields) {
+        return new HttpErrorException(new HttpError(40000, message, Optional.empty(), Map.of(), fields));
+    }
+
+    /** Clients up to 0.7.0 match the end of the message. */
+    public static HttpErrorException tooMany(String excess) {
+        return badRequest(
+                excess + ": send the rest in another request.",
+                Map.of("error_name", ErrorName.TOO_MANY_RECORDS.name()));
+    }
+
+    /** Clients up to 0.7.0 match the words before the field. */
+    public static HttpErrorException unknownField(String where, String field, List<String> known) {
+        return badRequest(
+                where + " has the unknown field \"" + field + "\": allowed are " + String.join(", ", known) + ".",
+                Map.of("error_name", ErrorName.UNKNOWN_FIELD.name(), "field", field));
     }
 
     public HttpError problem() {

@@ -38,8 +38,8 @@ final class JsonTreeReader {
 
     private JsonNode read(String name, boolean isInPayload) throws IOException {
         if (++values > HttpLimits.MAX_JSON_VALUES) {
-            throw HttpErrorException.badRequest("The body has more than " + HttpLimits.MAX_JSON_VALUES
-                    + " fields and list entries: send the rest in another request.");
+            throw HttpErrorException.tooMany(
+                    "The body has more than " + HttpLimits.MAX_JSON_VALUES + " fields and list entries");
         }
         if (!parser.currentToken().isStructStart()) {
             return scalar();

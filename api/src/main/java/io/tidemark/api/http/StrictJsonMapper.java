@@ -174,8 +174,9 @@ public final class StrictJsonMapper {
             JsonTreeReader trees = new JsonTreeReader(new SignedZeroParser(parser), MAPPER.getFactory(), hasRecords);
             while (parser.nextToken() != null) {
                 if (values.size() == max) {
-                    throw HttpErrorException.badRequest("The body has more than " + max
-                            + (max == 1 ? " JSON value." : " JSON values: send the rest in another request."));
+                    throw max == 1
+                            ? HttpErrorException.badRequest("The body has more than 1 JSON value.")
+                            : HttpErrorException.tooMany("The body has more than " + max + " JSON values");
                 }
                 values.add(trees.read());
             }

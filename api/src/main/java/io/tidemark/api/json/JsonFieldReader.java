@@ -41,9 +41,7 @@ public final class JsonFieldReader {
         }
         for (Map.Entry<String, JsonNode> field : object.properties()) {
             if (!known.contains(field.getKey())) {
-                throw HttpErrorException.badRequest(
-                        where + " has the unknown field \"" + ErrorTextShortener.text(field.getKey())
-                                + "\": allowed are " + String.join(", ", known) + ".");
+                throw HttpErrorException.unknownField(where, ErrorTextShortener.text(field.getKey()), known);
             }
         }
         return new JsonFieldReader(where, object);

@@ -69,8 +69,7 @@ public record ProduceRequestJson(
             return values;
         }
         if (values.get(0).size() > HttpLimits.MAX_RECORDS) {
-            throw HttpErrorException.badRequest("The array has more than " + HttpLimits.MAX_RECORDS
-                    + " records: send the rest in another request.");
+            throw HttpErrorException.tooMany("The array has more than " + HttpLimits.MAX_RECORDS + " records");
         }
         return values.get(0).valueStream().toList();
     }

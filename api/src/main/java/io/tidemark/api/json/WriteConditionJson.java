@@ -26,12 +26,12 @@ public final class WriteConditionJson {
 
     private static final HttpError OTHER_TOPIC = new HttpError(
             40902,
-            "Nothing was stored: the topic has another id than the condition names. It was deleted and created again,"
+            "This request stored nothing: the topic has another id than the condition names. It was deleted and created again,"
                     + " or the offsets are those of another topic. Read again.");
 
     private static final HttpError BUSY = temporary(
             50302,
-            "Nothing was stored: other writes to the partition came first too often, or the time ran out. Send the"
+            "This request stored nothing: other writes to the partition came first too often, or the time ran out. Send the"
                     + " same request again.",
             Optional.empty());
 

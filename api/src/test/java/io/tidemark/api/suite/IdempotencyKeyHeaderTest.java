@@ -4,6 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,34 @@ abstract class IdempotencyKeyHeaderTest {
         assertThat(first).noneMatch(report -> report.has("repeated"));
         assertThat(send("/records", "order 9", records).values()).isEqualTo(ProduceHandlerTest.asRepeated(first));
         assertThat(recordCount()).isEqualTo(stored).isEqualTo(first.size());
+    }
+
+    @Test
+    void errorsThatClientsTellApartHaveANameAndKeepTheirSentence() {
+        api.post(ORDERS + "/configs:alter", "{\"data\":[{\"name\":\"max.message.bytes\",\"value\":\"500\"}]}");
+        String record = "{\"value\":{\"type\":\"STRING\",\"data\":\"%s\"}}";
+        String half = record.formatted("x".repeat(300));
+        String large = record.formatted("x".repeat(600));
+        send("/records", "used", "{}");
+
+        assertError("new", "{\"later\":1}", "UNKNOWN_FIELD", "unknown field \"later\"");
+        assertError(
+                "new",
+                "{}".repeat(HttpLimits.MAX_RECORDS + 1),
+                "TOO_MANY_RECORDS",
+                "send the rest in another request.");
+        assertError("new", half + half, "TOO_MANY_RECORDS", "max.message.bytes is 500. Each fits alone");
+        assertError("new", half + large, "TOO_LARGE", "Record 2 of the 2");
+        assertError("new", large, "TOO_LARGE", "bytes, max.message.bytes allows 500");
+        assertError("used", "{}{}", "IDEMPOTENCY_KEY_REUSED", "An earlier request with this Idempotency-Key");
+        assertError("used", large, "IDEMPOTENCY_KEY_HAS_RECORDS", "An earlier request with this Idempotency-Key");
+    }
+
+    private void assertError(String key, String records, String name, String sentence) {
+        JsonNode error = send("/records", key, records).values().get(0);
+
+        assertThat(error.path("message").asText()).contains(sentence);
+        assertThat(error.path("error_name").asText()).isEqualTo(name);
     }
 
     @Test

@@ -12,22 +12,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Writes records on a condition: in one request, so that all are stored, or none. */
 final class ConditionalWriter extends Writer {
     private static final int MAX_ENTRIES = 1000;
     private static final int UNFINISHED_CHECK = 40901;
-    private static final String OTHER_CONTENT =
-            "An earlier call with this idempotency key is stored, with other content. If it was for the same job, that job is done.";
+
+    /** The answers of the check. The server begins it only if the idempotency key has stored nothing. */
+    private static final Set<Integer> AFTER_KEY_LOOKUP = Set.of(41200, UNFINISHED_CHECK, 41601, 41602, 50301);
 
     private final String topic;
     private final String key;
     private final Basis basis;
 
     /** @param key the program can repeat the call with it if the outcome is unknown */
-    ConditionalWriter(Api api, String topic, String topicPath, String key, Basis basis) {
+    ConditionalWriter(Api api, String topic, String topicPath, String key, boolean isCallersKey, Basis basis) {
         super(api, topicPath, new Requests(true, Optional.of(key), OptionalInt.empty()));
+        this.mayRepeatACall = isCallersKey;
         this.key = key;
         this.topic = topic;
         this.basis = basis;
@@ -80,12 +83,6 @@ final class ConditionalWriter extends Writer {
         if (first.isConflict()) {
             return new ConflictException(first, refused, failed);
         }
-        if (hasMetEarlierCall) {
-            return super.failure(
-                    new TidemarkException(
-                            OTHER_CONTENT, first.status(), first.kafkaError().orElse(""), false, false),
-                    taken);
-        }
         String advice = " Do not decide again, but repeat this call with the idempotency key " + key + ".";
         return first.mayHaveApplied()
                 ? new WriteException(first, taken, refused, failed, advice)
@@ -127,10 +124,13 @@ final class ConditionalWriter extends Writer {
                     throw new TidemarkException(
                             "unlessChanged needs a server of release 0.7.0 or later.", 400, "", false, false);
                 }
-                // The server looks for an earlier request with this key before it reports a conflict.
-                mayHaveApplied = !e.isConflict() && (mayHaveApplied || e.mayHaveApplied());
-                if (e.field("error_code").asInt() != UNFINISHED_CHECK) {
-                    throw e.having(mayHaveApplied);
+                int code = e.field("error_code").asInt();
+                mayRepeatACall &= !AFTER_KEY_LOOKUP.contains(code);
+                boolean isUnanswered = e.status() == 0 || e.status() == 429 || e.status() >= 500;
+                mayHaveApplied |= e.mayHaveApplied() || (mayRepeatACall && isUnanswered);
+                if (code != UNFINISHED_CHECK) {
+                    // After a conflict, no earlier try can be stored any more.
+                    throw e.having(mayHaveApplied && !e.isConflict());
                 }
                 ObjectNode condition = request.withObjectProperty("condition").without("end_offset");
                 condition

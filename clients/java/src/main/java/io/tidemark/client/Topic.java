@@ -202,7 +202,7 @@ public final class Topic {
             return new Writer(api, path, requests);
         }
         String key = requests.ownKey().orElseGet(() -> UUID.randomUUID().toString());
-        return new ConditionalWriter(api, name, path, key, basis.get());
+        return new ConditionalWriter(api, name, path, key, requests.ownKey().isPresent(), basis.get());
     }
 
     /** Returns each record of the query once, up to the present end. Fetches pages as they are needed. */

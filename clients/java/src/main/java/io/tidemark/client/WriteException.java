@@ -3,17 +3,19 @@ package io.tidemark.client;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /** A write has stopped. Records are numbered from 0, in the order in which the call or the producer took them. */
-public sealed class WriteException extends TidemarkException permits ConflictException {
+public sealed class WriteException extends TidemarkException permits ConflictException, IdempotencyKeyReusedException {
     private static final long serialVersionUID = 1L;
 
     private final long taken;
     private final transient SortedMap<Long, String> refused;
     private final transient SortedMap<Long, NewRecord> records;
+    private String idempotencyKey = "";
 
     WriteException(
             TidemarkException cause,
@@ -33,12 +35,22 @@ public sealed class WriteException extends TidemarkException permits ConflictExc
         this.records = Collections.unmodifiableSortedMap(new TreeMap<>(records));
     }
 
+    WriteException withKey(Optional<String> key) {
+        idempotencyKey = key.orElse("");
+        return this;
+    }
+
+    /** Returns the key with which to repeat the whole call; empty if it sent no key, or several of the client's own. */
+    public Optional<String> idempotencyKey() {
+        return Optional.of(idempotencyKey).filter(key -> !key.isEmpty());
+    }
+
     /** Returns the records that are stored. */
     public LongStream stored() {
         return LongStream.range(0, taken).filter(number -> !records.containsKey(number));
     }
 
-    /** Returns the records that are certainly not stored, each with the reason. */
+    /** Returns the records that this call has certainly not stored, each with the reason. */
     public Map<Long, String> refused() {
         return refused;
     }

@@ -36,9 +36,11 @@ sealed class Writer permits ConditionalWriter {
     /** At most what a batch needs beside its records. */
     private static final int BATCH_FRAME_BYTES = 64;
 
-    private static final String USED_KEY = "An earlier request with this Idempotency-Key";
     private static final String OTHER_VERSION = "An earlier call with this idempotency key has stored other bytes. They"
             + " may be this record, in an earlier version of its schema.";
+
+    // Releases before 0.8.0 give no error_name, but these sentences.
+    private static final String USED_KEY = "An earlier request with this Idempotency-Key";
     private static final Pattern TOO_MANY =
             Pattern.compile("Only the first .* max\\.message\\.bytes is (\\d+)\\.( Each fits alone)?");
 
@@ -55,7 +57,10 @@ sealed class Writer permits ConditionalWriter {
     private int batchBytes;
     private long requests;
     private boolean hasWarned;
-    boolean hasMetEarlierCall;
+    private Optional<String> keyOfCall;
+    boolean mayRepeatACall;
+    private boolean hasMetEarlierCall;
+    private boolean isKeyReused;
     private boolean isOtherRecord;
     private String firstReport = "";
 
@@ -74,6 +79,8 @@ sealed class Writer permits ConditionalWriter {
         this.api = api;
         this.path = topicPath + "/records";
         this.settings = settings;
+        this.keyOfCall = settings.ownKey();
+        this.mayRepeatACall = keyOfCall.isPresent();
         this.batchBytes = settings.batchBytes().orElse(BATCH_BYTES + BATCH_FRAME_BYTES) - BATCH_FRAME_BYTES;
     }
 
@@ -192,7 +199,7 @@ sealed class Writer permits ConditionalWriter {
 
     void throwFailure(long taken) {
         if (cause.isPresent()) {
-            throw failure(cause.get(), taken);
+            throw failure(cause.get(), taken).withKey(keyOfCall);
         }
     }
 
@@ -200,11 +207,18 @@ sealed class Writer permits ConditionalWriter {
         if (hasMetEarlierCall && !(taken == 1 && isOtherRecord)) {
             String advice =
                     " An earlier call with this key has stored records, so send none of these under another key.";
-            return new WriteException(first, taken, Map.of(), failed, advice);
+            return failure(first, taken, Map.of(), advice);
         }
-        boolean mayRepeat = settings.ownKey().isPresent() && taken > 1;
-        return new WriteException(
-                first, taken, refused, failed, mayRepeat ? " Remove the cause, and repeat the whole call." : "");
+        String doubt = mayRepeatACall && !isKeyReused ? ", but an earlier one with its key may have" : "";
+        String advice = (refused.size() == taken ? " This call stored nothing" + doubt + "." : "")
+                + (taken > 1 ? " Remove the cause, and repeat the whole call." : "");
+        return failure(first, taken, refused, settings.ownKey().isPresent() ? advice : "");
+    }
+
+    private WriteException failure(TidemarkException first, long taken, Map<Long, String> certain, String advice) {
+        return isKeyReused
+                ? new IdempotencyKeyReusedException(first, taken, certain, failed, advice)
+                : new WriteException(first, taken, certain, failed, advice);
     }
 
     private boolean mayHalve(List<Failure> failures) {
@@ -217,6 +231,9 @@ sealed class Writer permits ConditionalWriter {
     /** Returns whether the record has failed only because the request is too large. */
     private static boolean isOnlyTooMany(Failure failure) {
         TidemarkException error = failure.error();
+        if (error.field("error_name").isTextual()) {
+            return error.field("error_name").asText().equals("TOO_MANY_RECORDS");
+        }
         if (error.kafkaError().isEmpty()) {
             return error.status() == 413 || error.reason().endsWith("send the rest in another request.");
         }
@@ -279,10 +296,14 @@ sealed class Writer permits ConditionalWriter {
     }
 
     String nextKey() {
+        requests++;
+        if (settings.ownKey().isPresent()) {
+            return settings.ownKey().get() + "-" + requests;
+        }
         // Copies of a process that resume from one snapshot share all that was chosen before.
-        return settings.ownKey()
-                .map(own -> own + "-" + ++requests)
-                .orElseGet(() -> UUID.randomUUID().toString());
+        String key = UUID.randomUUID().toString();
+        keyOfCall = requests == 1 ? Optional.of(key) : Optional.empty();
+        return key + "-1";
     }
 
     Optional<TidemarkException> problemIn(String line, boolean isFirst) {
@@ -297,6 +318,7 @@ sealed class Writer permits ConditionalWriter {
             throw api.strangeAnswer();
         }
         if (report.path("content_differs").asBoolean()) {
+            isKeyReused = true;
             isOtherRecord = report.findValue("schema_id") == null;
             String message = isOtherRecord ? report.path("warning").asText() : OTHER_VERSION;
             return Optional.of(new TidemarkException(message, 409, "", false, false));
@@ -305,7 +327,10 @@ sealed class Writer permits ConditionalWriter {
             hasWarned = true;
             Api.LOG.log(Level.WARNING, report.path("warning").asText());
         }
-        hasMetEarlierCall |= report.path("message").asText().startsWith(USED_KEY);
+        String name = report.path("error_name")
+                .asText(nameOfUsedKey(report.path("message").asText()));
+        isKeyReused |= name.equals("IDEMPOTENCY_KEY_REUSED");
+        hasMetEarlierCall |= isKeyReused || name.equals("IDEMPOTENCY_KEY_HAS_RECORDS");
         String kafkaError = report.path("kafka_error").asText();
         return code == 200
                 ? Optional.empty()
@@ -314,7 +339,15 @@ sealed class Writer permits ConditionalWriter {
                         code / 100,
                         kafkaError,
                         code / 100 == 503 || kafkaError.equals("OPERATION_NOT_ATTEMPTED"),
-                        code / 100 == 500 || kafkaError.equals("REQUEST_TIMED_OUT")));
+                        code / 100 == 500 || kafkaError.equals("REQUEST_TIMED_OUT"),
+                        report));
+    }
+
+    private static String nameOfUsedKey(String message) {
+        if (message.startsWith(USED_KEY + " had another number")) {
+            return "IDEMPOTENCY_KEY_REUSED";
+        }
+        return message.startsWith(USED_KEY) ? "IDEMPOTENCY_KEY_HAS_RECORDS" : "";
     }
 
     void fail(long number, NewRecord record, TidemarkException error) {

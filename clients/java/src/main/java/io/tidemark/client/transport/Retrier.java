@@ -23,7 +23,7 @@ public final class Retrier {
     private static final Set<Integer> TEMPORARY = Set.of(429, 502, 503, 504);
 
     /** A write on condition has met an open transaction, or a busy partition. */
-    private static final Pattern NOTHING_STORED = Pattern.compile("\"error_code\":5030[12]\\b");
+    private static final Pattern NOTHING_STORED = Pattern.compile("\"error_code\":\\s*5030[12]\\b");
 
     private final HttpTransport http;
     private final Credentials credentials;

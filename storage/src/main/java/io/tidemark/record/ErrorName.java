@@ -1,0 +1,13 @@
+package io.tidemark.record;
+
+/** Tells apart errors that share a code. Clients get it as {@code error_name}; earlier ones match the message. */
+public enum ErrorName {
+    UNKNOWN_FIELD,
+    /** Smaller requests with the same records can succeed. */
+    TOO_MANY_RECORDS,
+    TOO_LARGE,
+    /** The key was used for other records. */
+    IDEMPOTENCY_KEY_REUSED,
+    /** The request is invalid, but its key has stored records, which may be the same. */
+    IDEMPOTENCY_KEY_HAS_RECORDS
+}
