@@ -113,12 +113,15 @@ public class Driver {
             }
             case "write_unless" -> {
                 Topic guarded = topic.unlessChanged(job.path("version").asLong());
+                Records read = topic.read(queryOf(Query.all(), job));
                 if (job.has("query")) {
-                    Records read = topic.read(queryOf(Query.all(), job));
                     read.stream().limit(job.path("take").asLong(Long.MAX_VALUE)).forEach(record -> {});
                     guarded = topic.unlessChanged(read);
                 }
                 topic.writeAll(job.path("meanwhile").valueStream().map(Driver::newRecord));
+                if (job.has("loops_again")) {
+                    read.forEach(record -> {});
+                }
                 if (!job.has("record")) {
                     return guarded.writeAll(recordsOf(job));
                 }

@@ -339,6 +339,12 @@ class Conditions(Case):
             self.assertEqual((answer["conflict"], answer["refused"]), ([1, offset + 1], [0, 1]), query)
         self.assertNotIn("late", self.texts())
 
+    def test_second_loop_hides_no_change(self):
+        for query in {"key": "a"}, {"partition": 1}, {"key": "a", "newest_first": True, "limit": 1}:
+            job = {"query": query, "meanwhile": [keyed("a")], "loops_again": True, "record": keyed("a")}
+
+            self.assertTrue(self.fails("1 refused", "write_unless", **job)["conflict"])
+
     def test_first_record_of_a_key_is_written_once(self):
         self.fails("1 refused", "write_unless", query={"key": "new"}, meanwhile=[keyed("new")], record=keyed("new"))
         self.do("write_unless", version=-1, record=keyed("newer"))

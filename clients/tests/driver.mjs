@@ -123,6 +123,7 @@ async function run(job) {
         if (record && --left === 0) break;
       }
       await topic.writeAll(job.meanwhile?.map(newRecord) ?? []);
+      for await (const record of job.loops_again ? unlessChanged : []) void record;
       if (!job.record) return topic.writeAll(recordsOf(job), { idempotencyKey, unlessChanged });
       const { value, ...others } = newRecord(job.record);
       return Object.values(await topic.write(value, { ...others, idempotencyKey, unlessChanged }));

@@ -129,6 +129,7 @@ def run(job):
                 seen = topic.read(**job["query"])
                 list(islice(seen, job.get("take")))
             topic.write_all(map(new_record, job.get("meanwhile", ())))
+            list(seen if job.get("loops_again") else ())
             if "record" in job:
                 return list(topic.write(new_record(job["record"]), idempotency_key=key, unless_changed=seen))
             return topic.write_all(records_of(job), idempotency_key=key, unless_changed=seen)

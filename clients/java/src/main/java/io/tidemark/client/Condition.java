@@ -16,6 +16,9 @@ record Condition(ObjectNode fields, Optional<Integer> partition) {
     interface Basis {
         /** @throws IllegalArgumentException if this cannot vouch for that write */
         Condition conditionFor(Target target);
+
+        /** Notes that the write is stored, or that the program must read again. */
+        default void settle() {}
     }
 
     /** What the records of a write name. Keys are in base64, and empty stands for a record without one. */

@@ -23,6 +23,9 @@ final class ConditionalWriter extends Writer {
     /** The answers of the check. The server begins it only if the idempotency key has stored nothing. */
     private static final Set<Integer> AFTER_KEY_LOOKUP = Set.of(41200, UNFINISHED_CHECK, 41601, 41602, 50301);
 
+    /** A conflict, a topic that was made again, and offsets outside the log. */
+    private static final Set<Integer> READ_AGAIN = Set.of(41200, 40902, 41601, 41602);
+
     private final String topic;
     private final String key;
     private final Basis basis;
@@ -74,6 +77,10 @@ final class ConditionalWriter extends Writer {
             }
         } catch (TidemarkException e) {
             batch.forEach(entry -> fail(entry.number(), entry.record(), e));
+        }
+        if (cause().isEmpty()
+                || READ_AGAIN.contains(cause().get().field("error_code").asInt())) {
+            basis.settle();
         }
         throwFailure(batch.size());
     }

@@ -56,7 +56,8 @@ final class Json {
 
     static String text(Object data) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator generator = new FiniteNumbers(MAPPER.createGenerator(text))) {
+        try (JsonGenerator generator =
+                new FiniteNumbers(new FixedOrder(MAPPER.createGenerator(text), text.getBuffer()))) {
             MAPPER.writeValue(generator, data);
         } catch (IOException e) {
             String reason = e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();

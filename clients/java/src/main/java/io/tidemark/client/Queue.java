@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -72,9 +73,12 @@ public final class Queue {
      *
      * <p>A handler that returns accepts its record. An exception releases it for another try, and a {@link RejectException}
      * gives it up.
+     *
+     * <p><b>Nothing waits for a future that the handler starts</b>, so its failure would be lost. Wait in the handler, as
+     * in {@code record -> sendAsync(record).join()}, or call {@link #workAsync}.
      */
     public void work(RecordHandler handler) {
-        Worker own = new Worker(this, Handlers.checked(handler), concurrency, lockTime, maxWait, handlerTimeout);
+        Worker own = new Worker(this, Objects.requireNonNull(handler), concurrency, lockTime, maxWait, handlerTimeout);
         if (worker.getAndUpdate(other -> other.or(() -> Optional.of(own))).isPresent()) {
             throw new TidemarkException(
                     "This queue object is at work already. Raise its concurrency, or get another one.");
@@ -90,6 +94,14 @@ public final class Queue {
             worker.set(Optional.empty());
             removeHook(onExit);
         }
+    }
+
+    /**
+     * Works like {@link #work}, and waits for the future of each record. Up to {@link #concurrency} futures are open at a
+     * time, and {@link #handlerTimeout} cancels a late one.
+     */
+    public void workAsync(AsyncRecordHandler handler) {
+        work(Handlers.awaiting(Objects.requireNonNull(handler)));
     }
 
     /** After a signal, waits without a limit. A handler that waits in {@code System.exit} would never end. */

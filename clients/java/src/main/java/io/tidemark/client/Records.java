@@ -1,8 +1,10 @@
 package io.tidemark.client;
 
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -15,6 +17,9 @@ import java.util.stream.StreamSupport;
 public final class Records implements Iterable<TopicRecord>, AutoCloseable {
     private final Supplier<Reader> readers;
     private volatile Reader latest;
+
+    /** The loops since the last success or conflict share this. */
+    private volatile AtomicReference<Optional<Witness>> firstLoop = new AtomicReference<>(Optional.empty());
 
     Records(Supplier<Reader> readers) {
         this.readers = readers;
@@ -47,12 +52,23 @@ public final class Records implements Iterable<TopicRecord>, AutoCloseable {
         latest.close();
     }
 
-    Witness witness() {
-        return latest.witness();
+    Condition.Basis asBasis() {
+        return new Condition.Basis() {
+            @Override
+            public Condition conditionFor(Condition.Target target) {
+                return latest.witness().conditionFor(target);
+            }
+
+            @Override
+            public void settle() {
+                firstLoop = new AtomicReference<>(Optional.empty());
+            }
+        };
     }
 
     private Reader newReader() {
         Reader reader = readers.get();
+        reader.witness().firstLoop = firstLoop;
         latest = reader;
         return reader;
     }

@@ -18,6 +18,7 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -59,19 +60,22 @@ public final class Tidemark implements AutoCloseable {
     /**
      * Returns the function for a subscription or a queue. It calls the handler for each record of an event, and reports
      * the records that fail. For a subscription it stops at the first failure, so that the order holds.
+     *
+     * <p><b>Nothing waits for a future that the handler starts</b>, so its failure would be lost. Wait in the handler, as
+     * in {@code record -> sendAsync(record).join()}.
      */
     public static Function<Map<String, Object>, Map<String, Object>> onRecords(RecordHandler handler) {
         return onRecords(handler, Form.AUTO);
     }
 
     public static Function<Map<String, Object>, Map<String, Object>> onRecords(RecordHandler handler, Form form) {
-        return new EventFunction(Handlers.checked(handler), form, false);
+        return new EventFunction(Objects.requireNonNull(handler), form, false);
     }
 
     /** Works like {@link #onRecords}, but a {@link RejectException} makes the record a dead letter at once. */
     public static Function<Map<String, Object>, Map<String, Object>> onRecordsWithDeadLetters(
             RecordHandler handler, Form form) {
-        return new EventFunction(Handlers.checked(handler), form, true);
+        return new EventFunction(Objects.requireNonNull(handler), form, true);
     }
 
     /** Returns a topic, without a request. */

@@ -98,12 +98,12 @@ public final class Topic {
 
     /**
      * Returns a topic for one write, which stores all its records or none: at most 1,000. It throws a
-     * {@link ConflictException} if a record has come since the latest loop over this read began, so loop over it only once. After a read by key, only that
-     * key counts.
+     * {@link ConflictException} if a record has come since the first loop over this read began. After a success or a
+     * conflict, the next loop counts as the first. After a read by key, only that key counts.
      */
     public Topic unlessChanged(Records read) {
         Objects.requireNonNull(read, "read");
-        return with(target -> read.witness().conditionFor(target));
+        return with(read.asBasis());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.tidemark.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.client.Condition.Target;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** What a read has seen. It vouches only for that. */
@@ -16,6 +18,9 @@ final class Witness implements Condition.Basis {
     boolean hasEnded;
     boolean hasGivenARecord;
     boolean hasLost;
+
+    /** The program may have decided on an earlier loop over the same read. So the end offsets of that loop count. */
+    AtomicReference<Optional<Witness>> firstLoop = new AtomicReference<>(Optional.empty());
 
     private final Cursor start;
     private final boolean hasKey;
@@ -30,7 +35,10 @@ final class Witness implements Condition.Basis {
     }
 
     void see(Page page) {
-        pageWithEnds = page.progress().has("end_offsets") ? page.progress() : pageWithEnds;
+        if (page.progress().has("end_offsets")) {
+            pageWithEnds = page.progress();
+            firstLoop.updateAndGet(first -> first.or(() -> Optional.of(this)));
+        }
         for (Fields record : hasKey ? page.records() : List.<Fields>of()) {
             partitions.add(record.partition());
             keys.add(record.key().bytes().map(Base64.getEncoder()::encodeToString));
@@ -48,12 +56,26 @@ final class Witness implements Condition.Basis {
         require(found.size() <= 1, "has several partitions, and a condition covers one. " + cure);
         Optional<Integer> partition = target.partition(found.stream().findFirst());
         ObjectNode fields = Json.object().put("scope", hasKey ? "key" : "partition");
-        fields.put("topic_id", pageWithEnds.path("topic_id").textValue())
-                .putArray("end_offsets")
-                .addAll(ends.stream()
-                        .filter(end -> partition.map(partitionOf(end)::equals).orElse(true))
-                        .toList());
+        Witness first = firstLoop.get().orElse(this);
+        ArrayNode offsets = fields.put(
+                        "topic_id", first.pageWithEnds.path("topic_id").textValue())
+                .putArray("end_offsets");
+        ends.stream()
+                .map(Witness::partitionOf)
+                .filter(each -> partition.map(each::equals).orElse(true))
+                .forEach(each -> offsets.addObject().put("partition_id", each).put("offset", first.endOf(each)));
         return new Condition(fields, partition);
+    }
+
+    /** Returns 0 for a partition that was added after this loop. */
+    private long endOf(int partition) {
+        return pageWithEnds
+                .path("end_offsets")
+                .valueStream()
+                .filter(end -> partitionOf(end) == partition)
+                .mapToLong(end -> end.path("offset").asLong())
+                .findFirst()
+                .orElse(0);
     }
 
     private void requireWholeRead(Target target) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ConditionsTest {
     private static final String STORED = "{'successes':[{'id':'0','partition_id':0,'offset':9}],'failures':[]}";
@@ -32,7 +34,7 @@ final class ConditionsTest {
     }
 
     @Test
-    void latestLoopCounts() {
+    void latestLoopMustEndAndFirstLoopGivesTheOffsets() {
         Records history = history(5, "");
         Topic guarded = api.topic.unlessChanged(history);
         history.forEach(record -> {});
@@ -45,7 +47,30 @@ final class ConditionsTest {
         history.forEach(record -> {});
         api.answer(207, STORED);
         guarded.write("v", "k");
-        assertThat(api.last().at("/condition/end_offsets/0/offset").asLong()).isEqualTo(8);
+        assertThat(api.last().at("/condition/end_offsets/0/offset").asLong()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20700, 9", "41200, 9", "40902, 9", "41602, 9", "40301, 5", "50000, 5"})
+    void onlyALoopAfterASuccessOrAFailedConditionGivesNewOffsets(int code, long lastOffset) {
+        Records history = history(5, "");
+        history.forEach(record -> {});
+        history(7, "");
+        history.forEach(record -> {});
+
+        assertThat(offsetOfWrite(history, code)).isEqualTo(5);
+        assertThat(offsetOfWrite(history, code)).isEqualTo(5);
+        history(9, "");
+        history.forEach(record -> {});
+        assertThat(offsetOfWrite(history, code)).isEqualTo(lastOffset);
+    }
+
+    private long offsetOfWrite(Records history, int code) {
+        api.answer(code / 100, code == 20700 ? STORED : "{'error_code':" + code + "}");
+        Throwable failure =
+                catchThrowable(() -> api.topic.unlessChanged(history).write("v", "k"));
+        assertThat(failure instanceof WriteException).isEqualTo(code != 20700);
+        return api.last().at("/condition/end_offsets/0/offset").asLong();
     }
 
     @Test

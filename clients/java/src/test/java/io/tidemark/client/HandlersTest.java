@@ -2,60 +2,68 @@ package io.tidemark.client;
 
 import static io.tidemark.client.ScriptedApi.fields;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-@SuppressWarnings("FutureReturnValueIgnored") // the mistake that is tested
+@SuppressWarnings("FutureReturnValueIgnored") // a handler may drop a future
 final class HandlersTest {
     private static final Map<String, Object> EVENT = TopicRecord.event(TopicRecord.of("", 7, 1));
 
     @AutoClose
     private final ScriptedApi api = new ScriptedApi();
 
-    @Test
-    void handlerThatReturnsAFutureIsRefusedBeforeTheFirstRecord() {
-        ExecutorService pool = ForkJoinPool.commonPool();
-        List<RecordHandler> handlers = List.of(
-                HandlersTest::later,
-                record -> later(record).thenApply(text -> text + 1L + 0.5),
-                record -> later(record).minimalCompletionStage(),
-                record -> CompletableFuture.runAsync(record::offset),
-                record -> pool.submit(record::offset));
-        api.answer(403, "{}");
+    @ParameterizedTest
+    @CsvSource({"ACCEPT, ''", "RELEASE, down", "REJECT, no such item"})
+    @Timeout(600)
+    void workAsyncAcknowledgesAsTheFutureEnds(String type, String reason) {
+        api.answer(200, "{'data':[" + fields(0, "'v'", "") + "]}");
+        Queue queue = api.topic.queue("q");
+        Runnable work = () -> {
+            queue.stop();
+            if (!type.equals("ACCEPT")) {
+                throw type.equals("REJECT") ? new RejectException(reason) : new IllegalStateException(reason);
+            }
+        };
 
-        for (RecordHandler handler : handlers) {
-            assertThatIllegalArgumentException().isThrownBy(() -> Tidemark.onRecords(handler));
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> api.topic.queue("q").work(handler))
-                    .withMessageContaining("join()");
-        }
-        assertThat(api.requests).isEmpty();
+        queue.workAsync(record ->
+                CompletableFuture.runAsync(work, CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS)));
+
+        assertThat(acknowledged()).filteredOn(each -> !each.equals("RENEW")).containsExactly(type);
+        assertThat(api.last().findPath("reason").asText()).isEqualTo(reason);
     }
 
     @Test
-    void otherHandlersAreCalled() {
+    void interruptCancelsTheFuture() {
+        CompletableFuture<String> never = new CompletableFuture<>();
+        TopicRecord record = TopicRecord.of("");
+        Thread.currentThread().interrupt();
+
+        assertThatThrownBy(() -> Handlers.awaiting(any -> never).handle(record))
+                .isInstanceOf(InterruptedException.class);
+        assertThat(never).isCancelled();
+    }
+
+    @Test
+    void handlerThatStartsAFutureIsCalledHoweverItIsWritten() {
         List<Object> seen = new ArrayList<>();
-        List<RecordHandler> handlers =
-                List.of(seen::add, record -> seen.add(later(record).join()), record -> {
-                    seen.add(record);
-                    later(record);
-                });
 
-        handlers.forEach(handler ->
-                assertThat(Tidemark.onRecords(handler).apply(EVENT)).containsEntry("batchItemFailures", List.of()));
+        Map<String, Object> answer = Tidemark.onRecords(record -> later(record).thenAccept(seen::add))
+                .apply(EVENT);
 
-        assertThat(seen).hasSize(3);
+        assertThat(answer).containsEntry("batchItemFailures", List.of());
+        assertThat(seen).hasSize(1);
     }
 
     @Test
