@@ -93,9 +93,14 @@ public class Driver {
         topic = key.asBoolean(true) ? topic : topic.withoutIdempotencyKey();
         topic = job.has("batch_bytes") ? topic.withBatchBytes(job.get("batch_bytes").asInt()) : topic;
         switch (job.get("do").asText()) {
-            case "create" ->
-                topic.create(
-                        job.get("partitions").asInt(), job.path("retention").asText("7d"));
+            case "create" -> {
+                int partitions = job.path("partitions").asInt(-1);
+                if (job.has("retention")) {
+                    topic.create(partitions, job.get("retention").asText());
+                } else {
+                    topic.create(partitions, JSON.convertValue(job.withObjectProperty("configs"), Map.class));
+                }
+            }
             case "write" -> {
                 Position position = topic.write(newRecord(job.get("record")));
                 return List.of(position.partition(), position.offset());

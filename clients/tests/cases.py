@@ -165,6 +165,19 @@ class Writing(Case):
         self.assertEqual(self.directly("GET", f"/topics/{self.topic}/configs/retention.ms")["value"], "2592000000")
         self.fails("not a retention", "create", partitions=1, retention="soon")
 
+    def test_create_warns_of_each_given_setting_that_differs(self):
+        spelled = {"cleanup.policy": "compact, delete", "preallocate": "True", "min.cleanable.dirty.ratio": "0.250"}
+        self.do("create", partitions=3, configs=spelled)
+
+        for same in {}, {"partitions": 3, "retention": "7d"}, {"configs": spelled}:
+            self.assertEqual(self.warnings("create", **same), "")
+        self.assertIn(
+            "partitions is 3, not 1; retention.ms is 604800000, not -1.",
+            self.warnings("create", partitions=1, retention="forever"),
+        )
+        self.proxy.fate = lambda request: FORBIDDEN if request.path.endswith("/configs") else PASS
+        self.assertIn("cannot be compared", self.warnings("create", retention="forever"))
+
 
 class OwnKey(Case):
     """Each case repeats a call with the caller's key."""
@@ -531,6 +544,20 @@ class Values(Case):
         written[2:5] = as_json(42), None, text("quoted")
         written[7] = as_json({"a": 1})
         self.assertTrue([plain(record["value"]) for record in found] == [*map(plain, written)])
+
+    def test_text_that_a_read_would_parse_gives_one_warning(self):
+        harmless = [
+            *(keyed("12", each) for each in ("tea", "", "012", "1.2.3", "[INFO]", "NaN")),
+            {"value": as_json(12)},
+        ]
+        for value, do in zip([" 12", "1.10", "null\n", '"a"', "{}", "-1e3"], itertools.cycle(["write_all", "produce"])):
+            self.topic += "-2"
+            self.create()
+            records = 2 * [{"value": text(value)}]
+
+            self.assertEqual(self.warnings(do, records=harmless) + self.warnings(do, form="text", records=records), "")
+            self.assertEqual(len(re.findall("(?i)valid JSON.*form.*text", self.warnings(do, records=records))), 1)
+            self.assertEqual(self.warnings(do, records=records), "")
 
     def test_value_that_lacks_the_fixed_form_is_an_error_with_its_offset(self):
         self.round_trip([text("tea"), binary(b"\xff")], "auto")
@@ -923,6 +950,19 @@ class Queues(Case):
         self.calls.write_text("")
         self.work(letters=True, stop_after=1)
         self.assertEqual(self.handled(), ["reject"])
+
+    def test_letters_of_another_topic_are_handled_with_one_warning(self):
+        own = self.topic
+        job = {"group": own, "log": str(self.calls), "stop_after": 2}
+        for topic, count in (own, 0), (f"{own}-payment", 1):
+            self.topic = topic
+            self.create()
+            self.write("reject", "reject")
+            self.do("work", **job)
+
+            logged = self.warnings("work", topic=own, letters=True, **job)
+
+            self.assertEqual(logged.count(f"such as {self.topic}. Give each topic its own group"), count)
 
     def test_worker_receives_only_what_it_can_begin_and_a_signal_lets_handlers_end(self):
         self.create()

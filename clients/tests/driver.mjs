@@ -99,7 +99,7 @@ async function run(job) {
   if (typeof job.query?.exact_key === "object") job.query.exact_key = native(job.query.exact_key);
   switch (job.do) {
     case "create":
-      return topic.create({ partitions: job.partitions, retention: job.retention });
+      return topic.create({ partitions: job.partitions, retention: job.retention, configs: job.configs });
     case "write": {
       const { value, ...others } = newRecord(job.record);
       return Object.values(await topic.write(value, { ...others, idempotencyKey }));

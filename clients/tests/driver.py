@@ -108,7 +108,7 @@ def run(job):
         job["query"]["exact_key"] = native(job["query"]["exact_key"])
     match job["do"]:
         case "create":
-            return topic.create(job["partitions"], job.get("retention"))
+            return topic.create(**{name: job[name] for name in ("partitions", "retention", "configs") if name in job})
         case "write":
             return list(topic.write(**new_record(job["record"])._asdict(), idempotency_key=key))
         case "write_all":

@@ -123,6 +123,12 @@ class Case(unittest.TestCase):
         self.assertRegex(answer.get("error", f"no error, but {answer}"[:300]), message)
         return answer
 
+    def warnings(self, do, **job):
+        """Does a job, and returns what the client has logged meanwhile. The driver must have done one before."""
+        before = DRIVERS[self.language].logged()
+        self.do(do, **job)
+        return DRIVERS[self.language].logged().removeprefix(before)
+
     def directly(self, method, path, body=None, **job):
         """Calls the API without the proxy."""
         return self.do("request", url=URL, method=method, path=path, body=body, **job)

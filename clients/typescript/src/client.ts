@@ -12,6 +12,7 @@ import { Producer } from "./producer.js";
 import { Queue } from "./queue.js";
 import { Reader, type ReaderOptions, type Records } from "./read.js";
 import { checkedForm, type Form, type NewRecord, type Position, type TopicRecord, toStored } from "./records.js";
+import { warnOfDifferences } from "./settings.js";
 import { durationMs, forApi, type Time, timeMs } from "./times.js";
 import { type Many, Writer } from "./write.js";
 
@@ -114,7 +115,8 @@ export class Tidemark {
   /** Returns a topic, without a request. `V` is the type of its values. */
   topic<V = unknown>(name: string, options: TopicOptions = {}): Topic<V> {
     const { form, subject, keySubject } = checkedOptions("topic", options, ["form", "subject", "keySubject"]);
-    return new Topic(this.#http, name, { form: checkedForm(form), subject, keySubject });
+    const textWarning = `A text for ${name} is valid JSON, so a read parses it: "1.10" gives a number. To keep texts, use form: "text".`;
+    return new Topic(this.#http, name, { form: checkedForm(form), subject, keySubject, textWarning });
   }
 
   /** Calls any route, and returns its JSON. The path is below the cluster; with `root`, as for schemas, it is not. */
@@ -148,19 +150,19 @@ export class Topic<V = unknown> {
     this.#encoding = encoding;
   }
 
-  /** Creates the topic, unless it exists. */
+  /** Creates the topic, unless it exists. Then it only warns of each given setting that differs. */
   async create(options: CreateOptions = {}): Promise<void> {
-    const {
-      partitions = 1,
-      retention,
-      configs,
-    } = checkedOptions("create", options, ["partitions", "retention", "configs"]);
+    const { partitions, retention, configs } = checkedOptions("create", options, [
+      "partitions",
+      "retention",
+      "configs",
+    ]);
     const settings = { ...configs, ...(retention === undefined ? {} : { "retention.ms": retentionMs(retention) }) };
     const entries = Object.entries(settings).map(([name, value]) => ({ name, value: String(value) }));
     try {
       await this.#http.json("POST", "/topics", {
         topic_name: this.name,
-        partitions_count: partitions,
+        partitions_count: partitions ?? 1,
         configs: entries,
       });
     } catch (error) {
@@ -170,6 +172,7 @@ export class Topic<V = unknown> {
       if (!exists) {
         throw error;
       }
+      await warnOfDifferences(this.#http, this.name, partitions ?? -1, entries);
     }
   }
 

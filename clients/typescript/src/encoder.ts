@@ -1,6 +1,7 @@
 /** Turns what a program gives into the lines of a request. */
 
-import { fromBase64, kindOf, parseExactly, toBase64, toJson, utf8 } from "./encoding.js";
+import { fromBase64, isJson, kindOf, parseExactly, toBase64, toJson, utf8 } from "./encoding.js";
+import { isNew, warnOnce } from "./errors.js";
 import { encodedHeaders, type Fields, type Form, type NewRecord, TopicRecord, toStored } from "./records.js";
 import { forApi, type Time } from "./times.js";
 
@@ -12,6 +13,7 @@ export interface Encoding {
   form: Form;
   subject: string | undefined;
   keySubject: string | undefined;
+  textWarning: string;
 }
 
 export interface Entry {
@@ -55,7 +57,7 @@ export function copyOf(read: TopicRecord, { subject, keySubject }: Encoding): Ne
 
 /** Throws if the record cannot be written. */
 export function entryOf(number: number, record: NewRecord, encoding: Encoding): Entry {
-  const { form, subject, keySubject } = encoding;
+  const { form, subject, keySubject, textWarning } = encoding;
   if (
     typeof record !== "object" ||
     record?.value === undefined ||
@@ -69,6 +71,9 @@ export function entryOf(number: number, record: NewRecord, encoding: Encoding): 
   const { value, key, headers, time, partition } = record;
   const [valueJson, valueSize] = payload(value, form, subject);
   const [keyJson, keySize] = payload(key ?? null, "auto", keySubject);
+  if (typeof value === "string" && form === "auto" && subject === undefined && isNew(textWarning) && isJson(value)) {
+    warnOnce(textWarning);
+  }
   let others = "";
   if (headers !== undefined || time !== undefined || partition !== undefined) {
     others = `,${toJson({ headers: encodedHeaders(headers), timestamp: forApi(time), partition_id: partition }).slice(1, -1)}`;

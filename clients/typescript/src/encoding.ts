@@ -95,6 +95,17 @@ export function fromJson(text: string): unknown {
   return parseMarked(text, (token) => /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token)), BigInt);
 }
 
+/** The pattern spares most texts the parser. */
+export function isJson(text: string): boolean {
+  try {
+    return (
+      /^(-?[\d.]+([eE][+-]?\d+)?|true|false|null|["[{].*["\]}])$/s.test(text.trim()) && JSON.parse(text) !== undefined
+    );
+  } catch {
+    return false;
+  }
+}
+
 /** Parses valid JSON so that `toJson` writes each number as it stands there. */
 export const parseExactly = (text: string): unknown =>
   parseMarked(

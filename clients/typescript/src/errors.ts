@@ -54,3 +54,16 @@ export function messageOf(failure: unknown): string {
 }
 
 export const warn = (message: string, ...details: unknown[]): void => console.warn("tidemark: %s", message, ...details);
+
+const MAX_REMEMBERED = 1000;
+const warned = new Set<string>();
+
+export const isNew = (message: string): boolean => !warned.has(message) && warned.size < MAX_REMEMBERED;
+
+/** Writes each message once in a process. */
+export function warnOnce(message: string, detail = ""): void {
+  if (isNew(message)) {
+    warned.add(message);
+    warn(message + detail);
+  }
+}

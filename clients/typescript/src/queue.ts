@@ -1,6 +1,7 @@
 /** The queue of a group: its creation, and the start and stop of its worker. */
 
-import { TidemarkError, warn } from "./errors.js";
+import { textOrBytes } from "./encoding.js";
+import { TidemarkError, warn, warnOnce } from "./errors.js";
 import { checkHandler, type Handler } from "./handlers.js";
 import { type Http, isDenied, lacksField, segment } from "./http.js";
 import { checkedOptions } from "./options.js";
@@ -15,6 +16,8 @@ interface Address {
   topic: string;
   group: string;
   form: Form;
+  /** The topic whose dead letters the program has asked for. */
+  lettersOf?: string;
 }
 
 const pathOf = ({ topic, group }: Address): string => `/topics/${segment(topic)}/queues/${segment(group)}`;
@@ -48,7 +51,8 @@ export class Queue<V = unknown> {
       throw new TidemarkError("This queue object is at work already. Raise concurrency, or get another one.");
     }
     const source = { ...this.#address, path: pathOf(this.#address), create: () => createQueue(this.#address) };
-    const worker = (this.#worker = new Worker(source, handler, { concurrency, lockMs, maxWaitMs, handlerTimeoutMs }));
+    const handle = source.lettersOf ? checkingLetters(handler, source) : handler;
+    const worker = (this.#worker = new Worker(source, handle, { concurrency, lockMs, maxWaitMs, handlerTimeoutMs }));
     try {
       await stoppingOnSignals(
         () => worker.stop(),
@@ -74,8 +78,21 @@ export class Queue<V = unknown> {
     if (!topic) {
       throw new TidemarkError(`The group ${group} has no dead-letter topic.`);
     }
-    return new Queue({ ...this.#address, topic });
+    return new Queue({ lettersOf: this.#address.topic, ...this.#address, topic });
   }
+}
+
+function checkingLetters<V>(handler: Handler<V>, { lettersOf, group }: Address): Handler<V> {
+  return (letter) => {
+    const origin = String(textOrBytes(new Map(letter.headers).get("__dlq.errors.topic") ?? ""));
+    if (origin && origin !== lettersOf) {
+      warnOnce(
+        `The worker for the dead letters of ${lettersOf} also finishes those of other topics with the group ${group}`,
+        `, such as ${origin}. Give each topic its own group.`,
+      );
+    }
+    return handler(letter);
+  };
 }
 
 async function createQueue(address: Address): Promise<void> {

@@ -19,6 +19,7 @@ from ._producer import Producer
 from ._queue import Queue
 from ._read import OnLost, Records
 from ._records import Form, Headers, NewRecord, Position, checked_form, to_base64, to_bytes
+from ._settings import warn_of_differences
 from ._times import Time, duration_ms, for_api, time_ms
 from ._write import Writer
 
@@ -28,6 +29,7 @@ if TYPE_CHECKING:
 Filters = Sequence[Mapping[str, Any]]
 
 _NO_CONDITION: Any = object()
+_DEFAULT_PARTITIONS = type("Default", (int,), {})(1)
 
 
 class Tidemark:
@@ -65,7 +67,8 @@ class Tidemark:
         `form` fixes the type of all values that are written and read. With a subject, the server encodes each value
         or key with its latest schema.
         """
-        return Topic(self._http, name, Encoder(checked_form(form), subject, key_subject))
+        warning = f'A text for {name} is valid JSON, so a read parses it: "1.10" gives a number. To keep texts, use form="text".'
+        return Topic(self._http, name, Encoder(checked_form(form), subject, key_subject, warning))
 
     def request(self, method: str, path: str, body: Any = None, *, root: bool = False) -> Any:
         """Calls any route, and returns its JSON. The path is below the cluster; with `root`, as for schemas, it is not."""
@@ -91,7 +94,10 @@ class Topic:
         retention: str | timedelta | None = None,
         configs: Mapping[str, str] | None = None,
     ) -> None:
-        """Creates the topic, unless it exists. `retention` is a time such as "30d", or "forever"; by default 7 days."""
+        """Creates the topic, unless it exists. `retention` is a time such as "30d", or "forever"; by default 7 days.
+
+        It changes no topic that exists, but warns of each given setting that differs.
+        """
         settings = {**(configs or {}), **({} if retention is None else {"retention.ms": _retention_ms(retention)})}
         entries = [{"name": name, "value": str(value)} for name, value in settings.items()]
         try:
@@ -101,6 +107,12 @@ class Topic:
         except TidemarkError as error:
             if error.kafka_error != "TOPIC_ALREADY_EXISTS" and not (error.status == 403 and self._is_visible()):
                 raise
+            warn_of_differences(
+                self._http, self.name, -1 if partitions is _DEFAULT_PARTITIONS else partitions, settings
+            )
+
+    # The default stays 1, but is told from a 1 that the caller has given.
+    create.__defaults__ = (_DEFAULT_PARTITIONS, None, None)
 
     def write(
         self,

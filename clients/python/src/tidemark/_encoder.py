@@ -8,7 +8,8 @@ from contextlib import suppress
 from typing import Any, NamedTuple
 
 from ._json import parse_exactly, to_json, with_digits
-from ._records import Form, NewRecord, TopicRecord, encoded_headers, to_bytes
+from ._log import is_new, warn_once
+from ._records import Form, NewRecord, TopicRecord, encoded_headers, is_json, to_bytes
 from ._times import for_api
 
 # At most what a record needs in a batch beside its content. The sizes cut a call into requests, so they never change.
@@ -47,6 +48,7 @@ class Encoder(NamedTuple):
     form: Form
     subject: str | None
     key_subject: str | None
+    text_warning: str
 
     def record(self, given: Any) -> NewRecord:
         """Returns the record that a program means. What it gives beside a record replaces that part of the record."""
@@ -72,6 +74,9 @@ class Encoder(NamedTuple):
         """Raises TypeError or ValueError if the record cannot be written."""
         value, key, headers, timestamp, partition = record
         line, size = _payload(b'{"value":', value, self.form, self.subject)
+        is_bare_text = isinstance(value, str) and self.form == "auto" and self.subject is None
+        if is_bare_text and is_new(self.text_warning) and is_json(value):
+            warn_once(self.text_warning)
         if key is not None:
             part, key_size = _payload(b',"key":', key, "auto", self.key_subject)
             line += part

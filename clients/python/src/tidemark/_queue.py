@@ -7,8 +7,8 @@ import threading
 from ._errors import TidemarkError
 from ._handlers import Handler, checked
 from ._http import Http, lacks_field, segment
-from ._log import warn
-from ._records import Form
+from ._log import warn, warn_once
+from ._records import Form, TopicRecord
 from ._signals import stopping_on_signals
 from ._worker import Bell, Source, Worker
 
@@ -18,11 +18,12 @@ _BACKOFF_MS = 10_000
 class Queue:
     """The records of a topic, shared by all workers of one group."""
 
-    def __init__(self, http: Http, topic: str, group: str, form: Form) -> None:
+    def __init__(self, http: Http, topic: str, group: str, form: Form, letters_of: str | None = None) -> None:
         self._http = http
         self._topic = topic
         self._group = group
         self._form = form
+        self._letters_of = letters_of
         self._path = f"/topics/{segment(topic)}/queues/{segment(group)}"
         self._bell = Bell()
         self._working = threading.Lock()
@@ -43,7 +44,7 @@ class Queue:
         With `max_wait_ms`, an idle worker waits in its request: that is free on a server, but not on Lambda.
         A handler that takes longer than `handler_timeout_ms` loses its lock, and the worker goes on without it.
         """
-        checked(handler)
+        handler = self._checking_letters(checked(handler))
         if concurrency < 1:
             raise ValueError("concurrency must be at least 1.")
         if handler_timeout_ms is not None and handler_timeout_ms <= 0:
@@ -68,7 +69,20 @@ class Queue:
         topic = self._http.json("GET", self._path)["dead_letter_topic"]
         if topic is None:
             raise TidemarkError(f"The group {self._group} has no dead-letter topic.")
-        return Queue(self._http, topic, self._group, self._form)
+        return Queue(self._http, topic, self._group, self._form, self._letters_of or self._topic)
+
+    def _checking_letters(self, handler: Handler) -> Handler:
+        def handle(letter: TopicRecord) -> object:
+            origin = dict(letter.headers).get("__dlq.errors.topic")
+            if origin and (other := origin.decode(errors="replace")) != self._letters_of:
+                warn_once(
+                    f"The worker for the dead letters of {self._letters_of} also finishes those of other topics"
+                    f" with the group {self._group}",
+                    f", such as {other}. Give each topic its own group.",
+                )
+            return handler(letter)
+
+        return handle if self._letters_of else handler
 
     def _create(self) -> None:
         # The config comes first, so that no worker gets a record of an open transaction.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from binascii import a2b_base64, b2a_base64
 from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
@@ -19,6 +20,7 @@ Headers = Mapping[str, str | bytes | None] | Sequence[tuple[str, str | bytes | N
 # Inside TopicRecord, the name "bytes" is a property.
 _Bytes = bytes
 _BINARY = (bytes, bytearray, memoryview)
+_LIKE_JSON = re.compile(r'-?[\d.]+([eE][+-]?\d+)?|true|false|null|["\[{].*["\]}]', re.DOTALL)
 
 NO_CURSOR = "Only follow has a cursor, and a read that has no end and is not newest first."
 
@@ -72,6 +74,17 @@ def _refuse_constant(name: str) -> NoReturn:
 
 
 _from_json = json.JSONDecoder(parse_constant=_refuse_constant).decode
+
+
+def is_json(text: str) -> bool:
+    """The pattern spares most texts the parser."""
+    if not _LIKE_JSON.fullmatch(text.strip()):
+        return False
+    try:
+        _from_json(text)
+    except (ValueError, RecursionError):
+        return False
+    return True
 
 
 def _text_or_bytes(stored: str | bytes) -> str | bytes:

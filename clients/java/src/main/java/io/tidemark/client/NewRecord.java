@@ -24,9 +24,11 @@ public final class NewRecord {
     /** Headers, time and partition, as the API takes them. */
     private final ObjectNode others;
 
-    /** How a topic stores keys and values. */
-    record Encoding(Form form, Optional<String> subject, Optional<String> keySubject) {
-        static final Encoding PLAIN = new Encoding(Form.AUTO, Optional.empty(), Optional.empty());
+    /** How a topic stores keys and values. The record for a test has no topic. */
+    record Encoding(Optional<String> topic, Form form, Optional<String> subject, Optional<String> keySubject) {
+        static Encoding plain(Optional<String> topic) {
+            return new Encoding(topic, Form.AUTO, Optional.empty(), Optional.empty());
+        }
     }
 
     /** @param size about what the record needs in a batch */
@@ -92,6 +94,11 @@ public final class NewRecord {
     Encoded encode(Encoding encoding) {
         StringBuilder line = new StringBuilder("{\"value\":");
         int size = FRAME_BYTES + append(line, value, encoding.form(), encoding.subject());
+        if (encoding.form() == Form.AUTO
+                && encoding.subject().isEmpty()
+                && Values.unwrapped(value) instanceof CharSequence text) {
+            encoding.topic().ifPresent(topic -> Warnings.ifJson(text.toString(), topic));
+        }
         if (key != null) {
             size += append(line.append(",\"key\":"), key, Form.AUTO, encoding.keySubject());
         }
@@ -125,7 +132,8 @@ public final class NewRecord {
     /** Returns the fields that a read would give for this record. */
     JsonNode asRead(long offset, int deliveryCount) {
         ObjectNode fields = Json.object().put("partition_id", 0).put("offset", offset);
-        fields.setAll((ObjectNode) Json.parse(encode(Encoding.PLAIN).line()));
+        fields.setAll(
+                (ObjectNode) Json.parse(encode(Encoding.plain(Optional.empty())).line()));
         JsonNode time = fields.path("timestamp");
         fields.put(
                 "timestamp",

@@ -21,6 +21,7 @@ public final class Queue {
     private final String topic;
     private final String group;
     private final Form form;
+    private final Optional<String> lettersOf;
     private final String path;
     private final AtomicReference<Optional<Worker>> worker = new AtomicReference<>(Optional.empty());
     private volatile boolean isStopped;
@@ -29,11 +30,13 @@ public final class Queue {
     private Duration maxWait = Duration.ZERO;
     private Optional<Duration> handlerTimeout = Optional.empty();
 
-    Queue(Api api, String topic, String group, Form form) {
+    /** @param lettersOf the topic whose dead letters the program has asked for */
+    Queue(Api api, String topic, String group, Form form, Optional<String> lettersOf) {
         this.api = api;
         this.topic = topic;
         this.group = group;
         this.form = form;
+        this.lettersOf = lettersOf;
         this.path = "/topics/" + Api.segment(topic) + "/queues/" + Api.segment(group);
     }
 
@@ -144,7 +147,7 @@ public final class Queue {
         if (letters.isEmpty()) {
             throw new TidemarkException("The group " + group + " has no dead-letter topic.");
         }
-        return new Queue(api, letters, group, form);
+        return new Queue(api, letters, group, form, Optional.of(lettersOf.orElse(topic)));
     }
 
     boolean isStopped() {
@@ -163,7 +166,9 @@ public final class Queue {
     }
 
     TopicRecord record(JsonNode delivery) {
-        return new TopicRecord(topic, Fields.of(delivery), form, Optional.empty());
+        TopicRecord record = new TopicRecord(topic, Fields.of(delivery), form, Optional.empty());
+        lettersOf.ifPresent(own -> Warnings.ifOfOtherTopic(record, own, group));
+        return record;
     }
 
     void create() {

@@ -189,7 +189,7 @@ public final class TopicRecord {
         }
     }
 
-    private static Optional<JsonNode> parse(String text) {
+    static Optional<JsonNode> parse(String text) {
         try {
             return Optional.of(Json.MAPPER.readTree(text)).filter(json -> !json.isMissingNode());
         } catch (JsonProcessingException | NumberFormatException e) {

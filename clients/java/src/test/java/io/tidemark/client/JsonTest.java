@@ -56,7 +56,7 @@ final class JsonTest {
     @Test
     void uuidIsTheSameKeyAsItsText() {
         UUID id = new UUID(1, 2);
-        var encoding = new NewRecord.Encoding(Form.AUTO, Optional.empty(), Optional.empty());
+        var encoding = new NewRecord.Encoding(Optional.empty(), Form.AUTO, Optional.empty(), Optional.empty());
 
         assertThat(NewRecord.of("x").key(id).encode(encoding))
                 .isEqualTo(NewRecord.of("x").key(id.toString()).encode(encoding));
