@@ -1,6 +1,7 @@
 import signal
 import threading
 from concurrent.futures import Future
+from contextvars import ContextVar
 from functools import partial
 
 import pytest
@@ -134,3 +135,45 @@ def handle(record):
 queue.work(handle)""")
 
     assert set(process.communicate(timeout=PATIENCE_S)[0].split()) == {"-15"}
+
+
+EXITING = """
+import sys, time, tidemark
+def handle(record):
+    time.sleep(0.3) if record.offset else sys.exit(3)
+tidemark.Tidemark().topic("t").queue("q").work(handle, concurrency=2)
+"""
+EXITING_ASYNC = """
+import asyncio, sys, tidemark.aio
+begun = asyncio.Event()
+async def handle(record):
+    begun.set() if record.offset else await begun.wait()
+    await asyncio.sleep(0.3) if record.offset else sys.exit(3)
+asyncio.run(tidemark.aio.Tidemark().topic("t").queue("q").work(handle, concurrency=2, handler_timeout_ms=%s))
+"""
+
+
+@pytest.mark.parametrize(
+    "code", [EXITING, EXITING_ASYNC % None, EXITING_ASYNC % 600_000], ids=["plain", "aio", "limit"]
+)
+def test_exit_in_a_handler_lets_the_others_end_and_gives_its_status(api, program, code):
+    api.answers += [deliveries(fields(0), fields(1)), *20 * [deliveries()], (403, {})]
+
+    assert program(code).wait(PATIENCE_S) == 3
+    assert set(api.acknowledged()) - {("RENEW",)} == {("RELEASE", 0), ("ACCEPT", 1)}
+
+
+def test_each_call_gets_its_own_copy_of_the_callers_context(api, topic):
+    tenant, seen, queue = ContextVar("tenant", default=None), [], topic.queue("q")
+
+    def handle(record):
+        seen.append(tenant.get())
+        tenant.set("changed")
+        if record.offset:
+            queue.stop()
+
+    api.answers += [deliveries(fields(0)), deliveries(fields(1))]
+    tenant.set("ann")
+    queue.work(handle)
+
+    assert (seen, tenant.get()) == (["ann", "ann"], "ann")

@@ -9,6 +9,9 @@ from ._records import TopicRecord
 
 Handler = Callable[[TopicRecord], object]
 
+# With these, a handler ends its worker.
+EXITS = (SystemExit, KeyboardInterrupt)
+
 # The API's limit.
 _MAX_REASON = 1000
 _NOT_RUN = "The handler must not be async or have a yield, because calling it would not run it."

@@ -40,6 +40,7 @@ class Queue:
         """Calls the handler for each record, in up to `concurrency` threads, until `stop`, Ctrl-C or SIGTERM.
 
         A handler that returns accepts its record. An exception releases it for another try, and `Reject` gives it up.
+        `sys.exit` releases it too, and is raised here when the other handlers have ended.
         Creates the queue if it is missing. `lock_ms` is how long the records of a crashed worker stay locked.
         With `max_wait_ms`, an idle worker waits in its request: that is free on a server, but not on Lambda.
         A handler that takes longer than `handler_timeout_ms` loses its lock, and the worker goes on without it.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextvars
 import threading
 import time
 from collections import deque
@@ -12,7 +13,7 @@ from typing import Any, NamedTuple
 
 from ._connections import Cancellation
 from ._errors import Reject, TidemarkError
-from ._handlers import Handler, call, report
+from ._handlers import EXITS, Handler, call, report
 from ._http import OUTAGE_PAUSE_S, Http, is_outage, lacks_field
 from ._log import warn
 from ._pages import FORMATS
@@ -66,7 +67,7 @@ class Bell:
 
 
 class Worker:
-    """One thread makes all requests, and owns all fields. Handlers report to it through `_outcomes`."""
+    """One thread makes all requests, and owns all fields. Handlers report to it through `_outcomes` and `_exits`."""
 
     def __init__(
         self,
@@ -88,6 +89,8 @@ class Worker:
         self._threads: list[threading.Thread] = []
         self._jobs: SimpleQueue[dict[str, Any] | None] = SimpleQueue()
         self._outcomes: deque[dict[str, Any]] = deque()
+        self._exits: list[BaseException] = []
+        self._context = contextvars.copy_context()
         self._locks: dict[str, _Lock] = {}
         self._hanging = 0
         self._unsent: list[dict[str, Any]] = []
@@ -113,6 +116,8 @@ class Worker:
                 self._jobs.put(None)
             for thread in () if self._hanging else self._threads:
                 thread.join()
+        if self._exits:
+            raise self._exits[0]
         if self._fatal:
             raise self._fatal
 
@@ -127,7 +132,7 @@ class Worker:
 
     def _handle_all(self) -> None:
         for fields in iter(self._jobs.get, None):
-            self._handle(fields)
+            self._context.copy().run(self._handle, fields)
 
     def _give_up_late_handlers(self) -> None:
         for name in [name for name, lock in self._locks.items() if lock.give_up_at <= time.monotonic()]:
@@ -143,7 +148,7 @@ class Worker:
         return sum(len(lock.running) for lock in self._locks.values())
 
     def _is_ending(self) -> bool:
-        return self._bell.is_stopped or self._fatal is not None
+        return self._bell.is_stopped or self._fatal is not None or bool(self._exits)
 
     def _free(self) -> int:
         if self._is_ending() or self._hanging >= _MAX_HANGING:
@@ -241,7 +246,7 @@ class Worker:
         thread = threading.Thread(target=request, name="tidemark-poll", daemon=True)
         thread.start()
         try:
-            while not (results or self._bell.is_stopped):
+            while not (results or self._is_ending()):
                 self._bell.wait(_LONGEST_PAUSE_S)
             thread.join(_LAST_ANSWER_S)
             result = results[0] if results else None
@@ -276,6 +281,8 @@ class Worker:
                 raise Reject("The record is too large for HTTP.")
             call(self._handler, record)
         except BaseException as failure:  # noqa: BLE001
+            if isinstance(failure, EXITS):
+                self._exits.append(failure)
             outcome["type"] = "REJECT" if isinstance(failure, Reject) else "RELEASE"
             outcome["reason"] = report(record, failure)
         finally:

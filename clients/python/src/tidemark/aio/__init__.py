@@ -16,7 +16,7 @@ import tidemark
 from tidemark import Position, TopicRecord
 
 from .._encoder import require_many
-from .._handlers import call
+from .._handlers import EXITS, call
 from .._signals import stopping_on_signals
 from .._times import Time
 
@@ -257,7 +257,19 @@ class Queue:
     async def work(self, handler: Handler, **options: Any) -> None:
         """A cancellation works like `stop`, and waits for the running handlers. `handler_timeout_ms` cancels one."""
         loop, limit_ms = asyncio.get_running_loop(), options.get("handler_timeout_ms")
-        handle = _awaiting(handler, limit_ms and limit_ms / 1000)
+        unguarded = _awaiting(handler, None)
+        exits: list[BaseException] = []
+
+        async def guarded(record: TopicRecord) -> None:
+            try:
+                await unguarded(record)
+            except EXITS as leaving:
+                # If it left its task, it would end the loop under the other handlers.
+                exits.append(leaving)
+                self.stop()
+                raise RuntimeError(repr(leaving)) from leaving
+
+        handle = _awaiting(guarded, limit_ms and limit_ms / 1000)
         plain = await self._plain.get()
         if self._is_stopped:
             plain.stop()
@@ -274,6 +286,8 @@ class Queue:
                 raise
             finally:
                 self._is_stopped = False
+                if exits:
+                    raise exits[0]
 
     def stop(self) -> None:
         self._is_stopped = True
