@@ -25,7 +25,7 @@ PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name 
 RECIPES = "docs/conditional-writes.md"
 PAGES += ["docs/sources.md", RECIPES]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
-MAX_LINES, MAX_LINES_OF_A_RECIPE = 10, 15
+MAX_LINES, MAX_LINES_OF_A_RECIPE = 10, 18
 # This memory cannot hold a million records, so a client whose memory grows with them fails.
 JAVA = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", "examples:lib/*"]
 NODE = ["node", "--max-old-space-size=96"]
@@ -188,14 +188,18 @@ def at_once(commands):
 
 
 def run_account():
-    output([*command(LANGUAGES[0], "account"), "a-1", "100"])
-    results = at_once([*command(language, "account"), "a-1", "-30"] for language in (LANGUAGES * 6)[:6])
+    output([*command(LANGUAGES[0], "account"), "a-1", "100", "deposit"])
+    results = at_once(
+        [*command(language, "account"), "a-1", "-30", f"pay-{n}"] for n, language in enumerate((LANGUAGES * 6)[:6])
+    )
     assert sorted((status, "overdrawn" in text) for text, status in results) == 3 * [(0, False)] + 3 * [(1, True)], (
         results
     )
-    assert [each["value"]["data"] for each in stored_in("accounts")] == ["100", "-30", "-30", "-30"]
+    payments = [json.loads(each["value"]["data"]) for each in stored_in("accounts")]
+    assert [each["amount"] for each in payments] == [100, -30, -30, -30]
     for language in LANGUAGES:
-        output([*command(language, "account"), language, "5"])
+        output([*command(language, "account"), language, "5", language])
+        output([*command(language, "account"), "a-1", "-30", payments[-1]["id"]])
     assert len(stored_in("accounts")) == 4 + len(LANGUAGES)
     print("libraries: of six withdrawals at once, the three that are covered are stored")
 
@@ -205,10 +209,12 @@ def run_claim_name():
     assert (status, [each["value"]["data"] for each in stored_in("names")]) == (0, [owner])
     call("POST", "/topics/names/records", {"key": {"type": "STRING", "data": "tea"}, "value": None})
     assert output([*command("python", "claim_name"), "tea", "ann"]) == "ann\n"
+    for n, name in enumerate(['"tea"', "base64:dGVh", "tea"]):
+        assert output([*command("python", "claim_name"), name, str(n)]) == ("ann\n" if name == "tea" else f"{n}\n")
     print("libraries: a name has one owner")
 
 
-def run_pipeline():
+def run_pipeline(root):
     """Two copies run while orders arrive. One of them is killed at a random time, again and again."""
     seed = int(os.environ.get("CASES_SEED") or random.randrange(1 << 32))
     choices, count = random.Random(seed), 0
@@ -237,8 +243,35 @@ def run_pipeline():
     billed = [json.loads(each["value"]["data"])["for"] for each in stored_in("invoices")]
     by_key = sorted(billed, key=lambda n: n % 7)
     assert by_key == sorted(range(count), key=lambda n: n % 7), f"lost, doubled or out of order, with CASES_SEED={seed}"
+    run_pipeline_after_a_loss(root, count)
     call("DELETE", "/topics/orders")
     print(f"libraries: the pipeline has written each of {count} invoices once, with 20 kills")
+
+
+def run_pipeline_after_a_loss(root, count):
+    """The last offsets of two partitions are aborted, and then deleted. The manual's line gets the pipeline past them."""
+    order = {"value": {"type": "JSON", "data": -1}}
+    producer = call("POST", "/producers", {"transactional_id": "shop"})
+    for partition in 0, 1:
+        call(
+            "POST",
+            "/topics/orders/records",
+            {**order, **producer, "partition_id": partition, "base_sequence": 0, "transactional_id": "shop"},
+        )
+    call("POST", "/transactions/shop:end", {**producer, "committed": False})
+    call(
+        "POST",
+        "/topics/orders/records:delete",
+        {"partitions": [{"partition_id": n, "before_offset": -1} for n in (0, 1)]},
+    )
+    assert "RecordsLost" in at_once([command("python", "pipeline")])[0][0]
+
+    cure = re.search(r"`(orders\.read\(.*on_lost.*\))`", (root / RECIPES).read_text())[1]
+    Path("examples/cured.py").write_text(re.sub(r"orders\.read\(.*\)", cure, Path("examples/pipeline.py").read_text()))
+    for total, name in enumerate(["cured", "pipeline"], count + 1):
+        call("POST", "/topics/orders/records", {**order, "partition_id": 0})
+        with running(command("python", name)):
+            wait_until(lambda total=total: call("GET", "/topics/invoices/partitions/0")["high_watermark"] == total)
 
 
 def stored_in(topic):
@@ -283,7 +316,7 @@ if __name__ == "__main__":
     run_account()
     if "python" in LANGUAGES:
         run_claim_name()
-        run_pipeline()
+        run_pipeline(Path(sys.argv[1]))
         run_cloudwatch_logs(Path(sys.argv[1]))
         assert "tea" in output(["from-git/bin/python", "examples/readme.py"])
         print("libraries: the README's example works with the client that was installed from git")
