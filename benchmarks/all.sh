@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures each row of the table in docs/benchmarks.md in turns with its peer, and prints that table. The single pairs
+# Measures each row of the tables in docs/benchmarks.md in turns with its peer, and prints both tables. The single pairs
 # go to standard error. Needs a quiet machine, 20 GB of disk, the git history, kcat, openssl, npm, and Debian's
 # packages apache2-utils and python3-kafka.
 #
@@ -41,6 +41,10 @@ measure() {
         -cp 'benchmarks/target/classes:benchmarks/target/lib/*' io.tidemark.benchmarks.TableCopyReport "$pairs" | table
 }
 
-measure >"${work:?}/table"
+{
+    NO_BUILD=1 benchmarks/aws-latencies.sh "$pairs"
+    echo
+    measure
+} >"${work:?}/table"
 echo "The run took $((SECONDS / 60)) minutes." >&2
 cat "$work/table"

@@ -99,6 +99,16 @@ public final class LocalServer implements AutoCloseable {
             throws StartupException {
         ServerEnvironment system = SystemEnvironment.create();
         ItemAndObjectStores stores = decorate.apply(ItemAndObjectStores.open(options.location(), system.storage()));
+        return listen(stores, system, options);
+    }
+
+    /** Starts a server on open stores, which it treats like those of the options' location. It closes them. */
+    public static LocalServer startOn(ItemAndObjectStores stores, ServerOptions options) throws StartupException {
+        return listen(stores, SystemEnvironment.create(), options);
+    }
+
+    private static LocalServer listen(ItemAndObjectStores stores, ServerEnvironment system, ServerOptions options)
+            throws StartupException {
         LocalServer server;
         try {
             server = start(stores, system, options);

@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Prints the first table of docs/benchmarks.md: a real server whose stores answer as slowly as we assume for AWS, in turns
+# with the bare calls to these stores. The single pairs go to standard error. Needs a quiet machine, and no AWS account.
+#
+# usage: benchmarks/aws-latencies.sh [PAIRS]     default: 5. With NO_BUILD=1, it uses the last build.
+set -euo pipefail
+pairs=${1:-5}
+if [[ ! $pairs =~ ^[1-9][0-9]*$ ]]; then
+    sed -n '2,/^set /s/^# \{0,1\}//p' "$0" >&2
+    exit 2
+fi
+cd "$(dirname "$0")/.."
+# shellcheck source=/dev/null
+. benchmarks/pairs.sh
+[[ ${NO_BUILD:-} ]] || ./mvnw -q -B -DskipTests package -pl benchmarks -am >&2
+
+# These are the start script's options for a server.
+java -Xmx2g -Xmn128m -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 \
+    -cp 'benchmarks/target/classes:benchmarks/target/lib/*' io.tidemark.benchmarks.AwsLatencyReport "$pairs" |
+    table | sed '1s/| peer |/| bare store calls |/'
