@@ -99,8 +99,9 @@ final class AuditCommand implements Callable<Integer> {
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
         try (ItemAndObjectStores stores = ItemAndObjectStores.openReadOnly(location, environment)) {
             stores.checkLayout(environment);
-            AuditReport report =
-                    new DataIntegrityAudit(stores.objects(), stores.items(), environment.clock()).run(scope);
+            AuditReport report = new DataIntegrityAudit(
+                            stores.objects(), stores.items(), environment.clock(), environment.executor())
+                    .run(scope);
             return scope.topics().isEmpty() ? report.withDamagedFiles(stores.findDamage()) : report;
         } catch (StartupException e) {
             if (e.getCause() instanceof DataDirectoryException refusal && refusal.isDamage()) {

@@ -6,12 +6,14 @@ import io.tidemark.layout.RecordSummary;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
+import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
-import io.tidemark.store.ObjectStore;
+import io.tidemark.store.ObjectRange;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
@@ -21,7 +23,7 @@ import java.util.Optional;
  * Not thread-safe.
  */
 record BatchAudit(
-        ObjectStore objects,
+        EarlyDownloads objects,
         PartitionUnderAudit partition,
         TimeIndexAudit index,
         TransactionAudit transactions,
@@ -47,16 +49,35 @@ record BatchAudit(
      */
     private void checkObject(BatchReferenceWithOffset batch, BatchReference.InObject reference, String where) {
         String key = reference.object().objectKey();
-        int firstByte = partition.deep() ? 0 : reference.sizeBytes() - 1;
-        int sizeBytes = reference.sizeBytes() - firstByte;
-        Optional<Bytes> read = objects.get(key, (long) reference.position() + firstByte, sizeBytes);
+        ObjectRange range = rangeOf(reference);
+        Optional<Bytes> read = objects.get(range);
         if (read.isEmpty()) {
             findings.add(AuditRule.OBJECT_IS_COMPLETE, where, "object " + key + " is missing");
-        } else if (read.get().size() < sizeBytes) {
+        } else if (read.get().size() < range.length()) {
             findings.add(AuditRule.OBJECT_IS_COMPLETE, where, "object " + key + " is too short");
         } else if (partition.deep()) {
             checkContent(batch, read.get(), where);
         }
+    }
+
+    /** Returns what {@link #check} reads for these batches. */
+    List<ObjectRange> rangesOf(List<BatchReferenceWithOffset> batches) {
+        List<ObjectRange> ranges = new ArrayList<>();
+        for (BatchReferenceWithOffset batch : batches) {
+            if (batch.lastOffset() >= partition.offsets().low()
+                    && batch.reference() instanceof BatchReference.InObject reference) {
+                ranges.add(rangeOf(reference));
+            }
+        }
+        return ranges;
+    }
+
+    private ObjectRange rangeOf(BatchReference.InObject reference) {
+        int firstByte = partition.deep() ? 0 : reference.sizeBytes() - 1;
+        return new ObjectRange(
+                reference.object().objectKey(),
+                (long) reference.position() + firstByte,
+                reference.sizeBytes() - firstByte);
     }
 
     private void checkContent(BatchReferenceWithOffset reference, Bytes bytes, String where) {

@@ -17,6 +17,7 @@ import io.tidemark.layout.TableItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.UserItem;
+import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.store.Item;
@@ -36,6 +37,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
@@ -60,7 +62,12 @@ public final class DataIntegrityAudit {
     private final Clock clock;
 
     public DataIntegrityAudit(ObjectStore objects, ItemStore items, Clock clock) {
-        this.objects = SizeRoutingObjectStore.of(objects, items, Runnable::run);
+        this(objects, items, clock, Runnable::run);
+    }
+
+    /** @param executor runs the downloads of one partition side by side */
+    public DataIntegrityAudit(ObjectStore objects, ItemStore items, Clock clock, Executor executor) {
+        this.objects = SizeRoutingObjectStore.of(objects, items, executor);
         this.items = items;
         this.clock = clock;
     }
@@ -187,9 +194,11 @@ public final class DataIntegrityAudit {
     private void checkPartition(
             Topic topic, PartitionId partition, Item head, boolean deep, AuditReportBuilder findings) {
         String where = topic.name() + "-" + partition.partition() + " head";
-        findings.decode(where, () -> PartitionHead.decode(PartitionHead.key(partition), head))
-                .map(decoded -> new PartitionUnderAudit(topic, partition, decoded, deep))
-                .ifPresent(audited -> new PartitionAudit(objects, items, audited, findings).check());
+        try (EarlyDownloads downloads = new EarlyDownloads(objects)) {
+            findings.decode(where, () -> PartitionHead.decode(PartitionHead.key(partition), head))
+                    .map(decoded -> new PartitionUnderAudit(topic, partition, decoded, deep))
+                    .ifPresent(audited -> new PartitionAudit(downloads, items, audited, findings).check());
+        }
     }
 
     /** Returns whether data was sealed, merged or deleted since {@code earlierHead} was read. Ignores appends. */

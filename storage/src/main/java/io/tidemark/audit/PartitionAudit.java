@@ -5,21 +5,27 @@ import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
-import io.tidemark.store.ObjectStore;
+import io.tidemark.store.ObjectRange;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Function;
+import java.util.stream.StreamSupport;
 
 /**
  * Checks the stored data of one partition: the head, all batches, the time index and the transactions. Not thread-safe.
  */
 record PartitionAudit(
-        ObjectStore objects, ItemStore items, PartitionUnderAudit partition, AuditReportBuilder findings) {
+        EarlyDownloads objects, ItemStore items, PartitionUnderAudit partition, AuditReportBuilder findings) {
     private static final int ITEMS_PER_QUERY = 100;
     private static final int MAX_TAIL_LENGTH = 128;
 
@@ -30,7 +36,8 @@ record PartitionAudit(
         BatchAudit batches = new BatchAudit(objects, partition, index, transactions, findings);
         checkSegments(new SegmentAudit(objects, partition, index, transactions, findings));
         checkPages(batches, index);
-        partition.head().tailWithOffsets().forEach(batches::check);
+        objects.along(partition.head().tailWithOffsets().iterator(), batch -> batches.rangesOf(List.of(batch)))
+                .forEachRemaining(batches::check);
         transactions.checkUnfinished();
         checkSegmentsAhead();
         checkPagesAhead();
@@ -71,9 +78,12 @@ record PartitionAudit(
             return;
         }
         long first = offsetOfFirst(LogSegment.atOrBelow(partition.id(), next)).orElse(next);
-        ItemIterator entries = new ItemIterator(items, LogSegment.between(partition.id(), first, end, ITEMS_PER_QUERY));
+        Iterator<Optional<LogSegment>> entries = readAhead(
+                LogSegment.between(partition.id(), first, end, ITEMS_PER_QUERY),
+                this::decodeSegment,
+                segments::rangesOf);
         while (entries.hasNext()) {
-            Optional<LogSegment> segment = decodeSegment(entries.next());
+            Optional<LogSegment> segment = entries.next();
             if (segment.isPresent()) {
                 next = checkNext(
                         next, segment.get().beginOffset(), segment.get().lastOffset(), "segment");
@@ -91,10 +101,12 @@ record PartitionAudit(
         }
         long first = offsetOfFirst(BatchReferencePage.atOrBelow(partition.id(), next))
                 .orElse(next);
-        ItemIterator entries =
-                new ItemIterator(items, BatchReferencePage.between(partition.id(), first, end, ITEMS_PER_QUERY));
+        Iterator<Optional<BatchReferencePage>> entries = readAhead(
+                BatchReferencePage.between(partition.id(), first, end, ITEMS_PER_QUERY),
+                this::decodePage,
+                page -> batches.rangesOf(page.referencesWithOffsets()));
         while (entries.hasNext()) {
-            Optional<BatchReferencePage> page = decodePage(entries.next());
+            Optional<BatchReferencePage> page = entries.next();
             if (page.isPresent()) {
                 next = checkNext(next, page.get().baseOffset(), page.get().lastOffset(), "page");
                 page.get().referencesWithOffsets().forEach(batches::check);
@@ -102,6 +114,18 @@ record PartitionAudit(
             }
         }
         checkEnd(next, end, "pages");
+    }
+
+    /** Returns the decoded items of a query, and downloads the ranges of many of them together. */
+    private <T> Iterator<Optional<T>> readAhead(
+            ItemRangeQuery query,
+            Function<ItemQueryResult.ItemWithKey, Optional<T>> decode,
+            Function<T, List<ObjectRange>> rangesOf) {
+        Spliterator<ItemQueryResult.ItemWithKey> entries =
+                Spliterators.spliteratorUnknownSize(new ItemIterator(items, query), Spliterator.ORDERED);
+        return objects.along(
+                StreamSupport.stream(entries, false).map(decode).iterator(),
+                part -> part.map(rangesOf).orElse(List.of()));
     }
 
     /**

@@ -3,21 +3,22 @@ package io.tidemark.audit;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.layout.RecordSummary;
+import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.StoredBatch;
-import io.tidemark.store.ObjectStore;
+import io.tidemark.store.ObjectRange;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that each segment of a partition is complete and matches its metadata in DynamoDB. Reads one block at a time
- * to save memory. Not thread-safe.
+ * Checks that each segment of a partition is complete and matches its metadata in DynamoDB. Not thread-safe.
  */
 record SegmentAudit(
-        ObjectStore objects,
+        EarlyDownloads objects,
         PartitionUnderAudit partition,
         TimeIndexAudit index,
         TransactionAudit transactions,
@@ -39,7 +40,10 @@ record SegmentAudit(
         }
         List<SpanAudit> spans = index.spansOf(segment);
         boolean isIntact = true;
-        for (BlockRange range : blocks) {
+        Iterator<BlockRange> next =
+                objects.along(blocks.iterator(), range -> partition.deep() ? List.of(range.in(key)) : List.of());
+        while (next.hasNext()) {
+            BlockRange range = next.next();
             findings.countBatch();
             if (partition.deep()) {
                 isIntact &= checkContent(key, range, spans);
@@ -56,13 +60,31 @@ record SegmentAudit(
         }
     }
 
+    /** Returns what {@link #check} reads of a segment, without the blocks of a large one. */
+    List<ObjectRange> rangesOf(LogSegment segment) {
+        List<ObjectRange> ranges = new ArrayList<>();
+        if (!segment.blocks().isEmpty() && areInOrder(blocks(segment))) {
+            ranges.add(endOf(segment.objectKey(partition.id()), segment.sizeBytes()));
+            ranges.addAll(partition.deep() ? EarlyDownloads.blocksIfSmall(partition.id(), segment) : List.of());
+        }
+        return ranges;
+    }
+
+    private static ObjectRange endOf(String key, long sizeBytes) {
+        return new ObjectRange(key, sizeBytes - 1, 2);
+    }
+
     /**
      * A block of a segment, and where it ends.
      *
      * @param end position in the object of the first byte after the block
      * @param lastOffset the last offset that the block can contain, because the next block begins after it
      */
-    private record BlockRange(Block block, long end, long lastOffset) {}
+    private record BlockRange(Block block, long end, long lastOffset) {
+        ObjectRange in(String key) {
+            return new ObjectRange(key, block.position(), Math.toIntExact(end - block.position()));
+        }
+    }
 
     private static List<BlockRange> blocks(LogSegment segment) {
         List<Block> blocks = segment.blocks();
@@ -88,7 +110,7 @@ record SegmentAudit(
 
     /** Returns whether an object has the expected length, and reports a problem if not. Reads only its end. */
     private boolean hasLength(String key, long sizeBytes, String where) {
-        Optional<Bytes> end = objects.get(key, sizeBytes - 1, 2);
+        Optional<Bytes> end = objects.get(endOf(key, sizeBytes));
         if (end.isEmpty()) {
             findings.add(AuditRule.OBJECT_IS_COMPLETE, where, "object " + key + " is missing");
             return false;
@@ -105,9 +127,8 @@ record SegmentAudit(
     private boolean checkContent(String key, BlockRange range, List<SpanAudit> spans) {
         Block block = range.block();
         String where = partition.name() + " block " + block.baseOffset();
-        int sizeBytes = Math.toIntExact(range.end() - block.position());
-        Optional<Bytes> read = objects.get(key, block.position(), sizeBytes);
-        if (read.isEmpty() || read.get().size() < sizeBytes) {
+        Optional<Bytes> read = objects.get(range.in(key));
+        if (read.isEmpty() || read.get().size() < range.in(key).length()) {
             findings.add(AuditRule.OBJECT_IS_COMPLETE, where, "object " + key + " is too short");
             return false;
         }

@@ -6,6 +6,7 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Places;
 import io.tidemark.layout.TimeIndexEntry;
+import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
@@ -13,7 +14,8 @@ import io.tidemark.store.ItemStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -39,6 +41,11 @@ final class TimeIndexAudit {
      * stop early.
      */
     private final long[] lowestPreviousMax;
+
+    /** The items of the entries in {@link #byOffset} from {@link #loadedFrom} on, as many as one request reads. */
+    private Map<ItemKey, Item> loaded = Map.of();
+
+    private int loadedFrom = -ItemStore.MAX_KEYS;
 
     private final ItemStore items;
     private final PartitionUnderAudit partition;
@@ -137,14 +144,18 @@ final class TimeIndexAudit {
     private List<TimeIndexEntry> readEntriesIn(long firstOffset, long lastOffset) {
         List<TimeIndexEntry> entries = new ArrayList<>();
         int end = firstAbove(lastOffset);
-        for (int from = firstAbove(firstOffset - 1); from < end; from += ItemStore.MAX_KEYS) {
-            Set<ItemKey> keys = byOffset.subList(from, Math.min(from + ItemStore.MAX_KEYS, end)).stream()
-                    .map(this::keyOf)
-                    .collect(Collectors.toSet());
-            items.getAll(keys)
-                    .forEach((key, item) -> findings.decode(
-                                    partition.name() + " " + key.sortKey(), () -> TimeIndexEntry.decode(key, item))
-                            .ifPresent(entries::add));
+        for (int i = firstAbove(firstOffset - 1); i < end; i++) {
+            if (i < loadedFrom || i >= loadedFrom + ItemStore.MAX_KEYS) {
+                loadedFrom = i;
+                loaded = items.getAll(byOffset.subList(i, Math.min(i + ItemStore.MAX_KEYS, byOffset.size())).stream()
+                        .map(this::keyOf)
+                        .collect(Collectors.toSet()));
+            }
+            ItemKey key = keyOf(byOffset.get(i));
+            Optional.ofNullable(loaded.get(key))
+                    .flatMap(item -> findings.decode(
+                            partition.name() + " " + key.sortKey(), () -> TimeIndexEntry.decode(key, item)))
+                    .ifPresent(entries::add);
         }
         return entries;
     }

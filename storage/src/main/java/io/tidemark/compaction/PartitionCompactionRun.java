@@ -6,6 +6,7 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.BatchLoader;
+import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.StalePartitionHeadException;
@@ -22,9 +23,11 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +37,7 @@ final class PartitionCompactionRun {
 
     private final ItemStore items;
     private final ObjectStore objects;
+    private final EarlyDownloads downloads;
     private final BatchLoader batches;
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
@@ -46,7 +50,8 @@ final class PartitionCompactionRun {
     PartitionCompactionRun(ItemStore items, ObjectStore objects, RuntimeEnvironment environment, CompactionInput task) {
         this.items = items;
         this.objects = objects;
-        this.batches = new BatchLoader(objects);
+        this.downloads = new EarlyDownloads(objects);
+        this.batches = new BatchLoader(objects, downloads);
         this.heads = new PartitionHeadStore(items);
         this.environment = environment;
         this.task = task;
@@ -68,7 +73,7 @@ final class PartitionCompactionRun {
         Instant scanDeadline = startPoint.scanDeadline(environment.clock().instant(), task.end());
         AbortedTransactionLoader aborted = new AbortedTransactionLoader(items, task, startPoint.scanEnd());
         KeyOffsetTableBuilder keys = new KeyOffsetTableBuilder(range.from(), aborted.end(), mapSizeBytes);
-        try {
+        try (downloads) {
             readKeys(keys, range.from(), aborted, scanDeadline);
             rewriteSegments(startPoint, keys, aborted);
             boolean more = keys.end() < range.to() || range.blockedUntil().isPresent();
@@ -90,7 +95,7 @@ final class PartitionCompactionRun {
      */
     private void readKeys(KeyOffsetTableBuilder keys, long from, AbortedTransactionLoader aborted, Instant until) {
         CompactionTransactionTracker transactions = aborted.newTracker(Set.of());
-        LogIterator<LogSegment> dirty = LogIterator.ofSegments(items, task.partition(), from, aborted.end());
+        Iterator<LogSegment> dirty = segments(from, aborted.end());
         while (dirty.hasNext() && !keys.isFull()) {
             LogSegment segment = dirty.next();
             try {
@@ -114,8 +119,7 @@ final class PartitionCompactionRun {
         CompactionTransactionTracker transactions = aborted.newTracker(startPoint.openProducers());
         OutdatedRecordRemover filter = new OutdatedRecordRemover(
                 keys, transactions, task.now(), task.config().deleteRetention());
-        LogIterator<LogSegment> segments =
-                LogIterator.ofSegments(items, task.partition(), startPoint.next(), keys.end());
+        Iterator<LogSegment> segments = segments(startPoint.next(), keys.end());
         while (segments.hasNext()) {
             LogSegment segment = segments.next();
             try {
@@ -131,12 +135,17 @@ final class PartitionCompactionRun {
         }
     }
 
+    private Iterator<LogSegment> segments(long from, long end) {
+        return downloads.alongSegments(task.partition(), LogIterator.ofSegments(items, task.partition(), from, end));
+    }
+
     private boolean isOver(Instant time) {
         return !environment.clock().instant().isBefore(time);
     }
 
     private Optional<LogSegment> rewrite(LogSegment segment, OutdatedRecordRemover filter) {
-        ObjectId object = ObjectId.create(items.now(environment.clock()), environment.random());
+        // The time of the table is a request, which an unchanged segment does not need.
+        Supplier<ObjectId> object = () -> ObjectId.create(items.now(environment.clock()), environment.random());
         try (SegmentRewriter rewrite = new SegmentRewriter(objects, batches, task, segment, object)) {
             Optional<LogSegment> rewritten = rewrite.run(filter);
             segmentsRead++;

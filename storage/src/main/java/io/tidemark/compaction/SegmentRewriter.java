@@ -10,6 +10,7 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Writes a new version of a segment, without the records that a filter removes. Writes nothing if the filter changes
@@ -22,17 +23,21 @@ final class SegmentRewriter implements AutoCloseable {
     private final BatchLoader batches;
     private final PartitionId partition;
     private final LogSegment segment;
-    private final ObjectId object;
+    private final Supplier<ObjectId> object;
     private final long layout;
     private Optional<SegmentWriter> writer = Optional.empty();
 
     /**
      * Prepares the compaction of one segment.
      *
-     * @param object id under which the compacted segment is stored; not used if compaction changes nothing
+     * @param object gives the id under which the compacted segment is stored; not called if compaction changes nothing
      */
     SegmentRewriter(
-            ObjectStore objects, BatchLoader batches, CompactionInput task, LogSegment segment, ObjectId object) {
+            ObjectStore objects,
+            BatchLoader batches,
+            CompactionInput task,
+            LogSegment segment,
+            Supplier<ObjectId> object) {
         this.objects = objects;
         this.batches = batches;
         this.partition = task.partition();
@@ -70,7 +75,7 @@ final class SegmentRewriter implements AutoCloseable {
         for (StoredBatch batch : kept) {
             if (writer.isEmpty()) {
                 writer = Optional.of(
-                        new SegmentWriter(objects, partition, segment.beginOffset(), batch.baseOffset(), object));
+                        new SegmentWriter(objects, partition, segment.beginOffset(), batch.baseOffset(), object.get()));
             }
             writer.get()
                     .add(
@@ -85,7 +90,7 @@ final class SegmentRewriter implements AutoCloseable {
         }
         // No batch remains, so no object is written. The segment still covers its offsets, so readers find no gap.
         return new LogSegment(
-                segment.beginOffset(), segment.lastOffset(), object, 0, segment.newestObjectMs(), List.of());
+                segment.beginOffset(), segment.lastOffset(), object.get(), 0, segment.newestObjectMs(), List.of());
     }
 
     @Override

@@ -45,6 +45,31 @@ public final class WorkMemory {
         }
     }
 
+    /** Returns how much is left for work that can also be left out. A quarter of the limit stays for the other work. */
+    public long spareBytes() {
+        return Math.max(0, budget.freeBytes() - budget.limitBytes() / 4);
+    }
+
+    /** Takes {@linkplain #spareBytes spare bytes} without waiting. They belong to no thread, so their holder may wait. */
+    public boolean tryTakeSpare(long bytes) {
+        lock.lock();
+        try {
+            return bytes <= spareBytes() && budget.tryReserve(bytes);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public void releaseSpare(long bytes) {
+        lock.lock();
+        try {
+            budget.release(bytes);
+            released.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Returns a share of zero bytes for the calling thread. */
     public Share newShare() {
         return new Share();

@@ -82,7 +82,12 @@ final class AddPlacesStep implements MaintenanceStep {
     /** Returns how many bytes of the segment's object were read. */
     private long addPlaces(MaintenanceStepInput job, LogSegment segment) {
         TimeIndexEntryMerger entries = new TimeIndexEntryMerger(
-                items, job.partition(), job.head(), segment, (int) (segment.sizeBytes() / BYTES_PER_ENTRY) + 1);
+                items,
+                job.partition(),
+                job.head(),
+                segment,
+                (int) (segment.sizeBytes() / BYTES_PER_ENTRY) + 1,
+                Lanes.ONE);
         if (!entries.lacksPlaces()) {
             return 0;
         }

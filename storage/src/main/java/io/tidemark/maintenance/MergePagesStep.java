@@ -34,6 +34,8 @@ import java.util.function.Predicate;
  * alone: its head stores the offset at which the segments end, and this step advances that offset.
  */
 final class MergePagesStep {
+    private static final int DELETES_AT_ONCE = 8;
+
     private final ItemStore items;
     private final ObjectStore objects;
     private final PartitionHeadStore heads;
@@ -41,6 +43,7 @@ final class MergePagesStep {
     private final Duration maxAge;
     private final MergeLimits limits;
     private final Lanes lanes;
+    private final Lanes deleting;
 
     /** @param maxAge pages of this age are merged even if they are too small to fill a segment */
     MergePagesStep(
@@ -52,6 +55,7 @@ final class MergePagesStep {
         this.maxAge = maxAge;
         this.limits = limits;
         this.lanes = new Lanes(environment.executor(), limits.parallel());
+        this.deleting = objects.isLocal() ? Lanes.ONE : new Lanes(environment.executor(), DELETES_AT_ONCE);
     }
 
     /** The result for each partition, and the number of bytes that were copied for all of them. */
@@ -225,12 +229,13 @@ final class MergePagesStep {
                 .filter(page -> page.lastOffset() <= segment.lastOffset())
                 .toList();
         TimeIndexEntryMerger entries =
-                new TimeIndexEntryMerger(items, job.partition(), applied.item(), segment, merged.size());
+                new TimeIndexEntryMerger(items, job.partition(), applied.item(), segment, merged.size(), deleting);
         // Each compaction would outdate the places.
         spans.filter(known -> !job.topic().config().isCompacted())
                 .ifPresentOrElse(entries::mergeWithPlaces, entries::mergeIntoOne);
         // after a crash in this loop, DeleteObsoletePagesAndSegmentsStep deletes the remaining merged pages
-        merged.forEach(page -> items.delete(BatchReferencePage.key(job.partition(), page.baseOffset()), List.of()));
+        deleting.forEach(
+                merged, page -> items.delete(BatchReferencePage.key(job.partition(), page.baseOffset()), List.of()));
         return new MaintenanceStepResult.Done(applied.item(), true);
     }
 }

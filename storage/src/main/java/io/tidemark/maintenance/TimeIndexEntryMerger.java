@@ -32,6 +32,7 @@ final class TimeIndexEntryMerger {
     private final PartitionId partition;
     private final PartitionHead head;
     private final LogSegment segment;
+    private final Lanes deleting;
 
     /** The entries that point into the segment, lowest timestamp first. */
     private final List<TimeIndexEntry> entries;
@@ -43,7 +44,13 @@ final class TimeIndexEntryMerger {
      * @param expectedEntries how many entries the first query asks for
      */
     TimeIndexEntryMerger(
-            ItemStore items, PartitionId partition, PartitionHead head, LogSegment segment, int expectedEntries) {
+            ItemStore items,
+            PartitionId partition,
+            PartitionHead head,
+            LogSegment segment,
+            int expectedEntries,
+            Lanes deleting) {
+        this.deleting = deleting;
         this.items = items;
         this.partition = partition;
         this.head = head;
@@ -80,9 +87,11 @@ final class TimeIndexEntryMerger {
             items.put(key(entry), entry.encode(), List.of());
             replaced.add(entry.timestampMs());
         }
-        entries.stream()
-                .filter(entry -> !replaced.contains(entry.timestampMs()))
-                .forEach(this::delete);
+        deleting.forEach(
+                entries.stream()
+                        .filter(entry -> !replaced.contains(entry.timestampMs()))
+                        .toList(),
+                this::delete);
     }
 
     /**
@@ -103,7 +112,7 @@ final class TimeIndexEntryMerger {
             // So keep the other entries: time lookups still need them.
             return;
         }
-        entries.subList(0, entries.size() - 1).forEach(this::delete);
+        deleting.forEach(entries.subList(0, entries.size() - 1), this::delete);
     }
 
     /** After a merge that has stopped half-way, this need not be the entry with the smallest timestamp. */

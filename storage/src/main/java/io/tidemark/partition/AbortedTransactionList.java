@@ -38,19 +38,42 @@ public record AbortedTransactionList(List<AbortedTransaction> transactions, long
         transactions = List.copyOf(transactions);
     }
 
-    /** Returns an offset below {@code end} from which a list up to {@code end} is short. */
-    static long startOfLast(ItemStore items, PartitionId partition, PartitionHead head, long end) {
-        if (end > head.offsets().sealed()) {
-            return head.offsets().sealed();
-        }
-        ItemIterator stored = new ItemIterator(items, AbortedTransaction.lastBelow(partition, end, PER_QUERY / 2));
-        for (int count = 1; stored.hasNext(); count++) {
-            ItemQueryResult.ItemWithKey entry = stored.next();
-            if (count == PER_QUERY / 2) {
-                return AbortedTransaction.decode(entry.key(), entry.item()).markerOffset();
+    /** The aborted transactions for a reader that goes backwards, and stops at {@code from}. */
+    public record Last(long from, List<AbortedTransaction> transactions) {}
+
+    /**
+     * Returns a short list that is complete for some offsets below {@code end}, down to at most {@code lowest}.
+     *
+     * @param expectedRecords if the tail has more, the list is only for the tail, which usually needs no query
+     */
+    static Last readLast(
+            ItemStore items, PartitionId partition, PartitionHead head, long lowest, long end, long expectedRecords) {
+        long from = Math.max(lowest, head.offsets().sealed());
+        if (from > lowest && end - expectedRecords <= from) {
+            List<AbortedTransaction> newest = lastBelow(items, partition, Long.MAX_VALUE);
+            from = Math.max(lowest, startOf(newest));
+            if (from < end) {
+                checkTail(head, newest, from, Long.MAX_VALUE);
+                return new Last(from, newest);
             }
+            from = Math.max(lowest, startOf(lastBelow(items, partition, end)));
         }
-        return 0;
+        return new Last(from, read(items, partition, head, from, end - 1).transactions());
+    }
+
+    private static List<AbortedTransaction> lastBelow(ItemStore items, PartitionId partition, long end) {
+        List<AbortedTransaction> found = new ArrayList<>();
+        ItemIterator stored = new ItemIterator(items, AbortedTransaction.lastBelow(partition, end, PER_QUERY / 2));
+        while (found.size() < PER_QUERY / 2 && stored.hasNext()) {
+            ItemQueryResult.ItemWithKey entry = stored.next();
+            found.add(0, AbortedTransaction.decode(entry.key(), entry.item()));
+        }
+        return found;
+    }
+
+    /** Returns the offset from which the result of {@link #lastBelow} has every marker. */
+    private static long startOf(List<AbortedTransaction> last) {
+        return last.size() < PER_QUERY / 2 ? 0 : last.get(0).markerOffset();
     }
 
     /** Returns a list that is complete at least for the offsets from {@code offset} to {@code lastOffset}. */

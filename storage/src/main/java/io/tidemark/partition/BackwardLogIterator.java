@@ -5,43 +5,47 @@ import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SegmentOrPage;
-import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 
 /** Works like {@link LogIterator}, from the end of the log: first the tail, then the pages, then the segments. */
-final class BackwardLogIterator implements Iterator<SegmentOrPage> {
-    private static final int MAX_ITEMS_PER_QUERY = 64;
+final class BackwardLogIterator implements QueryingIterator<SegmentOrPage> {
+    /** The most items of a query after a large segment, and of a query whose size is estimated. */
+    private static final int FEW_ITEMS = 64;
 
-    /** The first query loads one item, and each further one this many times as much. */
+    /** The first query loads one item, and each further one at least this many times as much. */
     private static final int QUERY_GROWTH = 4;
 
-    private final ItemStore items;
     private final PartitionId partition;
     private final PartitionHead.Offsets offsets;
     private final Deque<BatchReferenceWithOffset> tail;
     private final long from;
     private long end;
 
-    private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
-    private int entriesLeft;
-    private int itemsPerQuery = 1;
+    private final QueriedItems entries;
+
+    /** The caller will probably read down to this offset. */
+    private final long expectedFrom;
+
+    private int lastLimit;
+    private int nextLimit;
 
     /** Iterates over the parts that contain the offsets from {@code end - 1} down to {@code from}. */
-    BackwardLogIterator(ItemStore items, PartitionId partition, PartitionHead head, long from, long end) {
-        this.items = items;
+    BackwardLogIterator(
+            ItemStore items, PartitionId partition, PartitionHead head, long from, long end, long expectedRecords) {
+        this.entries = new QueriedItems(items);
         this.partition = partition;
         this.offsets = head.offsets();
         this.tail = new ArrayDeque<>(head.tailWithOffsets());
         this.from = from;
         this.end = end;
+        this.expectedFrom = Math.max(from, end - expectedRecords);
+        this.nextLimit = end > offsets.merged() && expectedFrom <= offsets.merged() ? FEW_ITEMS : 1;
         tail.removeIf(batch -> batch.baseOffset() >= end);
     }
 
@@ -68,29 +72,30 @@ final class BackwardLogIterator implements Iterator<SegmentOrPage> {
         return new BatchReferencePage(batch.baseOffset(), List.of(batch.reference()));
     }
 
+    @Override
+    public boolean needsQuery() {
+        return hasNext() && end <= offsets.sealed() && (end == offsets.merged() || entries.needsQuery());
+    }
+
     private SegmentOrPage readItem() {
         boolean isSegment = end <= offsets.merged();
-        if (end == offsets.merged()) {
-            entriesLeft = 0;
-            itemsPerQuery = 1;
-        }
-        if (entriesLeft == 0) {
-            entries = new ItemIterator(
-                    items,
+        if (end == offsets.merged() || entries.isUsedUp()) {
+            lastLimit = end == offsets.merged() ? 1 : nextLimit;
+            entries.begin(
                     isSegment
-                            ? LogSegment.below(partition, end, itemsPerQuery)
-                            : BatchReferencePage.below(partition, end, itemsPerQuery));
-            entriesLeft = itemsPerQuery;
-            itemsPerQuery = Math.min(QUERY_GROWTH * itemsPerQuery, MAX_ITEMS_PER_QUERY);
+                            ? LogSegment.below(partition, end, lastLimit)
+                            : BatchReferencePage.below(partition, end, lastLimit));
         }
-        entriesLeft--;
-        if (!entries.hasNext()) {
-            throw missing();
-        }
-        ItemQueryResult.ItemWithKey entry = entries.next();
-        return isSegment
+        ItemQueryResult.ItemWithKey entry = entries.next().orElseThrow(this::missing);
+        SegmentOrPage part = isSegment
                 ? LogSegment.decode(entry.key(), entry.item())
                 : BatchReferencePage.decode(entry.key(), entry.item());
+        long expectedItems = (part.beginOffset() - expectedFrom) / (part.lastOffset() + 1 - part.beginOffset()) + 2;
+        int grown = QUERY_GROWTH * lastLimit;
+        nextLimit = part.sizeBytes() > BatchLoader.CHUNK_SIZE_BYTES
+                ? Math.min(FEW_ITEMS, grown)
+                : (int) Math.max(Math.min(FEW_ITEMS, expectedItems), Math.min(QueriedItems.MAX_ITEMS, grown));
+        return part;
     }
 
     private StalePartitionHeadException missing() {

@@ -8,6 +8,7 @@ import io.tidemark.layout.RecordSummary;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.Span;
 import io.tidemark.record.TransactionMarker;
+import io.tidemark.store.ObjectRange;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,6 +127,17 @@ public record BatchByteRange(
                 span.lastOffset(),
                 Optional.empty(),
                 span.maxTimestampMs());
+    }
+
+    /** Returns where the bytes are; empty for a marker outside of a segment. */
+    public Optional<ObjectRange> inObject() {
+        return source instanceof BatchSource.Stored stored
+                ? Optional.of(new ObjectRange(stored.objectKey(), stored.position(), sizeBytes))
+                : Optional.empty();
+    }
+
+    public static List<ObjectRange> inObjects(List<BatchByteRange> ranges) {
+        return ranges.stream().flatMap(range -> range.inObject().stream()).toList();
     }
 
     /** Returns a lower bound for the record timestamps; -1 if it is not known. */

@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Reads batches from their objects, and checks the length, checksum and offsets of each batch. Thread-safe. */
 public final class BatchLoader {
@@ -32,6 +33,7 @@ public final class BatchLoader {
 
     private final ObjectStore objects;
     private final Function<List<ObjectRange>, List<Optional<Bytes>>> downloader;
+    private final Predicate<BatchByteRange> isDownloaded;
 
     public BatchLoader(ObjectStore objects) {
         this(objects, objects::getAll);
@@ -39,8 +41,29 @@ public final class BatchLoader {
 
     /** @param downloader is used instead of {@link ObjectStore#getAll} */
     BatchLoader(ObjectStore objects, Function<List<ObjectRange>, List<Optional<Bytes>>> downloader) {
+        this(objects, downloader, range -> false);
+    }
+
+    /** Creates a loader that asks the store only for what {@code early} lacks. */
+    public BatchLoader(ObjectStore objects, EarlyDownloads early) {
+        this(
+                objects,
+                early::getAll,
+                range -> range.inObject().filter(early::has).isPresent());
+    }
+
+    private BatchLoader(
+            ObjectStore objects,
+            Function<List<ObjectRange>, List<Optional<Bytes>>> downloader,
+            Predicate<BatchByteRange> isDownloaded) {
         this.objects = objects;
         this.downloader = downloader;
+        this.isDownloaded = isDownloaded;
+    }
+
+    /** Returns an empty set of downloads that sends its requests as this loader does. */
+    EarlyDownloads newEarlyDownloads() {
+        return new EarlyDownloads(downloader, !objects.isLocal());
     }
 
     /**
@@ -103,7 +126,10 @@ public final class BatchLoader {
 
     /** Works like {@link #load(List, ByteBuffer)}, but returns a list of batches for each range. */
     List<List<StoredBatch>> loadEach(List<BatchByteRange> ranges, ByteBuffer target) {
-        List<List<BatchByteRange>> groups = adjacent(ranges);
+        List<List<BatchByteRange>> groups =
+                !objects.isLocal() && ranges.stream().anyMatch(isDownloaded)
+                        ? ranges.stream().map(List::of).toList()
+                        : adjacent(ranges);
         // Objects on this machine are read one by one, straight into the buffer. Objects in S3 or DynamoDB are first
         // downloaded in parallel.
         Optional<Iterator<Optional<Bytes>>> downloads =

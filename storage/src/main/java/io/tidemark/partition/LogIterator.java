@@ -5,12 +5,10 @@ import io.tidemark.layout.BatchReferenceWithOffset;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SegmentOrPage;
-import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -22,7 +20,7 @@ import java.util.NoSuchElementException;
  * <p>{@link #next} throws {@link StalePartitionHeadException} if a part of the log is missing. The usual reason is that
  * maintenance has moved this part since the head was read.
  */
-public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
+public final class LogIterator<T extends SegmentOrPage> implements QueryingIterator<T> {
     private static final int ITEMS_PER_QUERY = 64;
 
     /**
@@ -36,18 +34,17 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
     /** A caller that has passed what it expected gets this many times as much with the next query. */
     private static final int QUERY_GROWTH = 3;
 
-    private final ItemStore items;
     private final PartitionId partition;
     private final Class<T> type;
     private final Bounds bounds;
     private final Iterator<BatchReferenceWithOffset> tail;
-    private Iterator<ItemQueryResult.ItemWithKey> entries = Collections.emptyIterator();
+    private final QueriedItems entries;
 
     /** End offset (exclusive) of the range that {@link #entries} covers. At this offset, a new query is needed. */
     private long entriesEnd;
 
-    /** How many more items to take from {@link #entries}. At 0, a new query is needed. */
-    private int entriesLeft;
+    /** The limit for a query of small items. It grows with the items that the caller has passed. */
+    private int grownLimit;
 
     private long next;
 
@@ -67,7 +64,7 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
 
     private LogIterator(
             ItemStore items, PartitionId partition, Class<T> type, Bounds bounds, List<BatchReferenceWithOffset> tail) {
-        this.items = items;
+        this.entries = new QueriedItems(items);
         this.partition = partition;
         this.type = type;
         this.bounds = bounds;
@@ -122,18 +119,24 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
         return type.cast(part);
     }
 
+    @Override
+    public boolean needsQuery() {
+        return next < bounds.sealed() && (next >= entriesEnd || entries.needsQuery());
+    }
+
+    @Override
+    public void expectAll() {
+        expectedRecords = Long.MAX_VALUE;
+        grownLimit = QueriedItems.MAX_ITEMS;
+    }
+
     private SegmentOrPage readItem() {
         boolean isSegment = next < bounds.merged();
-        if (next >= entriesEnd || entriesLeft == 0) {
-            ItemRangeQuery query = isSegment ? segments() : pages();
-            entries = new ItemIterator(items, query);
-            entriesLeft = query.limit();
+        if (next >= entriesEnd || entries.isUsedUp()) {
+            entries.begin(isSegment ? segments() : pages());
         }
-        entriesLeft--;
-        if (!entries.hasNext()) {
-            throw missing();
-        }
-        ItemQueryResult.ItemWithKey entry = entries.next();
+        grownLimit = Math.min(QueriedItems.MAX_ITEMS, grownLimit + QUERY_GROWTH);
+        ItemQueryResult.ItemWithKey entry = entries.next().orElseThrow(this::missing);
         if (isSegment) {
             LogSegment segment = LogSegment.decode(entry.key(), entry.item());
             lastSegmentBytes = segment.sizeBytes();
@@ -172,7 +175,8 @@ public final class LogIterator<T extends SegmentOrPage> implements Iterator<T> {
 
     private int itemsPerQuery(long lastItemBytes, int spare) {
         if (expectedBytes <= 0 || lastItemBytes == 0) {
-            return ITEMS_PER_QUERY;
+            // The items of large segments are large too, so more of them would save no query.
+            return Math.max(ITEMS_PER_QUERY, lastItemBytes > BatchLoader.CHUNK_SIZE_BYTES ? 0 : grownLimit);
         }
         return (int) Math.min(ITEMS_PER_QUERY, expectedBytes / lastItemBytes + spare);
     }

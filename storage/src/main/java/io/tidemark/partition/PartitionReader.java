@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -38,6 +39,11 @@ public final class PartitionReader {
         this.loader = loader;
     }
 
+    /** Returns whether reads need no round trip. */
+    public boolean isLocal() {
+        return objects.isLocal();
+    }
+
     /** Runs a request with a reader whose partitions share their downloads; see {@link SharedWindows}. */
     public <T> T sharingDownloads(int partitions, Sleeper sleeper, Function<PartitionReader, T> request) {
         if (partitions < 2 || objects.isLocal()) {
@@ -45,6 +51,13 @@ public final class PartitionReader {
         }
         try (SharedWindows windows = new SharedWindows(objects, sleeper, SharedWindows.MEMORY)) {
             return request.apply(new PartitionReader(heads, objects, new BatchLoader(objects, windows::getAll)));
+        }
+    }
+
+    /** Runs a request with a reader that first looks into the early downloads of this request. */
+    public <T> T downloadingEarly(BiFunction<PartitionReader, EarlyDownloads, T> request) {
+        try (EarlyDownloads early = loader.newEarlyDownloads()) {
+            return request.apply(new PartitionReader(heads, objects, new BatchLoader(objects, early)), early);
         }
     }
 

@@ -81,17 +81,13 @@ public final class PartitionSnapshot {
      * records would look committed.
      */
     public AbortedTransactionList abortedFrom(long offset) {
-        return abortedBetween(offset, offset + 1);
+        return AbortedTransactionList.read(items, partition, head, offset, offset);
     }
 
-    /** Works like {@link #abortedFrom}, but the list does not end before {@code end}, however long it gets. */
-    public AbortedTransactionList abortedBetween(long offset, long end) {
-        return AbortedTransactionList.read(items, partition, head, offset, end - 1);
-    }
-
-    /** Returns an offset below {@code end}, from which {@link #abortedBetween} gives a short list. */
-    public long startOfLastAborts(long end) {
-        return AbortedTransactionList.startOfLast(items, partition, head, end);
+    /** Works like {@link #abortedFrom} for a read from {@code end - 1}, which must be in the log, down to {@code from}. */
+    public AbortedTransactionList.Last abortedBelow(long from, long end, long expectedRecords) {
+        return AbortedTransactionList.readLast(
+                items, partition, head, Math.max(from, logStartOffset()), end, expectedRecords);
     }
 
     /**
@@ -135,20 +131,21 @@ public final class PartitionSnapshot {
      * @param expectedBytes how many bytes of batches the caller expects to read at most; 0 if it does not know
      * @param expectedRecords how many records the caller expects to read at most
      */
-    public Iterator<BatchByteRange> batchRangesWithReadAhead(long offset, long expectedBytes, long expectedRecords) {
+    public QueryingIterator<BatchByteRange> batchRangesWithReadAhead(
+            long offset, long expectedBytes, long expectedRecords) {
         return ranges(LogIterator.of(items, partition, head, offset).expecting(expectedBytes, expectedRecords), offset);
     }
 
     /** Works like {@link #batchRangesFrom}, but goes from the batch that contains {@code end - 1} down to {@code from}. */
-    public Iterator<BatchByteRange> batchRangesBackwards(long from, long end) {
-        return ranges(new BackwardLogIterator(items, partition, head, from, end), (unread, range) -> {
+    public QueryingIterator<BatchByteRange> batchRangesBackwards(long from, long end, long expectedRecords) {
+        return ranges(new BackwardLogIterator(items, partition, head, from, end, expectedRecords), (unread, range) -> {
             if (range.baseOffset() < end) {
                 unread.addFirst(range);
             }
         });
     }
 
-    private Iterator<BatchByteRange> ranges(Iterator<SegmentOrPage> parts, long offset) {
+    private QueryingIterator<BatchByteRange> ranges(QueryingIterator<SegmentOrPage> parts, long offset) {
         return ranges(parts, (unread, range) -> {
             if (range.lastOffset() >= offset) {
                 unread.addLast(range);
@@ -157,17 +154,34 @@ public final class PartitionSnapshot {
     }
 
     /** @param enqueue gets the ranges of each part in offset order, and adds those that are wanted to the queue */
-    private Iterator<BatchByteRange> ranges(
-            Iterator<SegmentOrPage> parts, BiConsumer<Deque<BatchByteRange>, BatchByteRange> enqueue) {
-        return new Iterator<>() {
+    private QueryingIterator<BatchByteRange> ranges(
+            QueryingIterator<SegmentOrPage> parts, BiConsumer<Deque<BatchByteRange>, BatchByteRange> enqueue) {
+        return new QueryingIterator<>() {
             private final Deque<BatchByteRange> unread = new ArrayDeque<>();
+
+            @Override
+            public boolean needsQuery() {
+                while (unread.isEmpty() && parts.hasNext() && !parts.needsQuery()) {
+                    addPart();
+                }
+                return unread.isEmpty() && parts.hasNext();
+            }
 
             @Override
             public boolean hasNext() {
                 while (unread.isEmpty() && parts.hasNext()) {
-                    BatchByteRange.of(partition, parts.next()).forEach(range -> enqueue.accept(unread, range));
+                    addPart();
                 }
                 return !unread.isEmpty();
+            }
+
+            @Override
+            public void expectAll() {
+                parts.expectAll();
+            }
+
+            private void addPart() {
+                BatchByteRange.of(partition, parts.next()).forEach(range -> enqueue.accept(unread, range));
             }
 
             @Override

@@ -43,6 +43,11 @@ public final class TopicAndPartitionFinder {
         return topics.fresh(name).map(ResultOrError::of).orElseGet(() -> ResultOrError.failure(deleted(name)));
     }
 
+    /** Returns the topic if that needs no request. */
+    public Optional<Topic> cached(TopicName name) {
+        return topics.cached(name);
+    }
+
     /** Reads the topic from the store. Returns UNKNOWN_TOPIC_OR_PARTITION if it or one of the partitions is missing. */
     public ResultOrError<Topic> topicNow(TopicName name, Collection<Integer> partitions) {
         topics.forget(name);

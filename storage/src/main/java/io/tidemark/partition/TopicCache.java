@@ -47,8 +47,11 @@ public final class TopicCache {
      * Returns empty if the topic does not exist or is being deleted.
      */
     public Optional<Topic> cachedOrRead(TopicName name) {
-        Optional<Topic> cached = topics.get(name).filter(this::isRecent).map(CachedTopic::topic);
-        return cached.isPresent() ? cached : fresh(name);
+        return cached(name).or(() -> fresh(name));
+    }
+
+    Optional<Topic> cached(TopicName name) {
+        return topics.get(name).filter(this::isRecent).map(CachedTopic::topic);
     }
 
     /** Returns the topic as this process has last seen it, without a request. */

@@ -13,8 +13,10 @@ import io.tidemark.produce.ConditionalWriteOutcome.Reason;
 import io.tidemark.produce.ConditionalWriteOutcome.Unmet;
 import io.tidemark.produce.ProduceLimits;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import java.time.Clock;
 import java.time.Duration;
@@ -34,12 +36,20 @@ public final class ConflictSearch implements ConditionCheck {
     /** Small batches can be items of the table, and one request reads so many. */
     private static final int MAX_RANGES_PER_READ = 100;
 
+    /** From a remote store, each read takes this many times as much as all before it, up to {@link #MAX_READ_BYTES}. */
+    private static final int GROWTH = 3;
+
+    private static final int MAX_READ_BYTES = 4 << 20;
+
     private final PartitionReader reader;
     private final Clock clock;
     private final PartitionId partition;
     private final Set<Bytes> keys;
     private final ReadBudget budget;
     private long checkedUpTo;
+    private long readBytes;
+    private boolean readsSingleBlocks;
+    private boolean hasReadFar;
     private Optional<Unmet> unmet = Optional.empty();
 
     private ConflictSearch(
@@ -84,8 +94,18 @@ public final class ConflictSearch implements ConditionCheck {
             refuse(Reason.ABOVE_END, end);
             return false;
         }
-        // If maintenance moves the data, the part goes on with a newer snapshot from where it has come.
-        return reader.read(partition, head, new Part(end)::search).orElse(false);
+        try {
+            // If maintenance moves the data, the part goes on with a newer snapshot from where it has come.
+            return reader.read(partition, head, new Part(end)::search).orElse(false);
+        } catch (CorruptBatchException | StoreUnavailableException e) {
+            if (!hasReadFar) {
+                throw e;
+            }
+            // A record before the failure may decide the condition.
+            readsSingleBlocks = true;
+            hasReadFar = false;
+            return false;
+        }
     }
 
     private void refuse(Reason reason, long offset) {
@@ -131,6 +151,7 @@ public final class ConflictSearch implements ConditionCheck {
                 List<BatchByteRange> ranges = nextRanges(stretch);
                 long sizeBytes = BatchLoader.sizeBytes(ranges);
                 bytesLeft -= sizeBytes;
+                readBytes += sizeBytes;
                 budget.spend(sizeBytes);
                 budget.reportSearched(sizeBytes);
                 // This level leaves out aborted records. It does not stop at the last stable offset.
@@ -153,7 +174,12 @@ public final class ConflictSearch implements ConditionCheck {
         private List<BatchByteRange> nextRanges(LogStretch stretch) {
             int maxRanges = keys.isEmpty() && checkedUpTo == from ? 1 : MAX_RANGES_PER_READ;
             List<BatchByteRange> ranges = new ArrayList<>();
-            while (ranges.size() < maxRanges && BatchLoader.sizeBytes(ranges) < LogSegment.BLOCK_SIZE_BYTES) {
+            long far = readsSingleBlocks || reader.isLocal()
+                    ? 0
+                    : Math.min(GROWTH * readBytes, Math.min(MAX_READ_BYTES, Math.min(bytesLeft, budget.bytesLeft())));
+            hasReadFar = far > LogSegment.BLOCK_SIZE_BYTES;
+            while (ranges.size() < maxRanges
+                    && BatchLoader.sizeBytes(ranges) < Math.max(far, LogSegment.BLOCK_SIZE_BYTES)) {
                 Optional<BatchByteRange> next = stretch.nextRange();
                 if (next.isEmpty()) {
                     break;

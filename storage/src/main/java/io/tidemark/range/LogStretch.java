@@ -5,6 +5,7 @@ import io.tidemark.log.IsolationLevel;
 import io.tidemark.partition.AbortedTransactionList;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.PartitionSnapshot;
+import io.tidemark.partition.QueryingIterator;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.StoredBatch;
@@ -12,7 +13,6 @@ import io.tidemark.record.StoredRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -36,7 +36,7 @@ final class LogStretch {
     /** For each producer id, maps the offset of each abort marker to the first offset of its transaction. */
     private final Map<Long, NavigableMap<Long, Long>> abortsByProducer = new HashMap<>();
 
-    private final Iterator<BatchByteRange> ranges;
+    private final QueryingIterator<BatchByteRange> ranges;
 
     /** Receives records one by one. Returns true to get the next, and false to stop. */
     interface RecordVisitor {
@@ -53,10 +53,10 @@ final class LogStretch {
     LogStretch(PartitionSnapshot snapshot, Offsets wanted, long expectedRecords) {
         this.snapshot = snapshot;
         if (wanted.isBackward()) {
-            long from = Math.max(snapshot.logStartOffset(), snapshot.startOfLastAborts(wanted.end()));
-            this.offsets = wanted.within(from, wanted.end());
-            this.aborts = snapshot.abortedBetween(offsets.from(), offsets.end()).transactions();
-            this.ranges = snapshot.batchRangesBackwards(offsets.from(), offsets.end());
+            AbortedTransactionList.Last aborted = snapshot.abortedBelow(wanted.from(), wanted.end(), expectedRecords);
+            this.offsets = wanted.within(aborted.from(), wanted.end());
+            this.aborts = aborted.transactions();
+            this.ranges = snapshot.batchRangesBackwards(offsets.from(), offsets.end(), expectedRecords);
         } else {
             AbortedTransactionList aborted = snapshot.abortedFrom(wanted.from());
             boolean isCut = aborted.end() < snapshot.lastStableOffset();
@@ -89,6 +89,15 @@ final class LogStretch {
 
     Offsets offsets() {
         return offsets;
+    }
+
+    /** Returns whether {@link #nextRange} must wait for the table. */
+    boolean needsQuery() {
+        return ranges.needsQuery();
+    }
+
+    void expectAll() {
+        ranges.expectAll();
     }
 
     /** Returns the next byte range, without reading its batches. Returns empty at the end of the stretch. */

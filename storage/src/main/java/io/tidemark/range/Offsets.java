@@ -1,5 +1,7 @@
 package io.tidemark.range;
 
+import io.tidemark.partition.BatchByteRange;
+
 /**
  * The offsets from {@code from} up to, but not including, {@code end}, and the direction in which they are read. A read
  * backwards lowers {@code end}, and any other raises {@code from}.
@@ -19,6 +21,17 @@ record Offsets(long from, long end, boolean isBackward) {
 
     boolean overlaps(long first, long last) {
         return Math.max(first, from) <= Math.min(last, end - 1);
+    }
+
+    long count() {
+        return end - from;
+    }
+
+    /** Returns how many records of the range can have one of these offsets. */
+    long recordsOf(BatchByteRange range) {
+        return Math.min(
+                range.maxRecordCount(),
+                within(range.baseOffset(), range.lastOffset() + 1).count());
     }
 
     /** Returns the offset that is read next. */

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** Fills one page from the scanners of all partitions. Used once, by one thread. */
 final class PageCollector {
@@ -22,6 +23,7 @@ final class PageCollector {
     private final PageLimits limits;
     private final ReadBudget budget;
     private final Executor executor;
+    private final ReadAhead readAhead;
     private final Queue<PartitionScanner> waiting;
     private final List<RangeRecord> records = new ArrayList<>();
     private long sizeBytes;
@@ -31,11 +33,12 @@ final class PageCollector {
     /** A page that neither has a record nor moves a cursor would be requested again for ever. */
     private boolean hasAdvanced;
 
-    PageCollector(RangeQuery query, PageLimits limits, ReadBudget budget, Executor executor) {
+    PageCollector(RangeQuery query, PageLimits limits, ReadBudget budget, Executor executor, ReadAhead readAhead) {
         this.query = query;
         this.limits = limits;
         this.budget = budget;
         this.executor = executor;
+        this.readAhead = readAhead;
         Comparator<PartitionScanner> byNumber = Comparator.comparingInt(PartitionScanner::partition);
         Comparator<PartitionScanner> byTime = Comparator.comparingLong(PartitionScanner::timeMs);
         this.waiting = new PriorityQueue<>(
@@ -51,7 +54,9 @@ final class PageCollector {
         scanners.forEach(this::enqueue);
         while (hasMore()) {
             PartitionScanner next = waiting.element();
-            if (next.peek().isEmpty() && next.damage().isPresent()) {
+            if (next.isFinished()) {
+                waiting.remove();
+            } else if (next.peek().isEmpty() && next.damage().isPresent()) {
                 waiting.remove();
                 damage = damage.or(next::damage);
             } else if (next.peek().isEmpty()) {
@@ -103,29 +108,54 @@ final class PageCollector {
         enqueue(scanner);
     }
 
+    Forecast.Filled filled() {
+        return new Forecast.Filled(records.size(), sizeBytes);
+    }
+
     private void search() {
         PartitionScanner first = waiting.remove();
         List<PartitionScanner> scanners = new ArrayList<>(List.of(first));
-        if (query.order() != RangeQuery.Order.PARTITION && !first.hasStarted()) {
-            while (scanners.size() < START_TOGETHER
-                    && !waiting.isEmpty()
-                    && !waiting.element().hasStarted()) {
-                scanners.add(waiting.remove());
-            }
+        // In this order, each scanner may keep a whole page. So only the first one searches.
+        boolean mayShare = query.order() != RangeQuery.Order.PARTITION;
+        while (mayShare
+                && !first.hasStarted()
+                && scanners.size() < START_TOGETHER
+                && !waiting.isEmpty()
+                && !waiting.element().hasStarted()) {
+            scanners.add(waiting.remove());
         }
-        hasAdvanced |= ParallelTaskRunner.map(executor, scanners, scanner -> step(scanner, scanners.size() == 1))
-                .contains(true);
+        boolean hasTurn = scanners.size() == 1;
+        if (!hasTurn) {
+            advance(scanners, scanner -> scanner.step(false));
+        } else if (!first.hasCandidate()) {
+            advance(scanners, scanner -> readAhead.list(filled()));
+        }
+        boolean mustDownload = scanners.stream()
+                .anyMatch(scanner -> !scanner.isReady() && !scanner.nextStep().isEmpty());
+        if (mustDownload && readAhead.download(scanners, filled()) && mayShare) {
+            scanners.addAll(
+                    waiting.stream().filter(PartitionScanner::isReadyOutOfTurn).toList());
+            waiting.removeIf(PartitionScanner::isReadyOutOfTurn);
+        }
+        advance(scanners, scanner -> {
+            if (scanner.damage().isEmpty()) {
+                scanner.step(hasTurn && scanner.equals(first));
+            }
+            // Each goes on to its first match, so that they share the cores and the wait for their time indexes.
+            while (scanners.size() > 1 && scanner.isReadyOutOfTurn() && !budget.isSpent(query)) {
+                scanner.step(false);
+            }
+        });
         scanners.forEach(this::enqueue);
     }
 
-    /** Returns whether the cursor has moved. */
-    private static boolean step(PartitionScanner scanner, boolean isAlone) {
-        PartitionCursor before = scanner.cursor();
-        scanner.step(isAlone);
-        if (!isAlone && !scanner.isFinished() && scanner.damage().isEmpty()) {
-            scanner.step(false);
-        }
-        return !scanner.cursor().equals(before);
+    private void advance(List<PartitionScanner> scanners, Consumer<PartitionScanner> work) {
+        hasAdvanced |= ParallelTaskRunner.map(executor, START_TOGETHER, scanners, scanner -> {
+                    PartitionCursor before = scanner.cursor();
+                    work.accept(scanner);
+                    return !scanner.cursor().equals(before);
+                })
+                .contains(true);
     }
 
     private void enqueue(PartitionScanner scanner) {

@@ -1,9 +1,9 @@
 package io.tidemark.range;
 
-import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
+import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.partition.StalePartitionHeadException;
@@ -18,11 +18,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the matching records of one partition for one page, forwards or backwards. Used by one thread at a time. */
 final class PartitionScanner {
-    /** One step reads small neighbouring batches together, up to this many and up to the size of a block. */
-    private static final int MAX_RANGES_PER_STEP = 128;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionScanner.class);
 
     private final int partition;
     private final RangeQuery query;
@@ -30,17 +32,19 @@ final class PartitionScanner {
     private final PageLimits limits;
     private final Share share;
     private final ReadBudget budget;
+    private final Forecast forecast;
+    private final EarlyDownloads downloads;
     private final Supplier<PartitionSnapshot> snapshots;
 
     private final Deque<Match> found = new ArrayDeque<>();
     private final List<RangePage.LostOffsets> lost = new ArrayList<>();
     private final TimeCeiling ceiling = new TimeCeiling();
 
-    /** The next ranges that may have a match. They are neighbours, so no offset between them is skipped. */
-    private final List<BatchByteRange> candidates = new ArrayList<>();
-
     private Optional<PartitionSnapshot> unusedSnapshot;
-    private Optional<LogStretch> stretch = Optional.empty();
+    private Optional<Candidates> candidates = Optional.empty();
+
+    /** How many candidates the next step reads; 0 if it must choose them first. */
+    private int stepRanges;
 
     /** Each match outside of these offsets is returned or in {@link #found}. */
     private Offsets unread;
@@ -52,6 +56,15 @@ final class PartitionScanner {
     private long foundBytes;
     private int staleSnapshots;
     private boolean hasStarted;
+    private boolean hasRead;
+
+    /** Whether the last read has stopped inside a range, usually at a match that only the first scanner may keep. */
+    private boolean wasCutOff;
+
+    private Optional<Long> recordsOfTimes = Optional.empty();
+
+    /** Set if the next stretch begins with a failure or a loss, which must not show before its turn. */
+    private boolean opensInTurn;
 
     /** Set when a step has met damage. The sound ranges beside it can only be read without it. */
     private boolean readsSingleRanges;
@@ -88,7 +101,9 @@ final class PartitionScanner {
             RecordMatcher matcher,
             PageLimits limits,
             Share share,
-            ReadBudget budget) {
+            ReadBudget budget,
+            Forecast forecast,
+            EarlyDownloads downloads) {
         this.partition = cursor.partition();
         this.unread = new Offsets(cursor.next(), cursor.end(), query.isBackward());
         this.timeMs = cursor.timeMs();
@@ -100,6 +115,8 @@ final class PartitionScanner {
         this.share = share;
         this.stepRecords = share.records();
         this.budget = budget;
+        this.forecast = forecast;
+        this.downloads = downloads;
     }
 
     int partition() {
@@ -153,6 +170,88 @@ final class PartitionScanner {
         peek().ifPresent(next -> timeMs = timeOf(next));
     }
 
+    int matchCount() {
+        return found.size();
+    }
+
+    long lastMatchMs() {
+        return found.isEmpty() ? timeMs : timeOf(found.getLast());
+    }
+
+    Offsets unread() {
+        return unread;
+    }
+
+    /** Returns about how many records the wanted times have here, once the items have shown later ones. */
+    Optional<Long> recordsOfTimes() {
+        return recordsOfTimes;
+    }
+
+    Optional<Candidates> candidates() {
+        return candidates;
+    }
+
+    /** Returns whether {@link #timeMs} stays as it is until the scanner has read this range, or has a match. */
+    boolean holdsTurnFor(BatchByteRange range) {
+        return ceiling.waitsFor(range);
+    }
+
+    /** Returns the ranges that the next step reads; none if it must choose them first. */
+    List<BatchByteRange> nextStep() {
+        return stepRanges == 0
+                ? List.of()
+                : List.copyOf(candidates.orElseThrow().listed().subList(0, stepRanges));
+    }
+
+    boolean hasCandidate() {
+        return candidates.filter(current -> !current.listed().isEmpty()).isPresent();
+    }
+
+    /** Returns whether the scanner has no match, and can look for one without a download. */
+    boolean isReady() {
+        return found.isEmpty()
+                && candidates.filter(current -> current.isDownloaded(0)).isPresent();
+    }
+
+    /** Returns whether a step is of use although other partitions are ahead. */
+    boolean isReadyOutOfTurn() {
+        return isReady() && !wasCutOff;
+    }
+
+    /** A scanner that is trying again reads nothing ahead, because it may fail at the same place. */
+    boolean looksAhead() {
+        return !unread.isEmpty() && !opensInTurn && !readsSingleRanges && staleSnapshots == 0;
+    }
+
+    /** Doubles the candidates, as far as that needs no query. Returns whether it has got anywhere. */
+    boolean listLoaded() {
+        boolean hasMoved = candidates.isPresent()
+                && candidates.get().listLoaded(2 * candidates.get().listed().size() + 1);
+        candidates.ifPresent(this::passSkipped);
+        return hasMoved;
+    }
+
+    /** Works like {@link #listLoaded} after one more query. Neither of them fails, or changes {@link #timeMs}. */
+    boolean listWithQuery() {
+        if (candidates.isEmpty()) {
+            openAhead();
+        }
+        candidates.ifPresent(current -> current.listOne(/* mayQuery= */ true));
+        return listLoaded();
+    }
+
+    private void openAhead() {
+        opensInTurn = true;
+        try {
+            unusedSnapshot = Optional.of(unusedSnapshot.orElseGet(snapshots));
+            if (unread.next() >= unusedSnapshot.get().logStartOffset()) {
+                open();
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("cannot read ahead, partition={} reason={}", partition, e.getMessage());
+        }
+    }
+
     /**
      * Goes on with the search: finds the next candidates, or reads them.
      *
@@ -161,23 +260,25 @@ final class PartitionScanner {
     void step(boolean isFirst) {
         hasStarted = true;
         try {
-            if (stretch.isEmpty()) {
+            if (candidates.isEmpty() && !unread.isEmpty()) {
                 open();
             }
-            if (candidates.isEmpty()) {
-                stretch.ifPresent(this::findCandidates);
+            if (stepRanges == 0) {
+                candidates.ifPresent(current -> chooseStep(current, isFirst));
             } else {
-                read(stretch.orElseThrow(), isFirst);
+                read(candidates.orElseThrow(), isFirst);
             }
         } catch (CorruptBatchException e) {
             retryOrStopAt(e);
         } catch (StalePartitionHeadException e) {
-            if (e.getCause() instanceof CorruptBatchException loss && !candidates.isEmpty()) {
-                retryOrStopAt(stretch.orElseThrow().withPlace(loss, candidates.get(0)));
+            if (e.getCause() instanceof CorruptBatchException loss && stepRanges > 0) {
+                retryOrStopAt(candidates
+                        .orElseThrow()
+                        .stretch()
+                        .withPlace(loss, nextStep().get(0)));
                 return;
             }
-            stretch = Optional.empty();
-            candidates.clear();
+            closeStretch();
             if (++staleSnapshots == PartitionReader.MAX_ATTEMPTS) {
                 throw new StoreUnavailableException(
                         StoreUnavailableException.Effect.NONE,
@@ -190,8 +291,13 @@ final class PartitionScanner {
     private void retryOrStopAt(CorruptBatchException met) {
         damage = Optional.of(met).filter(any -> readsSingleRanges);
         readsSingleRanges = true;
-        stretch = Optional.empty();
-        candidates.clear();
+        closeStretch();
+    }
+
+    private void closeStretch() {
+        candidates.ifPresent(current -> current.removeFirst(current.listed().size()));
+        candidates = Optional.empty();
+        stepRanges = 0;
     }
 
     private void open() {
@@ -205,93 +311,96 @@ final class PartitionScanner {
             unread = unread.after(deleted.from(), deleted.end() - 1);
         }
         if (!unread.isEmpty()) {
-            stretch = Optional.of(new LogStretch(snapshot, unread, stepRecords));
+            candidates = Optional.of(new Candidates(
+                    new LogStretch(snapshot, unread, stepRecords),
+                    query.selection().times(),
+                    downloads));
+        }
+        opensInTurn = false;
+    }
+
+    /**
+     * Skips ranges without a match, and at least one. The first scanner runs alone, so it stops after one query: others
+     * can then join the next.
+     */
+    private void chooseStep(Candidates current, boolean isFirst) {
+        boolean goesOn = true;
+        while (goesOn && current.listed().isEmpty() && current.listOne(/* mayQuery= */ true)) {
+            current.listLoaded(1);
+            goesOn = !isFirst && !budget.isUsedUp();
+        }
+        passSkipped(current);
+        current.throwIfStuck();
+        if (!current.listed().isEmpty()) {
+            if (!unread.isBackward()) {
+                timeMs = Math.max(timeMs, current.listed().get(0).minTimestampMs());
+            }
+            stepRanges = readsSingleRanges ? 1 : current.countForStep(stepRecords, unread);
+            stepRecords = Math.min(2 * stepRecords, Integer.MAX_VALUE);
         }
     }
 
-    /** Skips ranges without a match. Stops at the end of the budget, but skips at least one. */
-    private void findCandidates(LogStretch current) {
-        do {
-            Optional<BatchByteRange> range = current.nextRange();
-            if (range.isEmpty()) {
-                pass(current, 0, Long.MAX_VALUE);
-            } else if (mayMatch(range.get())) {
-                if (!unread.isBackward()) {
-                    timeMs = Math.max(timeMs, range.get().minTimestampMs());
-                }
-                addNeighbours(current, range.get());
-                return;
-            } else {
-                pass(current, range.get().baseOffset(), range.get().lastOffset());
-            }
-        } while (stretch.isPresent() && !budget.isUsedUp());
-    }
-
-    private void addNeighbours(LogStretch current, BatchByteRange first) {
-        candidates.add(first);
-        long sizeBytes = first.sizeBytes();
-        Offsets inFirst = unread.within(first.baseOffset(), first.lastOffset() + 1);
-        long missingRecords = stepRecords - Math.min(first.maxRecordCount(), inFirst.end() - inFirst.from());
-        stepRecords = Math.min(2 * stepRecords, Integer.MAX_VALUE);
-        while (!first.isBlock()
-                && !readsSingleRanges
-                && missingRecords > 0
-                && sizeBytes < LogSegment.BLOCK_SIZE_BYTES
-                && candidates.size() < MAX_RANGES_PER_STEP) {
-            // A range without a match is dropped here. The next search then begins behind it.
-            Optional<BatchByteRange> next = current.nextRange().filter(range -> isEmpty(range) || mayMatch(range));
-            if (next.isEmpty()) {
-                return;
-            }
-            candidates.add(next.get());
-            sizeBytes += next.get().sizeBytes();
-            missingRecords -= next.get().maxRecordCount();
+    private void read(Candidates current, boolean isFirst) {
+        while (current.isDownloaded(0) && !current.isDownloaded(stepRanges - 1)) {
+            stepRanges--;
         }
-    }
-
-    private boolean mayMatch(BatchByteRange range) {
-        return query.selection().times().mayHaveRecordOf(range);
-    }
-
-    private static boolean isEmpty(BatchByteRange range) {
-        return range.maxRecordCount() == 0;
-    }
-
-    private void read(LogStretch current, boolean isFirst) {
-        long bytes = BatchLoader.sizeBytes(candidates);
+        LogStretch stretch = current.stretch();
+        List<BatchByteRange> ranges = nextStep();
+        long bytes = BatchLoader.sizeBytes(ranges);
         budget.spend(bytes);
+        forecast.noteUsed(bytes);
         Offsets before = unread;
         int foundBefore = found.size();
-        boolean hasSeenAll = current.visit(
-                candidates,
+        boolean hasSeenAll = stretch.visit(
+                ranges,
                 unread,
                 query.selection().isolation(),
                 limits.maxBytes(),
                 (batch, record, isTooLarge) -> (unread.equals(before) || !budget.mustStopTesting(query))
-                        && test(current, batch, record, isTooLarge, isFirst));
+                        && test(stretch, batch, record, isTooLarge, isFirst));
         // A read by time alone also searches, if batches span its times but have no record of them.
         if (query.testsContent() || (hasSeenAll && found.size() == foundBefore)) {
             budget.reportSearched(bytes);
         }
+        wasCutOff = !hasSeenAll;
         if (!hasSeenAll) {
-            candidates.removeIf(range -> !unread.overlaps(range.baseOffset(), range.lastOffset()));
+            int passed = (int) ranges.stream()
+                    .takeWhile(range -> unread.recordsOf(range) == 0)
+                    .count();
+            current.removeFirst(passed);
+            stepRanges -= passed;
+            // A partition that has filled its share while it waits will hardly be asked for more.
+            current.dropDownloads(isFirst || found.isEmpty() ? 0 : stepRanges);
             return;
         }
-        BatchByteRange last = candidates.get(candidates.size() - 1);
-        pass(current, last.baseOffset(), last.lastOffset());
-        if (unread.isBackward() && found.isEmpty()) {
-            ceiling.after(candidates, current, unread).ifPresent(limitMs -> timeMs = Math.min(timeMs, limitMs));
+        forecast.noteMatches(
+                found.size() - foundBefore,
+                ranges.stream().mapToLong(before::recordsOf).sum(),
+                !hasRead);
+        hasRead = true;
+        staleSnapshots = 0;
+        current.removeFirst(stepRanges);
+        stepRanges = 0;
+        passSkipped(current);
+        if (unread.isBackward() && found.isEmpty() && !unread.isEmpty()) {
+            ceiling.after(ranges, stretch, unread, /* mayQuery= */ !isReady())
+                    .ifPresent(limitMs -> timeMs = Math.min(timeMs, limitMs));
         }
-        candidates.clear();
     }
 
-    /** Moves past the offsets from {@code first} to {@code last}, but not past the end of the stretch. */
-    private void pass(LogStretch current, long first, long last) {
-        Offsets offsets = current.offsets();
-        staleSnapshots = 0;
-        unread = unread.after(Math.max(first, offsets.from()), Math.min(last, offsets.end() - 1));
-        if (!offsets.contains(unread.next())) {
-            stretch = Optional.empty();
+    /** Moves to the first candidate, or as far as it is known that there is none. */
+    private void passSkipped(Candidates current) {
+        recordsOfTimes = current.recordsOfTimes();
+        Offsets before = unread;
+        unread = unread.startingAt(current.listed().stream()
+                .findFirst()
+                .map(range -> unread.isBackward() ? range.lastOffset() : range.baseOffset())
+                .orElse(current.unlisted().next()));
+        if (!unread.equals(before)) {
+            staleSnapshots = 0;
+        }
+        if (!current.stretch().offsets().contains(unread.next())) {
+            closeStretch();
         }
     }
 

@@ -29,6 +29,8 @@ final class RangeReader {
     private final long emptyRecordBytes;
     private final RecordMatcher matcher;
     private final RuntimeEnvironment environment;
+    private final Forecast forecast;
+    private Forecast.History history;
 
     /** The time of the newest append that a head of this page shows. */
     private final LongAccumulator lastAppendMs = new LongAccumulator(Math::max, 0);
@@ -38,6 +40,7 @@ final class RangeReader {
             RangeQuery query,
             PageLimits limits,
             LongConsumer searched,
+            Forecast.History history,
             RuntimeEnvironment environment) {
         this.snapshots = snapshots;
         this.query = query;
@@ -48,6 +51,13 @@ final class RangeReader {
         this.emptyRecordBytes = limits.sizeOf().applyAsLong(StoredRecord.withoutContent(0, 0));
         this.matcher = new RecordMatcher(query, limits.maxBytes());
         this.environment = environment;
+        this.history = history;
+        this.forecast = new Forecast(query, limits, history);
+    }
+
+    /** Returns what the read has seen so far. */
+    Forecast.History history() {
+        return history;
     }
 
     RangePage firstPage() {
@@ -126,11 +136,16 @@ final class RangeReader {
                 Math.min(limits.maxBytes(), WAITING_BYTES / sharing),
                 emptyRecordBytes);
         Supplier<PartitionSnapshot> fresh = () -> read(cursor.partition(), Function.identity());
-        return new PartitionScanner(cursor, snapshot, fresh, query, matcher, limits, share, budget);
+        return new PartitionScanner(
+                cursor, snapshot, fresh, query, matcher, limits, share, budget, forecast, snapshots.downloads());
     }
 
     private RangePage page(List<PartitionScanner> scanners, Optional<RangePage.Start> start) {
-        List<RangeRecord> records = new PageCollector(query, limits, budget, snapshots.executor()).collect(scanners);
+        ReadAhead readAhead =
+                new ReadAhead(query, scanners, forecast, snapshots.downloads(), budget, snapshots.executor());
+        PageCollector collector = new PageCollector(query, limits, budget, snapshots.executor(), readAhead);
+        List<RangeRecord> records = collector.collect(scanners);
+        history = forecast.after(collector.filled(), snapshots.downloads().sizeBytes());
         List<PartitionCursor> cursors = scanners.stream()
                 .map(PartitionScanner::cursor)
                 .filter(cursor -> query.follows() || !cursor.isFinished())

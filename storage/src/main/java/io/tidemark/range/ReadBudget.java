@@ -39,6 +39,10 @@ final class ReadBudget {
         searched.accept(bytes);
     }
 
+    long bytesLeft() {
+        return bytesLeft.get();
+    }
+
     boolean isUsedUp() {
         return bytesLeft.get() <= 0 || isLate();
     }

@@ -15,13 +15,22 @@ final class TimeCeiling {
 
     private long offset;
 
-    /** Notes ranges that had no match. Returns a limit for the timestamps of the unread records, if it has a new one. */
-    Optional<Long> after(List<BatchByteRange> searched, LogStretch stretch, Offsets unread) {
+    /** Returns whether the read must pass this range before it gets its next limit. */
+    boolean waitsFor(BatchByteRange range) {
+        return timeMs > Long.MIN_VALUE && range.lastOffset() >= offset;
+    }
+
+    /**
+     * Notes ranges that had no match. Returns a limit for the timestamps of the unread records, if it has a new one.
+     *
+     * @param mayQuery false if the read can go on without a wait
+     */
+    Optional<Long> after(List<BatchByteRange> searched, LogStretch stretch, Offsets unread, boolean mayQuery) {
         long seenMs = searched.stream()
                 .mapToLong(BatchByteRange::maxRecordTimestampMs)
                 .max()
                 .orElseThrow();
-        if (seenMs > timeMs && seenMs < Long.MAX_VALUE) {
+        if (mayQuery && seenMs > timeMs && seenMs < Long.MAX_VALUE) {
             timeMs = seenMs;
             offset = stretch.snapshot().searchStart(seenMs + 1);
         }

@@ -1,5 +1,6 @@
 package io.tidemark.range;
 
+import io.tidemark.concurrent.LruCache;
 import io.tidemark.partition.PartitionErrorConverter;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.TopicAndPartitionFinder;
@@ -7,15 +8,22 @@ import io.tidemark.record.KafkaError;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.Topic;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /** Reads and counts the records of a topic between two times. Thread-safe. */
 public final class TimeRangeService {
+    private static final int MAX_UNFINISHED_READS = 256;
+
     private final TopicAndPartitionFinder topics;
     private final PartitionReader reader;
     private final RuntimeEnvironment environment;
+
+    /** What unfinished reads have seen, by the hash of their next token. A page without it takes more round trips. */
+    private final LruCache<Integer, Forecast.History> histories = new LruCache<>(MAX_UNFINISHED_READS);
 
     public TimeRangeService(TopicAndPartitionFinder topics, PartitionReader reader, RuntimeEnvironment environment) {
         this.topics = topics;
@@ -26,16 +34,32 @@ public final class TimeRangeService {
     /** See {@link io.tidemark.Tidemark#readRange}. */
     public ResultOrError<RangePage> read(
             RangeQuery query, Optional<String> pageToken, PageLimits limits, LongConsumer searched) {
-        return withTopic(query.selection(), snapshots -> {
-            RangeReader pages = new RangeReader(snapshots, query, limits, searched, environment);
+        Optional<Topic> known = pageToken.flatMap(
+                token -> topics.cached(query.selection().topic()).filter(topic -> hasFixedEnds(topic, query, token)));
+        Forecast.History history =
+                pageToken.map(String::hashCode).flatMap(histories::get).orElse(Forecast.History.NONE);
+        return withTopic(query.selection(), known, snapshots -> {
+            RangeReader pages = new RangeReader(snapshots, query, limits, searched, history, environment);
             if (pageToken.equals(Optional.of(PageToken.LATEST))) {
                 return ResultOrError.of(pages.pageAtEnd());
             }
-            return pageToken.isEmpty()
+            ResultOrError<RangePage> result = pageToken.isEmpty()
                     ? ResultOrError.of(pages.firstPage())
                     : PageToken.decode(snapshots.topic(), query, pageToken.get())
                             .map(pages::nextPage);
+            if (result instanceof ResultOrError.Success<RangePage> page
+                    && page.value().caughtUp().isEmpty()) {
+                pageToken.ifPresent(token -> histories.remove(token.hashCode()));
+                page.value().nextToken().ifPresent(token -> histories.put(token.hashCode(), pages.history()));
+            }
+            return result;
         });
+    }
+
+    /** Returns whether the token is for this topic, and names all partitions that its page can read. */
+    private static boolean hasFixedEnds(Topic topic, RangeQuery query, String token) {
+        return PageToken.decode(topic, query, token) instanceof ResultOrError.Success<List<PartitionCursor>> cursors
+                && !cursors.value().stream().allMatch(PartitionCursor::isFinished);
     }
 
     /** See {@link io.tidemark.Tidemark#histogram}. */
@@ -50,7 +74,7 @@ public final class TimeRangeService {
                     KafkaError.INVALID_REQUEST,
                     "A histogram can have 1 to " + Histogram.MAX_BUCKETS + " buckets, not " + buckets + ".");
         }
-        return withTopic(query.selection(), snapshots -> {
+        return withTopic(query.selection(), Optional.empty(), snapshots -> {
             HistogramCounter pages = new HistogramCounter(snapshots, query, deadline, searched, environment.clock());
             return pageToken.isEmpty()
                     ? ResultOrError.of(pages.firstPage(buckets))
@@ -59,19 +83,30 @@ public final class TimeRangeService {
         });
     }
 
-    /** Reads the topic from the store. A cached topic could lack new partitions, and the answer their records. */
-    private <T> ResultOrError<T> withTopic(RangeSelection selection, Function<TopicSnapshots, ResultOrError<T>> call) {
+    /**
+     * Reads the topic from the store. A cached topic could lack new partitions, and the answer their records.
+     *
+     * @param known saves this request, if the call does not need new partitions
+     */
+    private <T> ResultOrError<T> withTopic(
+            RangeSelection selection, Optional<Topic> known, Function<TopicSnapshots, ResultOrError<T>> call) {
         return PartitionErrorConverter.guard(
                 selection.topic(),
-                () -> topics.topicNow(selection.topic(), selection.partitions()).then(topic -> {
-                    try {
-                        return reader.sharingDownloads(
-                                selection.partitionsOf(topic).size(),
-                                environment.sleeper(),
-                                shared -> call.apply(new TopicSnapshots(topic, shared, environment.executor())));
-                    } catch (TopicSnapshots.MissingHeadException e) {
-                        return ResultOrError.failure(topics.missingHead(topic));
-                    }
-                }));
+                () -> known.flatMap(topic -> callUnlessDeleted(selection, topic, call))
+                        .orElseGet(() -> topics.topicNow(selection.topic(), selection.partitions())
+                                .then(topic -> callUnlessDeleted(selection, topic, call)
+                                        .orElseGet(() -> ResultOrError.failure(topics.missingHead(topic))))));
+    }
+
+    private <T> Optional<T> callUnlessDeleted(RangeSelection selection, Topic topic, Function<TopicSnapshots, T> call) {
+        try {
+            return Optional.of(reader.sharingDownloads(
+                    selection.partitionsOf(topic).size(),
+                    environment.sleeper(),
+                    shared -> shared.downloadingEarly((early, downloads) ->
+                            call.apply(new TopicSnapshots(topic, early, downloads, environment.executor())))));
+        } catch (TopicSnapshots.MissingHeadException e) {
+            return Optional.empty();
+        }
     }
 }

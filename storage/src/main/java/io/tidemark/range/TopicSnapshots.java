@@ -1,5 +1,6 @@
 package io.tidemark.range;
 
+import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
@@ -9,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** Reads the partitions of a topic for one call. Thread-safe. */
-record TopicSnapshots(Topic topic, PartitionReader reader, Executor executor) {
+record TopicSnapshots(Topic topic, PartitionReader reader, EarlyDownloads downloads, Executor executor) {
     static final int PARTITIONS_AT_ONCE = 32;
 
     /** Thrown if a partition has no head, usually because the topic was deleted during the call. */

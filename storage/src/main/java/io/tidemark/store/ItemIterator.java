@@ -47,6 +47,11 @@ public final class ItemIterator implements Iterator<ItemQueryResult.ItemWithKey>
         return page.next();
     }
 
+    /** Returns whether {@link #hasNext} would send a query. */
+    public boolean needsQuery() {
+        return !page.hasNext() && hasNextPage();
+    }
+
     /** Returns whether there may be more items, so that {@link #nextPage} can be called. Does not send a query. */
     public boolean hasNextPage() {
         return unread.isPresent();

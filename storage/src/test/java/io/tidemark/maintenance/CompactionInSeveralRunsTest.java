@@ -182,7 +182,8 @@ final class CompactionInSeveralRunsTest {
     void compactionCompletesIfLaterRunHasLessMemory() {
         CompactedTopicEnvironment compacted = RandomCompactedLog.env(23);
         for (int i = 0; i < 13; i++) {
-            compacted.append("a" + i + "=1@" + i, "b" + i + "=2@" + i);
+            // Small segments share their download. So only one with an outdated record takes time of its own.
+            compacted.append("a" + i + "=0@" + i, "a" + i + "=1@" + i, "b" + i + "=2@" + i);
             compacted.merge();
             if (i == 8) {
                 compacted.compact();
@@ -191,9 +192,9 @@ final class CompactionInSeveralRunsTest {
         LimitedCompactionRunner small = new LimitedCompactionRunner(compacted, 48);
         long cleaned = compacted.offsets().cleaned();
         do {
-            assertThat(new LimitedCompactionRunner(compacted).run(18))
+            assertThat(new LimitedCompactionRunner(compacted).run(22))
                     .isInstanceOf(MaintenanceStepResult.Unfinished.class);
-        } while (small.cursor().orElseThrow().next() <= cleaned + 2);
+        } while (small.cursor().orElseThrow().next() <= cleaned + 3);
         long next = small.cursor().orElseThrow().next();
 
         assertThat(small.run(LimitedCompactionRunner.ENDLESS)).isInstanceOf(MaintenanceStepResult.Done.class);

@@ -46,7 +46,7 @@ final class TimeIndexEntryMergerTest {
                 1,
                 0,
                 blocks);
-        new TimeIndexEntryMerger(items, log.env.partition, log.head(), segment, pages.size()).mergeIntoOne();
+        new TimeIndexEntryMerger(items, log.env.partition, log.head(), segment, pages.size(), Lanes.ONE).mergeIntoOne();
     }
 
     private List<BatchReferencePage> merged() {

@@ -8,9 +8,11 @@ import io.tidemark.store.metered.StoreUsage;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Counts what a search of a whole topic needs, as a read by key is, for docs/conditional-writes.md. */
 @Exhaustive
+@Isolated // other tests can take the memory for reading ahead
 final class HistoryCostTest {
     private static final int RECORD_BYTES = 100;
 
@@ -34,7 +36,7 @@ final class HistoryCostTest {
         }
         log.merge();
 
-        assertThat(costOfSearch()).isEqualTo(new Cost(3, 15, 649));
+        assertThat(costOfSearch()).isEqualTo(new Cost(3, 13, 187));
     }
 
     private Cost costOfSearch() {

@@ -29,9 +29,11 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests what is special about a read backwards. {@link RandomTimeRangeTest} compares its answers with a scan. */
 @Exhaustive
+@Isolated // other tests can take the memory for reading ahead
 class NewestFirstTest {
     private static final Optional<String> FIRST = Optional.empty();
     private static final int BLOCKS_PER_SEGMENT = LogSegment.MAX_SIZE_BYTES / LogSegment.BLOCK_SIZE_BYTES;
@@ -56,7 +58,7 @@ class NewestFirstTest {
         }
 
         assertThat(costs.get(1)).isEqualTo(costs.get(0));
-        assertThat(costs.get(0).get(1)).as("read units, GETs").containsExactly(5L, 2L);
+        assertThat(costs.get(0).get(1)).as("read units, GETs").containsExactly(4L, 1L);
     }
 
     @Test
@@ -70,8 +72,8 @@ class NewestFirstTest {
 
         List<Long> in10Gb = costOfNewestTen(topic, before500, 499);
 
-        assertThat(in10Mb).as("read units, GETs").containsExactly(5L, 1L);
-        assertThat(in10Gb).as("read units, GETs").containsExactly(109L, 1L);
+        assertThat(in10Mb).as("read units, GETs").containsExactly(4L, 1L);
+        assertThat(in10Gb).as("read units, GETs").containsExactly(108L, 1L);
     }
 
     @Test

@@ -40,6 +40,7 @@ public final class TimedLog extends TestEnvironment {
     private final ObjectStore bucket;
     private final Tidemark writer = process();
     private long next;
+    private boolean hasKeys;
 
     public TimedLog(int partitions) {
         this(NewStores.create(), partitions);
@@ -68,6 +69,12 @@ public final class TimedLog extends TestEnvironment {
         return bucket;
     }
 
+    /** Gives each further record its offset as a key. */
+    public TimedLog withKeys() {
+        hasKeys = true;
+        return this;
+    }
+
     public TimedLog appendBatchesOf16Kb(int batches) {
         return append(batches, RECORDS_PER_BATCH, RECORD_BYTES);
     }
@@ -78,7 +85,11 @@ public final class TimedLog extends TestEnvironment {
         for (int i = 0; i < requests; i++, next += recordsPerBatch) {
             Bytes batch = BatchWriter.plain(
                     LongStream.range(next, next + recordsPerBatch)
-                            .mapToObj(offset -> new NewRecord(timeOf(offset), Optional.empty(), value, List.of()))
+                            .mapToObj(offset -> new NewRecord(
+                                    timeOf(offset),
+                                    hasKeys ? Optional.of(Bytes.utf8("" + offset)) : Optional.empty(),
+                                    value,
+                                    List.of()))
                             .toList(),
                     Optional.empty());
             List<PartitionBatch> batches = IntStream.range(0, topic.partitionCount())
