@@ -141,6 +141,28 @@ final class LongReaderWaitsTest {
         assertThat(writeUnlessPresent(log.process(), log, "55").toString()).contains("cannot be read at offset 30");
     }
 
+    @Test
+    void smallReceivesOfABacklogShareTheirDownloads() {
+        TimedLog log = Shape.BLOCKS_OF_A_SEGMENT.log();
+        QueueName queue = new QueueName(log.topic().name(), new GroupId("all"));
+        value(log.process().queues().admin().create(queue, Optional.of(QueueEntry.EARLIEST), List.of()));
+        PageLimits five = new PageLimits(5, 6_000_000, record -> 27_000, RequestDeadline.NONE);
+        RemoteProcess process = new RemoteProcess(log);
+
+        RemoteProcess.Cost cost = process.cost(() -> {
+            for (int i = 0; i < 80; i++) {
+                assertThat(value(process.tidemark
+                                        .queues()
+                                        .receive(queue, new Acknowledgements(List.of(), Optional.empty()), five))
+                                .records())
+                        .hasSize(5);
+            }
+        });
+
+        // A receive waits twice by itself. A fetch for each of the 40 blocks would add 80 waits.
+        assertThat(cost.roundTrips() - 2 * 80).isLessThanOrEqualTo(31);
+    }
+
     private static ConditionalWriteOutcome writeUnlessPresent(Tidemark process, TimedLog log, String key) {
         NewRecord record = new NewRecord(1, Optional.of(Bytes.utf8(key)), Optional.empty(), List.of());
         return process.conditionalWrites()

@@ -18,6 +18,7 @@ import java.util.Optional;
  */
 final class BatchCache {
     private static final int MAX_RANGES = 4;
+    private static final int GROWTH = 4;
     private static final int ENTRY_BYTES = 2_000;
 
     /** A compaction that is not complete, or that only removes tombstones, does not change the head. */
@@ -46,6 +47,19 @@ final class BatchCache {
                 .filter(held -> held.contains(offset) && offset >= log.logStartOffset() && held.end() <= end)
                 .findFirst()
                 .map(held -> held.countRead(offset) ? split(partition, held, offset) : held);
+    }
+
+    /**
+     * Returns how many offsets a fetch from this one should take for later receives. A process that has used up the
+     * merged batches before it is catching up, and should not wait for each block.
+     */
+    long offsetsAhead(SharedPartition partition, long offset) {
+        return ranges(partition).stream()
+                .filter(held -> held.end() == offset)
+                .mapToLong(held -> Math.min(
+                        GROWTH * (offset - held.start()),
+                        partition.head().offsets().merged() - offset))
+                .reduce(0, Math::max);
     }
 
     /** Keeps what fits of the batches, and returns the batches for a read from this offset. */

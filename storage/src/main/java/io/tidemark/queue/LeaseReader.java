@@ -145,7 +145,8 @@ final class LeaseReader {
                     queue.isolation(),
                     Duration.ZERO,
                     Optional.empty(),
-                    Math.max(wanted.last() + 1, ahead.skip(next)) - next);
+                    Math.max(
+                            Math.max(wanted.last() + 1, ahead.skip(next)) - next, cache.offsetsAhead(partition, next)));
             var found = new TopicAndPartitionFinder.ResolvedPartition(
                     queue.topic(), queue.topic().partition(partition.number()));
             return fetcher.fetch(request, found, partition.head());
