@@ -21,6 +21,7 @@ ENTRANCES = {
     "io.tidemark.client.Tidemark",
     # No signature has these.
     "io.tidemark.client.ConflictException",
+    "io.tidemark.client.IdempotencyKeyReusedException",
     "io.tidemark.client.RejectException",
     "io.tidemark.client.WriteException",
 }
