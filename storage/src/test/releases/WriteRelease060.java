@@ -5,6 +5,7 @@ import io.tidemark.topic.TopicName;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.types.Types;
@@ -13,15 +14,21 @@ import org.apache.iceberg.types.Types;
  * Writes the sample of release 0.6.0. Arguments: the sample's directory, and the release's script. It adds quotas, a
  * queue with a wait, a queue with a function, and repairs of tables to what the sample of release 0.5.0 has.
  */
-public final class WriteRelease060 extends WriteRelease050 {
+public class WriteRelease060 extends WriteRelease050 {
     private static final String SORTERS = "/topics/tasks/queues/sorters";
     private static final String SHIPPERS = "/topics/parcels/queues/shippers";
 
     public static void main(String[] arguments) throws Exception {
+        write(arguments, () -> null);
+    }
+
+    /** @param more the requests of a later release */
+    static void write(String[] arguments, Callable<?> more) throws Exception {
         Path tables = Path.of(arguments[0], "data", "tables");
         // No server runs after this, so the repair stays due.
         WriteLayout3.lastStep = log -> log.tableAdmin().repair(new TopicName("repairing"));
-        write(arguments, () -> {
+        WriteRelease050.write(arguments, () -> {
+            more.call();
             writeQuotas();
             writeRefusedTable(tables, "repairing");
             writeRefusedTable(tables, "repaired");
@@ -98,7 +105,7 @@ public final class WriteRelease060 extends WriteRelease050 {
         keep("reasons", send("GET", "/topics/dlq.sorters/partitions/0/records?offset=earliest", ""));
     }
 
-    private static void await(String path, Predicate<JsonNode> isDone) throws Exception {
+    static void await(String path, Predicate<JsonNode> isDone) throws Exception {
         for (int poll = 0; !isDone.test(send("GET", path, "")); poll++) {
             if (poll == 600) {
                 throw new IllegalStateException("waited in vain: " + send("GET", path, ""));

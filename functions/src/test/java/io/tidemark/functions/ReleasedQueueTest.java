@@ -34,13 +34,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goes on with the queues, configs and filters of the releases. See {@code WriteRelease050} and {@code WriteRelease060}. */
+/** Goes on with the queues, configs, filters and conditions of the releases. See {@code WriteRelease050} and its subclasses. */
 @SuppressWarnings("NullAway.Init") // each test opens its release
 class ReleasedQueueTest {
-    static final List<String> RELEASES = List.of("0.5.0", "0.6.0");
+    static final List<String> RELEASES = List.of("0.5.0", "0.6.0", "0.7.0");
     private static final String SORTERS = "/topics/tasks/queues/sorters";
     private static final String SHIPPERS = "/topics/parcels/queues/shippers";
+    private static final String PRINTERS = "/topics/labels/queues/printers";
     private static final String QUEUE = "/topics/jobs/queues/packers";
     private static final String SUBSCRIPTION = "/topics/sales/subscriptions/paid";
     private static final String LETTERS = "/topics/dlq.packers/partitions/0/records?offset=earliest";
@@ -139,9 +141,10 @@ class ReleasedQueueTest {
         assertThat(delivered).containsExactly(0L, 2L);
     }
 
-    @Test
-    void releasedRecordWaitsForItsTimeAndTheDeadLetterKeepsItsReason() throws IOException {
-        open("0.6.0");
+    @ParameterizedTest
+    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    void releasedRecordWaitsForItsTimeAndTheDeadLetterKeepsItsReason(String release) throws IOException {
+        open(release);
         assertHas(send("GET", "/topics/dlq.sorters/partitions/0/records?offset=earliest", ""), released("reasons"));
         assertThat(send("GET", SORTERS, "").toString()).contains("\"waiting\":1,", "\"retry_backoff_ms\":900000");
         clock.advance(Duration.ofMinutes(14));
@@ -155,20 +158,63 @@ class ReleasedQueueTest {
         assertThat(received.findValuesAsText("delivery_count")).containsExactly("2");
     }
 
-    @Test
-    void functionOfAQueueKeepsItsSettingsAndGetsItsRecordAndItsRedrive() throws IOException {
-        open("0.6.0");
+    @ParameterizedTest
+    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    void functionOfAQueueKeepsItsSettingsAndGetsItsRecordAndItsRedrive(String release) throws IOException {
+        open(release);
         assertThat(send("GET", SHIPPERS, "").path("function").toString())
                 .contains("\"concurrency\":3,\"batch_size\":1,\"decode\":true", "cannot connect");
         clock.advance(Duration.ofHours(1));
 
-        new SubscriptionDeliveryHandler(service)
-                .handleRequest(
-                        Map.of("queue_topic", "parcels", "queue_group", "shippers"),
-                        FixedLambdaContext.with(Duration.ofMinutes(15)));
+        deliver("parcels", "shippers");
 
         assertThat(delivered).containsExactlyInAnyOrder(1L, 2L);
         assertThat(send("GET", SHIPPERS, "").required("lag").asLong()).isZero();
+    }
+
+    @Test
+    void pausedFunctionGetsItsRecordAndItsRedriveOnlyAfterItIsResumed() throws IOException {
+        open("0.7.0");
+        clock.advance(Duration.ofHours(1));
+        deliver("labels", "printers");
+        assertThat(delivered).isEmpty();
+        assertThat(send("GET", PRINTERS, "").at("/function/state").asText()).isEqualTo("PAUSED");
+
+        send("POST", PRINTERS + ":resume", "{}");
+        deliver("labels", "printers");
+
+        assertThat(delivered).containsExactlyInAnyOrder(0L, 1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    void grownTopicRefusesAConditionWithoutAPartition() throws IOException {
+        open("0.7.0");
+
+        HttpAnswer answer = claimSeat("ann-2");
+
+        assertThat(answer.status()).as(answer.text()).isEqualTo(400);
+        assertThat(answer.text()).contains("Partitions were added");
+    }
+
+    @Test
+    void repeatedWriteFromBeforeTheGrowthGetsItsFirstOffset() throws IOException {
+        open("0.7.0");
+
+        assertHas(claimSeat("ann-1").json(), released("claimed"));
+    }
+
+    private HttpAnswer claimSeat(String idempotencyKey) {
+        Map<String, String> headers = Map.of("content-type", "application/json", "idempotency-key", idempotencyKey);
+        return host.send("POST", "/v3/clusters/local/topics/seats/records:batch", headers, """
+            {"entries":[{"id":"a","key":{"type":"STRING","data":"a"},"value":{"type":"STRING","data":"Ann"}}],
+             "condition":{"scope":"key","end_offset":0}}""");
+    }
+
+    private void deliver(String topic, String group) {
+        new SubscriptionDeliveryHandler(service)
+                .handleRequest(
+                        Map.of("queue_topic", topic, "queue_group", group),
+                        FixedLambdaContext.with(Duration.ofMinutes(15)));
     }
 
     /** Polls for a minute, and accepts each record. */
