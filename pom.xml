@@ -64,6 +64,7 @@
     <version.hamcrest>3.0</version.hamcrest>
     <version.httpclient>5.6.4</version.httpclient>
     <version.iceberg>1.12.0</version.iceberg>
+    <version.jackson>2.21.10</version.jackson>
     <version.jazzer>0.30.0</version.jazzer>
     <version.jmh>1.37</version.jmh>
     <version.joda-time>2.12.7</version.joda-time>
@@ -71,11 +72,14 @@
     <version.json-schema-validator>1.5.9</version.json-schema-validator>
     <version.jspecify>1.0.0</version.jspecify>
     <version.junit>6.0.3</version.junit>
-    <version.kafka>4.3.1</version.kafka>
+    <version.kafka>4.3.2</version.kafka>
+    <!-- Kafka's published tests, and its connector for files. They run with the libraries of version.kafka. -->
+    <version.kafka-tests>4.3.1</version.kafka-tests>
     <version.lambda-serialization>1.2.0</version.lambda-serialization>
     <version.log4j>2.25.4</version.log4j>
-    <version.lz4>1.10.2</version.lz4>
+    <version.lz4>1.11.4</version.lz4>
     <version.metrics-core>2.2.0</version.metrics-core>
+    <version.netty>4.1.142.Final</version.netty>
     <version.nullaway>0.13.4</version.nullaway>
     <version.palantir-java-format>2.103.0</version.palantir-java-format>
     <version.parquet>1.17.1</version.parquet>
@@ -87,7 +91,9 @@
     <version.runtime-interface-client>2.10.1</version.runtime-interface-client>
     <version.s3proxy>4.0.0</version.s3proxy>
     <version.slf4j>2.0.17</version.slf4j>
+    <version.snappy>1.1.10.12</version.snappy>
     <version.testcontainers>2.0.5</version.testcontainers>
+    <version.vertx>4.5.38</version.vertx>
     <version.woodstox>7.1.1</version.woodstox>
     <!-- The version that kafka-clients uses. -->
     <version.zstd>1.5.6-10</version.zstd>
@@ -147,6 +153,26 @@
         <version>${version.prometheus}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- These three parse what the network sends, and are newer than in the BOM of Quarkus. The first import wins. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${version.jackson}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${version.netty}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${version.vertx}</version>
       </dependency>
       <dependency>
         <groupId>io.quarkus</groupId>
@@ -258,7 +284,7 @@
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>connect-file</artifactId>
-        <version>${version.kafka}</version>
+        <version>${version.kafka-tests}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>
@@ -295,7 +321,7 @@
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients-integration-tests</artifactId>
-        <version>${version.kafka}</version>
+        <version>${version.kafka-tests}</version>
         <classifier>test</classifier>
       </dependency>
       <dependency>
@@ -353,7 +379,7 @@
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-streams-integration-tests</artifactId>
-        <version>${version.kafka}</version>
+        <version>${version.kafka-tests}</version>
         <classifier>test</classifier>
       </dependency>
       <dependency>
@@ -421,6 +447,11 @@
         <groupId>org.testcontainers</groupId>
         <artifactId>testcontainers-localstack</artifactId>
         <version>${version.testcontainers}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${version.snappy}</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

@@ -18,3 +18,14 @@ updates:
     directories: [/, /functions]
     schedule:
       interval: monthly
+  - package-ecosystem: npm
+    directory: /clients/typescript
+    schedule:
+      interval: weekly
+    # The clients are libraries, so their users must be able to keep older versions.
+    versioning-strategy: increase-if-necessary
+  - package-ecosystem: pip
+    directory: /clients/python
+    schedule:
+      interval: weekly
+    versioning-strategy: increase-if-necessary

@@ -292,8 +292,7 @@ final class RecordReader implements AutoCloseable {
         ByteBuffer length = ByteBuffer.wrap(buffer);
         ByteUtils.writeVarint(size, length);
         InputStream framed = new SequenceInputStream(new ByteArrayInputStream(buffer, 0, length.position()), input);
-        DefaultRecord record = DefaultRecord.readPartiallyFrom(
-                framed, baseOffset, batch.kafka().baseTimestamp(), batch.kafka().baseSequence(), logAppendTimeMs());
+        DefaultRecord record = skipContent(framed);
         long sizeRead = input.position() - start;
         if (sizeRead != size) {
             throw new IllegalArgumentException(
@@ -310,17 +309,23 @@ final class RecordReader implements AutoCloseable {
         ByteUtils.writeVarint(size, body);
         int headers = size > FIRST_BUFFER_SIZE_BYTES ? headerCount(body) : 0;
         if (headers > maxHeaders) {
-            return DefaultRecord.readPartiallyFrom(
-                    new ByteArrayInputStream(buffer, 0, start + size),
-                    baseOffset,
-                    batch.kafka().baseTimestamp(),
-                    batch.kafka().baseSequence(),
-                    logAppendTimeMs());
+            return skipContent(new ByteArrayInputStream(buffer, 0, start + size));
         }
         recordMemory.growTo((long) size * COPIES + (long) headers * HEADER_BYTES);
         body.rewind();
         return DefaultRecord.readFrom(
                 body, baseOffset, batch.kafka().baseTimestamp(), batch.kafka().baseSequence(), logAppendTimeMs());
+    }
+
+    /** Skipping takes no memory, so Kafka need not limit the size of the record. */
+    private DefaultRecord skipContent(InputStream record) throws IOException {
+        return DefaultRecord.readPartiallyFrom(
+                record,
+                baseOffset,
+                batch.kafka().baseTimestamp(),
+                batch.kafka().baseSequence(),
+                logAppendTimeMs(),
+                Integer.MAX_VALUE);
     }
 
     /** Skips the attributes, timestamp, offset, key and value of a record, and reads the number of its headers. */

@@ -83,6 +83,9 @@ final class TopicConfigKeys {
         ignored("segment.index.bytes", WholeNumber.int32(4), "10485760");
         ignored("segment.jitter.ms", WholeNumber.int64(0), "0");
         ignored("unclean.leader.election.enable", new Flag(), "false");
+        // Releases before layout 4 cannot read a topic with a config that they do not know.
+        define(new TopicConfigKey(
+                "max.decompressed.message.bytes", new WholeNumber(1, 2_147_483_639), "2147483639", false, 4));
     }
 
     static final TopicConfigKey COMMIT_IMMEDIATE = own(TopicConfig.COMMIT_IMMEDIATE, new Flag(), "false", 4);

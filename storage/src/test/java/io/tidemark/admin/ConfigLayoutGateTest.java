@@ -46,6 +46,14 @@ final class ConfigLayoutGateTest {
     }
 
     @Test
+    void configThatKafkaAddedLaterIsRefusedInLayout3() {
+        storeHas(3);
+        env.create(ORDERS.value(), 1, Map.of());
+
+        assertThat(set("max.decompressed.message.bytes", "1000").toString()).contains("INVALID_CONFIG", "layout 4");
+    }
+
+    @Test
     void validationIsRefusedInLayout3() {
         storeHas(3);
         env.create(ORDERS.value(), 1, Map.of());

@@ -145,7 +145,7 @@ final class BatchCompactorTest {
         Bytes stamped = batch.bytesWithOffset();
         ByteBuffer out = ByteBuffer.allocate(1 << 16);
         MemoryRecords.readableRecords(ByteBuffer.wrap(stamped.toByteArray()))
-                .filterTo(filter, out, BufferSupplier.NO_CACHING);
+                .filterTo(filter, out, BufferSupplier.NO_CACHING, Integer.MAX_VALUE);
         return MemoryRecords.readableRecords(out.flip());
     }
 

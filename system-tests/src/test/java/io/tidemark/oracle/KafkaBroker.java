@@ -20,7 +20,7 @@ import org.apache.kafka.common.utils.Exit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Real Kafka 4.3.1 broker that all tests in this JVM share. It starts when a test first needs it, and stops with the
+ * Real Kafka 4.3.2 broker that all tests in this JVM share. It starts when a test first needs it, and stops with the
  * JVM.
  */
 public final class KafkaBroker {

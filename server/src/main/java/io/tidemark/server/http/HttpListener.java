@@ -93,6 +93,7 @@ public final class HttpListener {
                         .setMaxInitialLineLength(MAX_HEADER_BYTES)
                         .setMaxHeaderSize(MAX_HEADER_BYTES))
                 .connectionHandler(connections::add)
+                .invalidRequestHandler(this::handleInvalid)
                 .requestHandler(this::handle);
         scheduleTick();
     }
@@ -126,6 +127,15 @@ public final class HttpListener {
             return this;
         } catch (CompletionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        }
+    }
+
+    /** Netty refuses an unknown Transfer-Encoding with an empty 400. {@link RequestHeaderValidator} gives the reason. */
+    private void handleInvalid(HttpServerRequest request) {
+        if (RequestHeaderValidator.hasUnsupportedEncoding(request)) {
+            handle(request);
+        } else {
+            HttpServerRequest.DEFAULT_INVALID_REQUEST_HANDLER.handle(request);
         }
     }
 

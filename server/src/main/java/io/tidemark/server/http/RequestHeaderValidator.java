@@ -57,8 +57,7 @@ final class RequestHeaderValidator {
         if (isChangeByOtherSite(request, access)) {
             return rejection(403, "Web pages of other sites must not change data. Allow them with --allow-origin");
         }
-        Optional<String> encoding = Optional.ofNullable(request.getHeader(HttpHeaders.TRANSFER_ENCODING));
-        if (encoding.filter(name -> !name.equalsIgnoreCase("chunked")).isPresent()) {
+        if (hasUnsupportedEncoding(request)) {
             return rejection(501, "Unsupported Transfer-Encoding: only chunked is supported");
         }
         Optional<String> length = Optional.ofNullable(request.getHeader(HttpHeaders.CONTENT_LENGTH));
@@ -98,6 +97,11 @@ final class RequestHeaderValidator {
         } catch (URISyntaxException e) {
             return false;
         }
+    }
+
+    static boolean hasUnsupportedEncoding(HttpServerRequest request) {
+        String encoding = request.getHeader(HttpHeaders.TRANSFER_ENCODING);
+        return encoding != null && !encoding.equalsIgnoreCase("chunked");
     }
 
     static boolean announcesBody(HttpServerRequest request) {
