@@ -20,7 +20,7 @@ jobs:
       matrix:
         stage: [checks, unit, exhaustive, system, infra, libraries, release]
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 40 # a stage, and the 20 minutes after which a test that hangs prints its threads
     steps:
       - uses: actions/checkout@v5
         with:
@@ -32,7 +32,7 @@ jobs:
   # The only check that needs Docker, so .ci/run does not have it.
   localstack:
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 40
     steps:
       - uses: actions/checkout@v5
         with:

@@ -16,7 +16,7 @@ jobs:
       matrix:
         stage: [checks, unit, exhaustive, system, infra, libraries, release, load, fuzz, kafka, clients, dynalite, stacks]
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180 # a stage, and the hour after which a test that hangs prints its threads
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,3 +24,17 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/tools
       - run: .ci/run --full ${{ matrix.stage }}
+
+  # The functions run on Java 21 by default. These stages also start their packages.
+  java-21:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+        with:
+          java: "21"
+      - run: .ci/run unit exhaustive system

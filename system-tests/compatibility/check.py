@@ -34,7 +34,7 @@ def main(full: bool) -> int:
     report(java_api.LIST.name, unlisted)
     is_broken = False
     for release in releases:
-        tree = unpack(release)
+        tree = build(release)
         breaks = contract_of(tree).broken_by(current) + java_api.breaks(tree / JAR, ROOT / JAR)
         report(release, breaks)
         is_broken |= bool(breaks)
@@ -122,19 +122,12 @@ def command_line(tree: Path) -> Iterator[Callable[..., str]]:
         yield cache(run_in_jvm)
 
 
-def unpack(release: str) -> Path:
-    """Returns a folder with the files of a release. It is kept, so that a release is built once."""
-    resolve = [str(ROOT / ".ci/release-commit"), release]
-    commit = subprocess.run(resolve, stdout=subprocess.PIPE, text=True, check=False).stdout.strip()
-    if not commit:
-        sys.exit(f"compatibility: cannot unpack the release {release}")
-    tree = ROOT / "target/compatibility" / commit
-    if not (tree / "unpacked").exists():
-        tree.mkdir(parents=True, exist_ok=True)
-        archive = subprocess.run(["git", "archive", commit], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
-        subprocess.run(["tar", "-xmf", "-"], cwd=tree, input=archive, check=True)
-        (tree / "unpacked").touch()
-    return tree
+def build(release: str) -> Path:
+    """Returns a folder with the files and the jar of a release."""
+    built = subprocess.run([ROOT / ".ci/build-release", release], stdout=subprocess.PIPE, text=True, check=False)
+    if built.returncode != 0:
+        sys.exit(f"compatibility: cannot build the release {release}")
+    return Path(built.stdout.strip())
 
 
 if __name__ == "__main__":

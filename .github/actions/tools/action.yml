@@ -1,12 +1,16 @@
 name: Tools
 description: Installs the tools that .ci/run expects. It installs the others itself.
+inputs:
+  java:
+    description: The version of Java
+    default: "17"
 runs:
   using: composite
   steps:
     - uses: actions/setup-java@v5
       with:
         distribution: temurin
-        java-version: 17
+        java-version: ${{ inputs.java }}
         cache: maven
     - uses: actions/setup-python@v6
       with:

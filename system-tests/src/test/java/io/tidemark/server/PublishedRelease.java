@@ -9,41 +9,19 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/** Builds an earlier release from the git history, and helps to run it. The build stays in {@code target/releases}. */
+/** Builds an earlier release from the git history, and helps to run it. */
 final class PublishedRelease {
     private PublishedRelease() {}
 
     /** Returns the start script of the release with this version. */
     static Path script(String version) throws IOException, InterruptedException {
-        String commit =
-                run(Path.of(".."), "bash", ".ci/release-commit", version).strip();
-        Path directory = Path.of("target", "releases", commit).toAbsolutePath();
-        if (!Files.exists(directory)) {
-            // An interrupted run must not leave a directory that looks complete.
-            Path unpacked = Files.createTempDirectory(Files.createDirectories(directory.getParent()), commit);
-            Path archive = unpacked.resolve("sources.tar");
-            run(Path.of(".."), "git", "archive", "--output", archive.toString(), commit);
-            run(unpacked, "tar", "-xf", archive.toString());
-            Files.delete(archive);
-            try {
-                Files.move(unpacked, directory, StandardCopyOption.ATOMIC_MOVE);
-            } catch (FileSystemException e) {
-                // A test in another process may have been faster.
-                if (!Files.exists(directory)) {
-                    throw e;
-                }
-            }
-        }
-        Path script = directory.resolve("tidemark");
-        // The script compiles the server if that is necessary.
-        run(directory, script.toString(), "local", "--help");
-        return script;
+        // The folder is the last line, after the messages of a build.
+        List<String> lines =
+                run(Path.of(".."), "bash", ".ci/build-release", version).lines().toList();
+        return Path.of(lines.get(lines.size() - 1), "tidemark");
     }
 
     /** Returns the options that name these stores. All releases understand them. */
