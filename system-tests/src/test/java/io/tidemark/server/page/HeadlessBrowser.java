@@ -108,6 +108,11 @@ final class HeadlessBrowser implements AutoCloseable {
                 "--disable-gpu",
                 "--disable-dev-shm-usage",
                 "--no-first-run",
+                "--disable-background-networking",
+                "--disable-component-update",
+                // Chromium would render its own controls for each new window, which takes a second of CPU time.
+                "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,"
+                        + "WebUIReloadButton,PreloadTopChromeWebUI,SpareRendererForSitePerProcess",
                 "--remote-debugging-port=0",
                 "--user-data-dir=" + directory,
                 "about:blank"));
