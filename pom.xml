@@ -42,7 +42,7 @@
     <revision>0.8.0</revision>
     <!-- Each JVM loads and compiles the same classes again. That pays only for tests that are long, or that often wait. -->
     <test.forks>1</test.forks>
-    <test.forks.server>3</test.forks.server>
+    <test.forks.server>2</test.forks.server>
     <!-- Most tests run for a short time, so the optimizing JIT compiler costs more than it saves. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.jit.storage>${test.jit}</test.jit.storage>

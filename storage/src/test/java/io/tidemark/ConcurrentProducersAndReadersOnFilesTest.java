@@ -8,6 +8,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
+@Exhaustive
 final class ConcurrentProducersAndReadersOnFilesTest extends ConcurrentProducersAndReadersContract {
     @TempDir
     Path directory;

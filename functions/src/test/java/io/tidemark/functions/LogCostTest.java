@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.api.EnvironmentVariables;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Counts the log bytes of a small write, with the module's defaults and in its frugal example, for docs/cost.md. */
 @Isolated // captures the log
+@Exhaustive
 class LogCostTest {
     private static final Path MODULE = Path.of("../infra/modules/tidemark");
     private static final Clock CLOCK = Clock.fixed(TestEnvironment.START, ZoneOffset.UTC);

@@ -4,6 +4,7 @@ import static io.tidemark.lake.LakeFixture.ORDERS;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test begins with a table that has two rows which the log no longer has. */
+@Exhaustive
 class LostEntryTest {
     @RegisterExtension
     static final SilencedLogger QUIET = SilencedLogger.of("io.tidemark.lake");

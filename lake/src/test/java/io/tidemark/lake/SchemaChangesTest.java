@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests where values go after a change that the registry accepts. A single quote stands for a double one. */
+@Exhaustive
 class SchemaChangesTest {
     private static final String A = "{'type':'record','name':'n.A','fields':[{'name':'x','type':'int'}]}";
     private static final String B = A.replace("n.A", "n.B");
@@ -139,7 +140,6 @@ class SchemaChangesTest {
             PROTOBUF; string; 'a'; repeated string; ['a']; a__list_string=[a]
             PROTOBUF; int64; 1; uint64; '18446744073709551615'; a__decimal_0=18446744073709551615
             """)
-    @Exhaustive
     void valueGoesToItsColumnIfThatHoldsItAndElseBesideIt(
             SchemaType format, String first, String firstJson, String second, String json, String cell) {
         copy(field(format, first, firstJson), field(format, second, json));

@@ -186,6 +186,7 @@ class SchemaColumnsTest {
     }
 
     @Test
+    @Exhaustive
     void newFieldsBecomeColumnsInStructsListsAndMapsAndSurviveAMerge() {
         String fields = "{'name':'s','type':['null',{'type':'record','name':'N','fields':[%s]}]},"
                 + "{'name':'l','type':{'type':'array','items':'N'}},{'name':'m','type':{'type':'map','values':'N'}}";

@@ -94,6 +94,7 @@ class UpkeepTest {
     }
 
     @Test
+    @Exhaustive
     void smallFilesWithManyRowsCountAsLarge() {
         for (int i = 0; i < 10; i++) {
             lake.append(0, Collections.nCopies(400, "{}").toArray(String[]::new));
@@ -187,6 +188,7 @@ class UpkeepTest {
     }
 
     @Test
+    @Exhaustive
     void damagedFileFailsTheMergeButNewRecordsAreStillCopied() throws IOException {
         commit(9, 10);
         Files.writeString(Path.of(lake.liveFiles().get(3).location()), "damaged");

@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.cli.CommandResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code tidemark audit} on a data directory that a server has written. */
+@Exhaustive
 class AuditCommandIT {
     private static final String INTACT = """
         checked   2 partitions, 2 batches or blocks of segments, 0 time-index entries

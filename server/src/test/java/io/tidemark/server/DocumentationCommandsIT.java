@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands in the docs against a local server, and checks that they print the documented output. */
+@Exhaustive
 class DocumentationCommandsIT {
     private static LocalServer server;
 
@@ -50,20 +51,17 @@ class DocumentationCommandsIT {
     }
 
     @Test
-    @Exhaustive
     void commandsOfTheHttpGuideCanBeRunASecondTimeOnTheSameServer() throws Exception {
         assertSucceeds("docs/http.md");
         assertSucceeds("docs/http.md");
     }
 
     @Test
-    @Exhaustive
     void commandsOfTheGuideForOtherServicesPrintTheDocumentedOutput() throws Exception {
         assertSucceeds("docs/sources.md");
     }
 
     @Test
-    @Exhaustive
     void commandsInLoadGuidePrintTheDocumentedOutput(@TempDir Path directory) throws Exception {
         // The guide shows its files with cat, and the answers as a terminal in UTC has them.
         Files.writeString(directory.resolve("app.log"), """

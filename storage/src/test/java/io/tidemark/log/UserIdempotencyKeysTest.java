@@ -2,6 +2,7 @@ package io.tidemark.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.produce.ProduceRecordsRequest;
@@ -35,6 +36,7 @@ final class UserIdempotencyKeysTest {
     /** After many other keys, the first one has left the head. */
     @ParameterizedTest
     @ValueSource(ints = {0, 150})
+    @Exhaustive
     void keyWithoutAUserCountsOnlyForTheSameRecords(int laterKeys) {
         List<String> first = produce(request("order-1", "tea"));
         for (int i = 0; i < laterKeys; i++) {

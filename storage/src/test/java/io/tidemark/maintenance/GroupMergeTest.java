@@ -203,6 +203,7 @@ final class GroupMergeTest {
     }
 
     @Test
+    @Exhaustive
     void secondRunThatStartsAtAnyCallDoesNotRepeatTheMerge() {
         List<StoreCall> calls = callsOfRun();
         for (int at = firstClaim(calls) - 1; at <= lastQueueChange(calls); at++) {

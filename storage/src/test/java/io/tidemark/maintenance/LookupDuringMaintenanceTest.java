@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests many interleavings of maintenance with lookups and fetches. Each response must match a state that the log had
  * during the request.
  */
+@Exhaustive
 final class LookupDuringMaintenanceTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -41,7 +42,6 @@ final class LookupDuringMaintenanceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Exhaustive
     void lookupIsCorrectIfAWholeMaintenanceRunHappensBetweenItsReads(boolean expires) {
         for (LookupOrFetch request : LookupOrFetch.all(new LogWithPendingMaintenance(expires))) {
             int calls = 1;
@@ -77,7 +77,6 @@ final class LookupDuringMaintenanceTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Exhaustive
     void lookupIsCorrectIfOneMaintenanceWriteHappensBetweenItsReads(boolean expires) {
         for (LookupOrFetch request : LookupOrFetch.all(new LogWithPendingMaintenance(expires))) {
             int[] calls = {1};

@@ -122,7 +122,8 @@ class ReleasedDirectoriesTest {
 
     @Test
     void sampleOfRelease070HasItsNewAttributes() throws IOException {
-        assertThat(AllItems.in(ReleasedSample.ofRelease("0.7.0", directory).data()).values())
+        assertThat(AllItems.in(ReleasedSample.ofRelease("0.7.0", directory).data())
+                        .values())
                 .flatMap(item -> item.attributes().keySet())
                 .contains("grown", "stopped", "narrowed");
     }
@@ -209,6 +210,7 @@ class ReleasedDirectoriesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    @Exhaustive
     void copyingTheItemFilesBackUndoesTheUpgrade(int layout) throws IOException {
         ReleasedSample sample = ReleasedSample.killed(layout, directory);
         DirectoryContent before = DirectoryContent.of(sample.data());

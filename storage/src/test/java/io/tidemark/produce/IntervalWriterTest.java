@@ -11,6 +11,7 @@ import static io.tidemark.simulation.TopicEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.pacing.ClientPace;
@@ -58,6 +59,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the requests of Kafka connections are flushed. All times are simulated. */
+@Exhaustive
 final class IntervalWriterTest {
     private final SimulatedServer server = new SimulatedServer(3, INTERVAL);
 

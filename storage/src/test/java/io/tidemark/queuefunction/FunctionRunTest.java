@@ -8,6 +8,7 @@ import static io.tidemark.queuefunction.FunctionEnvironment.jobs;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
@@ -92,6 +93,7 @@ final class FunctionRunTest {
     }
 
     @Test
+    @Exhaustive
     void secondStartFindsTheLeaseTaken() {
         env.answer(call -> env.handledAfter(Duration.ofSeconds(100)));
         env.append(0, jobs(10));
@@ -107,6 +109,7 @@ final class FunctionRunTest {
     }
 
     @Test
+    @Exhaustive
     void successorSubtractsTheCallsThatStillRunAndUsesEachThreadThatEnds() {
         env.answer(call -> env.handledAfter(Duration.ofSeconds(call.values().contains("slow") ? 250 : 100)));
         env.append(0, jobs(15));
@@ -193,6 +196,7 @@ final class FunctionRunTest {
 
     @ParameterizedTest
     @EnumSource(FaultInjector.Loss.class)
+    @Exhaustive
     void anyOneLostStoreCallDelaysARecordByAMinuteAtMost(FaultInjector.Loss loss) {
         for (int number = 1; ; number++) {
             FunctionEnvironment faulty = new FunctionEnvironment(1);
@@ -229,6 +233,7 @@ final class FunctionRunTest {
     }
 
     @Test
+    @Exhaustive
     void callWhoseAnswerIsLostKeepsItsThreadForTheLongestCall() {
         env.answer(call -> env.calls.size() == 1 ? new Answer.Unavailable("connection reset", true) : HANDLED);
         env.append(0, "a");
@@ -293,6 +298,7 @@ final class FunctionRunTest {
     }
 
     @Test
+    @Exhaustive
     void largeRecordsGetSmallerBatchesAndLeaveRoomInThePool() {
         var pool = env.deliver.memoryPools().stream()
                 .filter(each -> each.name().equals("delivered_records"))

@@ -4,12 +4,14 @@ import static io.tidemark.queuefunction.FunctionEnvironment.QUEUE;
 import static io.tidemark.queuefunction.FunctionEnvironment.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.store.metered.StoreUsage;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Counts the requests of {@code wake} and {@code deliver}. docs/internals/inner-costs.md has the same numbers. */
+@Exhaustive
 final class QueueFunctionCostTest {
     /** Dollars for one unit, one invocation and one second of 1 GB on Lambda, and one call of the schedule. */
     private static final double READ = 0.125e-6;

@@ -12,15 +12,19 @@ import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.queuefunction.FunctionEnvironment.Invocation;
 import io.tidemark.simulation.FaultInjector;
+import io.tidemark.store.SeededTestRunner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits and locks that are made for a crash must not hold up a queue after a smaller trouble. */
@@ -144,9 +148,19 @@ final class SmallTroublesTest {
         assertThat(env.values().stream().mapToInt(List::size).sum()).isEqualTo(3_000 + 4 * bad.size());
     }
 
+    static Stream<Arguments> refusals() {
+        return Stream.of(
+                        Arguments.of(150, 7, 10, 10),
+                        Arguments.of(100, 1, 100, 1),
+                        Arguments.of(100, 1, 10, 10),
+                        Arguments.of(100, 1, 1, 1),
+                        Arguments.of(300, 2, 1, 500))
+                .limit(SeededTestRunner.size(1, 5));
+    }
+
     /** @param distance one in so many of the first records is refused, until there are {@code refused} */
     @ParameterizedTest
-    @CsvSource({"100, 1, 100, 1", "100, 1, 10, 10", "100, 1, 1, 1", "150, 7, 10, 10", "300, 2, 1, 500"})
+    @MethodSource("refusals")
     void recordsThatGet404LeaveRoomForLaterOnesAndCostNoDelivery(
             int refused, int distance, int concurrency, int batchSize) {
         env.answer(call -> {

@@ -3,6 +3,7 @@ package io.tidemark.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.Exhaustive;
 import java.nio.ByteBuffer;
 import java.nio.ReadOnlyBufferException;
 import java.util.List;
@@ -29,6 +30,7 @@ class BytesTest {
     }
 
     @Test
+    @Exhaustive
     void everyShortTextIsFoundWhereAStringFindsIt() {
         List<String> parts = IntStream.range(1, 1 << 8)
                 .mapToObj(i -> Integer.toString(i, 2).substring(1))

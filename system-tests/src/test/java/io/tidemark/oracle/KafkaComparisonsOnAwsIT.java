@@ -1,15 +1,15 @@
 package io.tidemark.oracle;
 
+import io.tidemark.Nightly;
 import io.tidemark.store.aws.NeedsAws;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Repeats most tests that compare Tidemark with a Kafka broker. Here, Tidemark stores its data in an AWS emulator. In
  * the original tests, it stores them in memory.
  */
 @NeedsAws
-@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+@Nightly
 class KafkaComparisonsOnAwsIT {
     @Nested
     class ProduceOnAws extends ProduceMatchesKafkaIT {

@@ -31,7 +31,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Eight writers add to five counters, by reading and writing on condition. They use two servers and the functions of the
@@ -58,7 +57,6 @@ final class ConditionalCountersIT {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @Test
-    @Timeout(value = 1, unit = TimeUnit.HOURS)
     void eachCounterHasExactlyTheNumbersFromOneOn() throws Exception {
         int kafkaPort = FreePort.find();
         try (ServerProcess first = startServer(kafkaPort);

@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.server.kafka.TopicCopier;
 import io.tidemark.server.kafka.TopicCopyChecker;
 import io.tidemark.store.ConditionWaiter;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the other server has taken over. {@code -Dtidemark.endurance=true} runs more and longer freezes.
  */
 @NeedsAws
-@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+@Nightly
 final class FrozenServerIT {
     private static final boolean IS_LONG = Boolean.getBoolean("tidemark.endurance");
     private static final int ROUNDS = IS_LONG ? 10 : 1;

@@ -3,6 +3,7 @@ package io.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Nightly;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsTestEndpoint;
@@ -20,14 +21,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Lets all kinds of workers share one queue: over HTTP on two servers and on a function of the deployment package, and as
  * Kafka's share consumers. Kills each of the three processes while a worker holds records from it.
  */
 @NeedsAws
-@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+@Nightly
 final class MixedQueueIT {
     /** With more than four, the HTTP workers use the board. */
     private static final int PARTITIONS = 5;

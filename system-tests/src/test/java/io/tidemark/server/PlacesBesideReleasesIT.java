@@ -3,6 +3,7 @@ package io.tidemark.server;
 import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Places;
@@ -18,7 +19,6 @@ import io.tidemark.simulation.StoredPlaces;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
-import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.aws.AwsTestEndpoint;
@@ -41,11 +41,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -56,6 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @NeedsAws
 @SuppressWarnings("NullAway.Init") // the test starts the release
+@Nightly
 class PlacesBesideReleasesIT {
     private static final long FIRST_MS = 1_700_000_000_000L;
 
@@ -80,15 +79,13 @@ class PlacesBesideReleasesIT {
     private URI oldUrl;
     private HttpApiClient old;
 
-    /** The releases, with the layouts of their stores. Only the thorough run builds the older ones. */
+    /** The releases, with the layouts of their stores. */
     static Stream<Arguments> releases() {
-        return Stream.of(Arguments.of("0.4.0", 4), Arguments.of("0.3.0", 3), Arguments.of("0.2.0", 2))
-                .limit(SeededTestRunner.size(1, 3));
+        return Stream.of(Arguments.of("0.4.0", 4), Arguments.of("0.3.0", 3), Arguments.of("0.2.0", 2));
     }
 
     @ParameterizedTest
     @MethodSource("releases")
-    @Timeout(value = 1, unit = TimeUnit.HOURS) // it may have to build the release, and starts many processes
     void lookupsStayExactWhileAReleaseChangesTheLog(String version, long layout) throws Exception {
         script = PublishedRelease.script(version);
         try (ServerProcess server =

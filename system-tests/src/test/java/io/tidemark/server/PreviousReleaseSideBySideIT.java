@@ -3,6 +3,7 @@ package io.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Nightly;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
 import io.tidemark.cli.CommandResult;
@@ -23,11 +24,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Runs a server of release 0.2.0, which knows only layout 2, beside a server of today's code on the same stores. */
 @NeedsAws
-@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+@Nightly
 class PreviousReleaseSideBySideIT {
     private static final String REASON = "has layout version 3; this release reads version 2";
 

@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.migration.ReleasedSample;
 import io.tidemark.server.access.SecureServer;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts the server on the data of the releases, and on damaged data. */
@@ -110,7 +110,7 @@ class UpgradeIT {
 
     @Nested
     @NeedsAws
-    @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+    @Nightly
     class OnAws {
         @Test
         void serverOnATableOfLayout1AsksForTheMigration() throws Exception {

@@ -4,6 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Exhaustive;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -61,6 +62,7 @@ abstract class AwkwardRecordsTest {
     }
 
     @Test
+    @Exhaustive
     void largeBatchOfSmallerRecordsIsRefusedWithAHintToUseJson() {
         AwkwardRecords.append(api.tidemark(), "t", "x".repeat(2_500_000), "y".repeat(2_500_000));
 
@@ -69,6 +71,7 @@ abstract class AwkwardRecordsTest {
     }
 
     @Test
+    @Exhaustive
     void bodyThatFitsNoFormatIsRefusedWithTheLimitsAndAWayThatWorks() {
         HttpAnswer json = api.post(TOPICS + "/t/records", " ".repeat(6_000_001));
         HttpAnswer batch = api.sendBinary(

@@ -4,6 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Exhaustive;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import java.util.List;
@@ -102,6 +103,7 @@ abstract class IdempotencyKeyHeaderTest {
     }
 
     @Test
+    @Exhaustive
     void recordsAboveOneBatchAreSplitOnlyWithoutAKey() {
         String record = "{\"partition_id\":0,\"value\":{\"type\":\"STRING\",\"data\":\"" + "x".repeat(250) + "\"}}";
 

@@ -164,6 +164,7 @@ abstract class ProduceHandlerTest {
 
     @ParameterizedTest
     @CsvSource({"4999,200", "5000,200", "5001,400"})
+    @Exhaustive
     void produceOfMoreThan5000RecordsIsRejected(int count, int status) {
         assertThat(api.post(RECORDS, "{}".repeat(count)).status()).isEqualTo(status);
     }

@@ -4,6 +4,7 @@ import static io.tidemark.api.suite.InMemoryApiClient.TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.Exhaustive;
 import io.tidemark.api.suite.InMemoryApiClient.HttpAnswer;
 import io.tidemark.delivery.SubscriberInvoker;
 import io.tidemark.delivery.SubscriptionService;
@@ -138,6 +139,7 @@ abstract class TypedFiltersTest {
 
     /** The parser reads a long text in parts, and a union can lie across their border. */
     @Test
+    @Exhaustive
     void lastUnionOfALargeRecordIsFound() {
         String schema = "{'type':'array','items':{'type':'map','values':['int','string']}}";
         produce(

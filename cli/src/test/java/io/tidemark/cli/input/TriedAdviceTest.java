@@ -3,6 +3,7 @@ package io.tidemark.cli.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.tidemark.Exhaustive;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A refusal suggests options only if they read the whole file rightly. Today is 2026-06-01. */
+@Exhaustive
 class TriedAdviceTest {
     @TempDir
     Path directory;

@@ -3,6 +3,7 @@ package io.tidemark.functions.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.tidemark.Exhaustive;
 import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.SubscriberInvoker.Answer;
 import io.tidemark.record.Bytes;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@link LambdaSubscriberInvoker} against a local stub of Lambda's Invoke API. */
+@Exhaustive
 class LambdaSubscriberInvokerIT {
     private static final String ENDPOINT = "aws.endpointUrlLambda";
     private static final List<DeliveredRecord> RECORDS = List.of(new DeliveredRecord(

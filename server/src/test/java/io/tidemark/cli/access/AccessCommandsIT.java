@@ -45,6 +45,7 @@ class AccessCommandsIT {
     }
 
     @Test
+    @Exhaustive
     void usersOfANewDirectoryLogInToItsServer() throws Exception {
         assertThat(run("users add boss --admin", "\uFEFFsecret-of-boss\r\n").out())
                 .isEqualTo("Added the user boss, who may do everything.\n");

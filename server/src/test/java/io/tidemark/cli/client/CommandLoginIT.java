@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how commands log in, and what they say if they cannot. */
+@Exhaustive
 class CommandLoginIT {
     private static SecureServer secure;
     private static String url;
@@ -86,7 +87,6 @@ class CommandLoginIT {
     }
 
     @Test
-    @Exhaustive
     void userWhoMayNotListQuotasSetsAndRemovesOne() throws IOException {
         secure.addUser("ops");
         secure.allow("ops", AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, "kafka-cluster");
@@ -100,7 +100,6 @@ class CommandLoginIT {
     }
 
     @Test
-    @Exhaustive
     void commandTakesThePasswordFromItsEnvironment() throws IOException {
         assertThat(runAs("alice", "write orders hello")).contains("Wrote 1 record to orders.");
     }
@@ -117,7 +116,6 @@ class CommandLoginIT {
     }
 
     @Test
-    @Exhaustive
     void aclForAMistypedTopicGetsTheNearestName() throws IOException {
         assertThat(runAs(ADMIN, "acls add alice --deny read --topic salareis --topic salaries"))
                 .containsOnlyOnce("Did you mean")
@@ -219,7 +217,6 @@ class CommandLoginIT {
     }
 
     @Test
-    @Exhaustive
     void passwordIsSentInClearOnlyToALoopbackAddress() throws IOException {
         try (UnreliableProxy proxy = new UnreliableProxy(url, n -> UnreliableProxy.Fate.FORWARD)) {
             // This spelling reaches the proxy, but is not among those that the command takes for this machine.

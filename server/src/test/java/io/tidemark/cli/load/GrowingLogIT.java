@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests loads of files that grow, are rotated, or resemble loaded ones. */
+@Exhaustive
 class GrowingLogIT {
     private static final String LOG = "app.log";
     private static final String TIME = "2024-03-09 08:15:00 ";
@@ -74,7 +75,6 @@ class GrowingLogIT {
     }
 
     @Test
-    @Exhaustive
     void logThatGrowsAtEachRequestGetsTheCheckedRecords() {
         rig.append(LOG, text(1, 50));
 
@@ -94,7 +94,6 @@ class GrowingLogIT {
     }
 
     @Test
-    @Exhaustive
     void logThatIsOverwrittenBetweenThePassesWritesNothingUnchecked() {
         for (int moment = 6; moment < 12; moment++) {
             createTopic();
@@ -155,7 +154,6 @@ class GrowingLogIT {
     }
 
     @Test
-    @Exhaustive
     void firstLoadThatIsCutAtAnyByteLosesNothingAndRepeatsNoLine() {
         String whole = text(1, 1) + "  at here\n" + text(2, 2);
         for (int cut = TIME.length(); cut < whole.length(); cut += CALL_STEP) {
@@ -345,7 +343,6 @@ class GrowingLogIT {
 
     /** A run that has read a new log just before another run has such a copy, too. */
     @Test
-    @Exhaustive
     void olderCopyThatEndsInsideTheFirstRecordAddsNothing() {
         for (int records = 1; records <= 3; records++) {
             rig = new LoadRig(SERVER.url(), directory, 2);
@@ -431,7 +428,6 @@ class GrowingLogIT {
 
     @ParameterizedTest
     @EnumSource(names = {"FAIL_BEFORE", "FAIL_AFTER", "LOSE_ANSWER"})
-    @Exhaustive
     void continuationThatStopsAtAnyRequestIsCompletedFromALongerFile(Fate fate) {
         AtomicBoolean isReached = new AtomicBoolean(true);
         for (int moment = 1; isReached.getAndSet(false); moment += CALL_STEP) {
@@ -454,7 +450,6 @@ class GrowingLogIT {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
-    @Exhaustive
     void rivalThatSeesMoreOfTheLogAtAnyRequestCausesNoDuplicates(int loadedBefore) {
         AtomicBoolean isReached = new AtomicBoolean(true);
         for (int moment = 1; isReached.getAndSet(false); moment += CALL_STEP) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.Exhaustive;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.testing.TidemarkServer;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code load --subject}. In JSON, ' stands for ". */
+@Exhaustive
 final class LoadWithSubjectIT {
     private static final String FILE = "orders.jsonl";
     private static final String FIELDS =

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A start reads few notes, and decides as if it had read all. */
+@Exhaustive
 class NoteSummaryIT {
     private static final String LOG = "app.log";
     private static final Instant TIME = Instant.parse("2024-03-09T08:15:00Z");
@@ -49,7 +50,6 @@ class NoteSummaryIT {
     }
 
     @Test
-    @Exhaustive
     void notesOfOtherTopicsAreNotDownloaded() throws IOException {
         rig.addNotes(Collections.nCopies(5_000, "{\"topic_id\":\"" + "x".repeat(800) + "\"}"));
         append(LOG, 1, 1);
@@ -58,7 +58,6 @@ class NoteSummaryIT {
     }
 
     @Test
-    @Exhaustive
     void notesOfAnOldFeedCountAndAreReadOnce() throws IOException {
         noteFeed(2_000);
         assertThat(rig.load(LOG).out()).contains("Wrote 0 records");
@@ -85,7 +84,6 @@ class NoteSummaryIT {
     }
 
     @Test
-    @Exhaustive
     void summaryOfManyFilesHasSeveralPiecesAndAllFiles() {
         LoadHistory history = new LoadHistory();
         List<String> notes = new ArrayList<>();
@@ -103,7 +101,6 @@ class NoteSummaryIT {
 
     @ParameterizedTest
     @ValueSource(strings = {LOG, "app-2024%04d.log"})
-    @Exhaustive
     void startAfterAThousandRotationsIsSmall(String names) throws IOException {
         LoadHistory history = new LoadHistory();
         List<String> notes = new ArrayList<>();
@@ -124,7 +121,6 @@ class NoteSummaryIT {
 
     @ParameterizedTest
     @CsvSource({"2024-03-09 08:15, --zone=UTC", "Mar  9 08:15, --year=2024"})
-    @Exhaustive
     void filesThatASummaryLeavesOutStillCount(String minute, String option) throws IOException {
         IntFunction<String> name = day -> "app-202403" + (10 + day) + ".log";
         for (int day = 0; day < 26; day++) {
@@ -156,7 +152,6 @@ class NoteSummaryIT {
     }
 
     @Test
-    @Exhaustive
     void olderCopyFromTheMiddleOfAFeedAddsNothing() {
         noteFeed(50);
         summarize();
@@ -166,7 +161,6 @@ class NoteSummaryIT {
     }
 
     @Test
-    @Exhaustive
     void branchThatARunWithAllNotesBeginsCountsForARunWithASummary() throws IOException {
         noteFeed(200);
         summarize();
@@ -183,7 +177,6 @@ class NoteSummaryIT {
     }
 
     @Test
-    @Exhaustive
     void summaryThatStopsAtAnyRequestChangesNothing() {
         for (int moment = 4, status = 1; status != 0; moment++) {
             append(LOG, moment, moment);

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests logs whose times have no year or no date, over their rotations. */
+@Exhaustive
 class UndatedLogIT {
     private static final String LOG = "syslog";
 
@@ -118,7 +119,6 @@ class UndatedLogIT {
     }
 
     @Test
-    @Exhaustive
     void followedFilesOfOneLogAreDatedTogether() {
         rig.append("syslog.1", "Dec 30 08:00:00 a\n");
         rig.append(LOG, "Jan  2 08:00:00 b\n");

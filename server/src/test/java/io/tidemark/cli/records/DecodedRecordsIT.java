@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import com.sun.net.httpserver.HttpServer;
+import io.tidemark.Exhaustive;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
@@ -47,6 +48,7 @@ import picocli.CommandLine;
 
 /** Writes records with schemas to a real server, and reads them in each way. In JSON, ' stands for ". */
 @Timeout(180)
+@Exhaustive
 final class DecodedRecordsIT {
     private static final String DATA = quoted("{'id':9007199254740993,'price':12.50}");
     private static final String SCHEMA = quoted("{'type':'record','name':'Order','fields':[{'name':'id','type':'long'},"

@@ -39,6 +39,7 @@ class RecordCommandsIT {
     private static final TidemarkServer SERVER = TidemarkServer.start();
 
     @Test
+    @Exhaustive
     void rangeAndHistogramOfTheSampleEqualTheFile() throws IOException {
         run("load", "packages", SAMPLE.toString(), "--zone=UTC", "--partitions=3");
         List<String> ofTheDay = Files.readAllLines(SAMPLE).stream()

@@ -2,6 +2,7 @@ package io.tidemark.cli.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.ApiCall;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Tests that the commands find what is there, or say why not. */
+@Exhaustive
 class SearchCommandsIT {
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();

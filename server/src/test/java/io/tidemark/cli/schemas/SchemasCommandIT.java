@@ -93,6 +93,7 @@ class SchemasCommandIT {
     }
 
     @Test
+    @Exhaustive
     void importCopiesIdsReferencesDeletionsAndConfigsAndCanBeRepeated() throws IOException {
         try (TidemarkServer source = TidemarkServer.start();
                 TidemarkServer target = TidemarkServer.start()) {

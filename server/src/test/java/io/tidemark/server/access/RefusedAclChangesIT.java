@@ -4,6 +4,7 @@ import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.server.http.SecureHttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Both ports refuse changes that lock out all admins, and ACLs that can never match. */
+@Exhaustive
 final class RefusedAclChangesIT {
     private static SecureServer secure;
     private static SecureHttpClient http;

@@ -88,6 +88,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Sends invalid requests to the server's port for Kafka clients. After each test, the server must still answer valid
  * requests.
  */
+@Exhaustive
 final class BadInputIT {
     private static final NetworkLimits LIMITS =
             new NetworkLimits(1 << 20, 3 << 20, 100, Duration.ofSeconds(2), Duration.ofMinutes(10));
@@ -263,7 +264,6 @@ final class BadInputIT {
     }
 
     @Test
-    @Exhaustive
     void existingAndNewConnectionsAreServedDespite5000IdleConnections() throws IOException {
         List<Socket> silent = new ArrayList<>();
         try (TestServer usual = new TestServer();
@@ -307,7 +307,6 @@ final class BadInputIT {
     }
 
     @Test
-    @Exhaustive
     void requestThatRepeatsAPartitionThousandsOfTimesClosesTheConnection() throws IOException {
         try (RawClient client = client()) {
             assertThat(client.call(deleteRecords(IntStream.range(0, 1_000).map(i -> 7))))
@@ -330,7 +329,6 @@ final class BadInputIT {
 
     /** Kafka's parser alone would need many minutes of the network thread. */
     @Test
-    @Exhaustive
     void produceThatRepeatsATopicThousandsOfTimesClosesTheConnection() throws IOException {
         TopicProduceDataCollection topics = new TopicProduceDataCollection(20_001);
         IntStream.range(0, 20_000).forEach(i -> topics.add(new TopicProduceData().setName("any")));
@@ -422,7 +420,6 @@ final class BadInputIT {
     }
 
     @Test
-    @Exhaustive
     void answeredRequestsNoLongerCountTowardTheLimitOnFields() throws IOException {
         try (RawClient client = client()) {
             // Together, these requests have more fields than the server's limit for all unanswered requests. They
@@ -546,7 +543,6 @@ final class BadInputIT {
     }
 
     @Test
-    @Exhaustive
     void connectionsThatStopInTheMiddleOfALargeRequestAreClosed() throws IOException {
         List<RawClient> stalled = new ArrayList<>();
         try {

@@ -92,6 +92,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses Kafka's tools and clients on a server with ACLs, and changes the ACLs meanwhile. */
+@Exhaustive
 final class KafkaPermissionsIT {
     @TempDir
     static Path directory;
@@ -116,7 +117,6 @@ final class KafkaPermissionsIT {
     }
 
     @Test
-    @Exhaustive
     void kafkasToolsManageUsersAndAcls() throws Exception {
         String ann = "--entity-type users --entity-name ann";
         assertThat(configs(
@@ -150,7 +150,6 @@ final class KafkaPermissionsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
-    @Exhaustive
     void subscriptionByPatternGetsOnlyAllowedTopics(String protocol) {
         String user = user("reader-" + protocol, READ, TOPIC, orders);
         server.allow(user, READ, GROUP, user);
@@ -237,7 +236,6 @@ final class KafkaPermissionsIT {
     }
 
     @Test
-    @Exhaustive
     void waitingShareFetchGetsNoRecordThatIsAppendedAfterItsAclWasRemoved() throws IOException {
         String user = user("sharer", READ, TOPIC, orders);
         server.allow(user, READ, GROUP, user);
@@ -337,7 +335,6 @@ final class KafkaPermissionsIT {
     }
 
     @Test
-    @Exhaustive
     void oversizedProduceDoesNotTellWhetherItsTopicsExist() throws IOException {
         ProduceRequestData huge = data.produce(
                 List.of(orders, data.name("other")),
@@ -409,7 +406,6 @@ final class KafkaPermissionsIT {
     }
 
     @Test
-    @Exhaustive
     void serverThatCannotReadItsAclsAnswersWithARetriableError() throws Exception {
         TestEnvironment env = new TestEnvironment(1);
         FaultInjector calls = new FaultInjector();
@@ -463,7 +459,6 @@ final class KafkaPermissionsIT {
 
     /** Adds a user with one permission. */
     @Test
-    @Exhaustive
     void shareGroupIsHiddenFromAUserWhoMayNotDescribeAnAssignedTopic() throws IOException {
         GroupRequests requests = new GroupRequests(admin);
         ConditionWaiter.until(

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.store.ConditionWaiter;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** Tests the consumer groups of several servers that share a store. */
+@Exhaustive
 final class MultiServerGroupsIT {
     /** Settings for a server that shares its store with other servers, and so needs an advertised address. */
     static final BrokerSettings SHARED = new BrokerSettings(

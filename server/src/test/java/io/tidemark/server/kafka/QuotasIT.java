@@ -47,6 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Most quotas here are so low that one request earns many minutes. So a slow machine changes no result. */
+@Exhaustive
 final class QuotasIT {
     private static final int BYTES = 20_000;
     private static final String RECORD = "{'value':{'type':'STRING','data':'" + "x".repeat(BYTES) + "'}}";
@@ -161,7 +162,6 @@ final class QuotasIT {
 
     /** Those bytes are requests whose timeout runs, so their producer would send them again. */
     @Test
-    @Exhaustive
     void systemHoldsFewUnreadBytesOfAThrottledProducer() throws Exception {
         ClientQuotaAlteration quota = new ClientQuotaAlteration(
                 new ClientQuotaEntity(Map.of("client-id", "raw")),
@@ -386,7 +386,6 @@ final class QuotasIT {
     }
 
     @Test
-    @Exhaustive
     void eventStreamGoesOnOnlyAfterItsThrottleTime() {
         admin.json("POST", "topics", "{'topic_name':'streamed','partitions_count':1}");
         admin.json("POST", "topics/streamed/records", RECORD);
@@ -422,7 +421,6 @@ final class QuotasIT {
     }
 
     @Test
-    @Exhaustive
     void quotaSurvivesARestart() throws Exception {
         ClientQuotaEntity app = new ClientQuotaEntity(Map.of("client-id", "app"));
         try (TestServer plain = new TestServer()) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Two servers in two zones, and a topic with three replicas. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Exhaustive
 final class RacksIT {
     private static final int PARTITIONS = 100;
 
@@ -94,7 +95,6 @@ final class RacksIT {
     }
 
     @Test
-    @Exhaustive
     void consumersGetThePartitionsOfTheirZoneAsFarAsEqualSharesAllow() throws Exception {
         try (KafkaConsumer<String, String> a = member("a");
                 KafkaConsumer<String, String> b = member("b")) {

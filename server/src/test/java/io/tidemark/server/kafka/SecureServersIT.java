@@ -53,6 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers with TLS on one store. Their certificates come from different authorities. */
+@Exhaustive
 class SecureServersIT {
     /** One large request fills the memory. */
     private static final NetworkLimits LITTLE_MEMORY =
@@ -124,7 +125,6 @@ class SecureServersIT {
     }
 
     @Test
-    @Exhaustive
     void requestsThatWaitForMemoryInATlsBufferAreAllServed() throws Exception {
         awaitOwnClientsReachBothServers();
         Map<String, Object> settings = first.server().ownClientConfigs();
@@ -163,7 +163,6 @@ class SecureServersIT {
     }
 
     @Test
-    @Exhaustive
     void newCertificateServesClientsAndServersWithoutARestart() throws IOException {
         awaitOwnClientsReachBothServers();
         try (RawClient before = second.connect()) {
@@ -209,7 +208,6 @@ class SecureServersIT {
     }
 
     @Test
-    @Exhaustive
     void ownClientOfAServerThatJoinsAndLeavesIsNeverRefused(@TempDir Path directory) throws Exception {
         try (CapturedLogMessages log = new CapturedLogMessages()) {
             Running passing = Running.start(directory);

@@ -65,6 +65,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Manages queues with Kafka's requests. Another process has created them, so the coordinator has never seen them. */
+@Exhaustive
 final class ShareGroupAdminIT {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final QueueName QUEUE = queue("billing");
@@ -106,7 +107,6 @@ final class ShareGroupAdminIT {
     }
 
     @Test
-    @Exhaustive
     void eachQueueIsListedByOneOfTwoServers() throws Exception {
         List<String> groups = IntStream.range(0, 16).mapToObj(i -> "group-" + i).toList();
         groups.forEach(group -> create(queue(group)));
@@ -195,7 +195,6 @@ final class ShareGroupAdminIT {
 
     @ParameterizedTest
     @EnumSource(names = {"NO_EFFECT", "LOST_REPLY"})
-    @Exhaustive
     void adminClientGetsTheRightAnswerWhicheverStoreCallFails(Loss loss) throws Exception {
         move("billing", 0);
         for (int number = 1; number <= 14; number++) {
@@ -218,7 +217,6 @@ final class ShareGroupAdminIT {
     }
 
     @Test
-    @Exhaustive
     void longListsCostNoStoreCallForEachEntry() throws IOException {
         List<String> names = IntStream.range(0, 2_000)
                 .mapToObj(i -> i == 0 ? "orders" : "name-" + i)

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.http.SecureHttpClient;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Exhaustive
 final class TrafficMetricsIT {
     private static final String RECORD = "{'value':{'type':'STRING','data':'tea'}}";
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Exhaustive
 final class OverviewRoutesIT {
     private static SecureServer secure;
     private static SecureHttpClient admin;
@@ -83,7 +84,6 @@ final class OverviewRoutesIT {
     }
 
     @Test
-    @Exhaustive
     void topicListsItsVisibleGroupsWithTheirLagInIt() {
         commitStart("billing", "orders");
         commitStart("billing", "salaries");

@@ -3,6 +3,7 @@ package io.tidemark.server.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.server.StartupException;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.http.ChangedHttpRequests;
@@ -20,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -68,7 +68,7 @@ final class ChangedInputIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true", disabledReason = "it takes half a minute")
+    @Nightly
     void listsWithThousandsOfEqualEntriesAreAnsweredOrRefused() throws Exception {
         try (SecureServer server = SecureServer.start(directory, options -> options);
                 Findings findings = new Findings();

@@ -3,28 +3,25 @@ package io.tidemark.simulation.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.store.SeededTestRunner;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-/** On a busy machine, 200 seeds take longer than the default limit. The simulation itself finds an actor that hangs. */
 @Exhaustive
-@Timeout(value = 1, unit = TimeUnit.HOURS)
 final class QueueFunctionSimulationTest {
     @Test
     void eachRecordIsAcceptedOrADeadLetterAndTheConcurrencyHolds() throws InterruptedException {
         SeededTestRunner.forEach(
-                12, 200, seed -> new QueueSimulation(seed).withFunction().run(List.of()));
+                6, 200, seed -> new QueueSimulation(seed).withFunction().run(List.of()));
     }
 
     @Test
     void eachDueRecordReachesTheFunctionInThePromisedTimeOnceFaultsEnd() throws InterruptedException {
         SeededTestRunner.forEach(
-                16,
+                6,
                 200,
                 seed -> new QueueSimulation(seed)
                         .withFunctionAndTroublesThatEnd()
@@ -32,6 +29,7 @@ final class QueueFunctionSimulationTest {
     }
 
     @Test
+    @Nightly
     void simulationOfProgressMeetsEachKindOfTrouble() throws InterruptedException {
         Set<String> missing = new TreeSet<>(
                 List.of("CRASH", "OUTAGE", "SLOW_STORE", "THROTTLING", "call that hangs", "dead letter", "wait"));

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.store.ConditionWaiter;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,11 +22,10 @@ import org.apache.kafka.connect.runtime.Connect;
 import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests Kafka Connect in distributed mode, with its config, offset and status topics in Tidemark. */
-@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+@Nightly
 @Tag("kafka")
 final class KafkaConnectIT {
     private static final String CONNECTOR = """

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.store.ConditionWaiter;
 import java.time.Duration;
@@ -24,10 +25,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.connect.mirror.MirrorMaker;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** MirrorMaker 2 copies topics and the offsets of their groups from a Kafka broker to Tidemark, and back. */
-@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+@Nightly
 @Tag("kafka")
 final class MirrorMakerIT {
     private static final int BEFORE = 100;

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
@@ -38,10 +39,9 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.mirror.MirrorMaker;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Follows docs/move-from-kafka.md with its own settings: from a Kafka broker to Tidemark, and back. */
-@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+@Nightly
 @Tag("kafka")
 final class MoveFromKafkaGuideIT {
     private static final String ORDERS = "shop-orders";

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -40,7 +41,6 @@ import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests what clients are told while servers that share a store come and go. */
 final class ServerReplacementIT {
@@ -218,7 +218,7 @@ final class ServerReplacementIT {
 
     /** The other server has not seen it dead, so it does not take the groups that it would get in an election. */
     @Test
-    @EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+    @Nightly
     void serverWithALateHeartbeatTakesAllItsGroupsBack() throws Exception {
         FaultInjector faults = new FaultInjector();
         try (TestServer store = new TestServer();

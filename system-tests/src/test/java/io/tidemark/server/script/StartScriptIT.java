@@ -3,6 +3,7 @@ package io.tidemark.server.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.tidemark.Nightly;
 import io.tidemark.migration.Migration;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.ServerProcess;
@@ -189,6 +190,7 @@ class StartScriptIT {
     }
 
     @Test
+    @Nightly
     void commandLoadsItsClassesFromAnArchiveAndIgnoresADamagedOne() throws Exception {
         List<String> command = List.of(
                 "env",

@@ -3,18 +3,18 @@ package io.tidemark.server.kafka.published;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectIteration;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import io.tidemark.Nightly;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.streams.integration.EosIntegrationTest;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.platform.engine.DiscoverySelector;
 
 /** Runs Apache Kafka's own tests of transactions in Kafka Streams. */
-@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+@Nightly
 final class ApacheKafkaExactlyOnceTestsIT extends ApacheKafkaTestRunner {
     /** Tests to skip with the classic group protocol, where they would wait 30 seconds for a session timeout. */
     private static final Set<String> WAIT_WITH_CLASSIC_PROTOCOL = Set.of(

@@ -1,12 +1,12 @@
 package io.tidemark.server.kafka.published;
 
+import io.tidemark.Nightly;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.platform.engine.DiscoverySelector;
 
 /** Runs Apache Kafka's own tests of aggregations in Kafka Streams. */
-@EnabledIfSystemProperty(named = "tidemark.thorough", matches = "true")
+@Nightly
 final class ApacheKafkaStreamsTestsIT extends ApacheKafkaTestRunner {
     static Stream<List<DiscoverySelector>> tests() {
         return classes("org.apache.kafka.streams.integration.KStreamAggregationIntegrationTest");
