@@ -107,8 +107,9 @@ final class EndTransactionDecider {
             return TransactionCoordinatorDecision.refused(
                     KafkaError.INVALID_TXN_STATE, "The transaction was already committed and cannot be aborted.");
         }
+        // After a timeout, Kafka Streams recovers from PRODUCER_FENCED, but not from INVALID_TXN_STATE.
         return TransactionCoordinatorDecision.refused(
-                KafkaError.INVALID_TXN_STATE,
+                request.newEpoch() ? KafkaError.PRODUCER_FENCED : KafkaError.INVALID_TXN_STATE,
                 "The transaction was already aborted, by this producer or after its timeout, and cannot be"
                         + " committed.");
     }

@@ -68,7 +68,7 @@ final class ExpiredTransactionCleanerTest {
         maintain();
 
         assertThat(error(owner.send(0, "b"))).isEqualTo(KafkaError.INVALID_PRODUCER_EPOCH);
-        assertThat(error(owner.commit())).isEqualTo(KafkaError.INVALID_TXN_STATE);
+        assertThat(error(owner.commit())).isEqualTo(KafkaError.PRODUCER_FENCED);
         value(owner.abort());
         value(owner.send(0, "c"));
         value(owner.commit());
@@ -85,7 +85,7 @@ final class ExpiredTransactionCleanerTest {
         TestTransactionalProducer overtaken = client.on(env.process(timeout));
 
         assertThat(error(overtaken.commit())).isEqualTo(KafkaError.CONCURRENT_TRANSACTIONS);
-        assertThat(error(overtaken.commit())).isEqualTo(KafkaError.INVALID_TXN_STATE);
+        assertThat(error(overtaken.commit())).isEqualTo(KafkaError.PRODUCER_FENCED);
         assertThat(timeout.triggered()).isTrue();
         assertThat(visible(process, 0)).isEmpty();
         assertThat(env.head(0).offsets().high()).isEqualTo(2);

@@ -126,7 +126,7 @@ class TransactionalProducerMatchesKafkaIT {
         ends("same id, epoch 1", 0, false);
         ends("INVALID_TXN_STATE", 1, true);
         ends("same id, epoch 1", 0, false);
-        ends("INVALID_TXN_STATE", 0, true);
+        ends("PRODUCER_FENCED", 0, true);
         ends("same id, epoch 2", 1, false);
         ends("PRODUCER_FENCED", 0, false);
         ends("PRODUCER_FENCED", 3, false);
@@ -143,7 +143,7 @@ class TransactionalProducerMatchesKafkaIT {
         sends(Errors.NONE, 1, 0);
         ends("same id, epoch 2", 1, false);
         ends("same id, epoch 2", 1, false);
-        ends("INVALID_TXN_STATE", 1, true);
+        ends("PRODUCER_FENCED", 1, true);
         ends("PRODUCER_FENCED", 0, true);
     }
 
