@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.Nightly;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsTestEndpoint;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
  * deployment package, beside a Kafka producer with other keys.
  */
 @NeedsAws
+@Nightly
 final class ConditionalCountersIT {
     private static final int WRITERS = 8;
     private static final int COUNTERS = 5;
