@@ -61,11 +61,6 @@ public final class BatchLoader {
         this.isDownloaded = isDownloaded;
     }
 
-    /** Returns an empty set of downloads that sends its requests as this loader does. */
-    EarlyDownloads newEarlyDownloads() {
-        return new EarlyDownloads(downloader, !objects.isLocal());
-    }
-
     /**
      * Splits the batches of these segments and pages into chunks that each fit into memory. A chunk is a list of byte
      * ranges, which the caller can read with {@link #load}.

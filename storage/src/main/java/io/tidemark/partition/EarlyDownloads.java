@@ -46,7 +46,8 @@ public final class EarlyDownloads implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EarlyDownloads.class);
 
-    private final Function<List<ObjectRange>, List<Optional<Bytes>>> downloader;
+    private final ObjectStore objects;
+    private final Optional<SharedWindows> windows;
     private final Map<ObjectRange, Get> held = new ConcurrentHashMap<>();
     private final AtomicLong heldBytes = new AtomicLong();
     private volatile boolean isOn;
@@ -72,12 +73,13 @@ public final class EarlyDownloads implements AutoCloseable {
     }
 
     public EarlyDownloads(ObjectStore objects) {
-        this(objects::getAll, !objects.isLocal());
+        this(objects, Optional.empty());
     }
 
-    EarlyDownloads(Function<List<ObjectRange>, List<Optional<Bytes>>> downloader, boolean isOn) {
-        this.downloader = downloader;
-        this.isOn = isOn;
+    EarlyDownloads(ObjectStore objects, Optional<SharedWindows> windows) {
+        this.objects = objects;
+        this.windows = windows;
+        this.isOn = !objects.isLocal();
     }
 
     public static long memoryFor(int rangeBytes) {
@@ -174,6 +176,13 @@ public final class EarlyDownloads implements AutoCloseable {
         return held.containsKey(range);
     }
 
+    /** Returns whether a read of these ranges would send a request. */
+    public boolean mustRequest(List<ObjectRange> ranges) {
+        return !ranges.stream()
+                .allMatch(range -> has(range)
+                        || windows.filter(shared -> shared.has(range)).isPresent());
+    }
+
     /** Works like {@link ObjectStore#get}. */
     public Optional<Bytes> get(ObjectRange range) {
         return getAll(List.of(range)).get(0);
@@ -204,14 +213,18 @@ public final class EarlyDownloads implements AutoCloseable {
         for (ObjectRange range : sorted) {
             if (gets.isEmpty()
                     || gets.getLast().length >= fullBytes
-                    || !gets.getLast().isFollowedBy(range)) {
+                    || !gets.getLast().isFollowedBy(range)
+                    || windows.filter(shared -> shared.wouldShare(range)).isPresent()) {
                 gets.add(new Get());
             }
             gets.getLast().parts.add(range);
             gets.getLast().length += range.length();
             byRange.put(range, gets.getLast());
         }
-        downloader.apply(gets.stream().map(Get::range).toList()).forEach(content -> gets.remove().content = content);
+        List<ObjectRange> joined = gets.stream().map(Get::range).toList();
+        windows.map(shared -> shared.getAll(joined))
+                .orElseGet(() -> objects.getAll(joined))
+                .forEach(content -> gets.remove().content = content);
         return byRange;
     }
 

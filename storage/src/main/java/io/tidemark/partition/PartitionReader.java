@@ -46,18 +46,30 @@ public final class PartitionReader {
 
     /** Runs a request with a reader whose partitions share their downloads; see {@link SharedWindows}. */
     public <T> T sharingDownloads(int partitions, Sleeper sleeper, Function<PartitionReader, T> request) {
-        if (partitions < 2 || objects.isLocal()) {
-            return request.apply(this);
-        }
-        try (SharedWindows windows = new SharedWindows(objects, sleeper, SharedWindows.MEMORY)) {
-            return request.apply(new PartitionReader(heads, objects, new BatchLoader(objects, windows::getAll)));
-        }
+        return withWindows(
+                partitions,
+                sleeper,
+                windows -> request.apply(windows.map(
+                                shared -> new PartitionReader(heads, objects, new BatchLoader(objects, shared::getAll)))
+                        .orElse(this)));
     }
 
-    /** Runs a request with a reader that first looks into the early downloads of this request. */
-    public <T> T downloadingEarly(BiFunction<PartitionReader, EarlyDownloads, T> request) {
-        try (EarlyDownloads early = loader.newEarlyDownloads()) {
-            return request.apply(new PartitionReader(heads, objects, new BatchLoader(objects, early)), early);
+    /** Works like {@link #sharingDownloads}, with a reader that first looks into the early downloads of this request. */
+    public <T> T downloadingEarly(
+            int partitions, Sleeper sleeper, BiFunction<PartitionReader, EarlyDownloads, T> request) {
+        return withWindows(partitions, sleeper, windows -> {
+            try (EarlyDownloads early = new EarlyDownloads(objects, windows)) {
+                return request.apply(new PartitionReader(heads, objects, new BatchLoader(objects, early)), early);
+            }
+        });
+    }
+
+    private <T> T withWindows(int partitions, Sleeper sleeper, Function<Optional<SharedWindows>, T> request) {
+        if (partitions < 2 || objects.isLocal()) {
+            return request.apply(Optional.empty());
+        }
+        try (SharedWindows windows = new SharedWindows(objects, sleeper, SharedWindows.MEMORY)) {
+            return request.apply(Optional.of(windows));
         }
     }
 

@@ -72,7 +72,7 @@ public final class SharedWindows implements AutoCloseable {
         List<Download> sources = new ArrayList<>();
         boolean awaitsWindow = false;
         for (ObjectRange range : ranges) {
-            boolean isShared = range.length() < SMALL_RANGE_BYTES && range.key().startsWith(ObjectId.KEY_PREFIX);
+            boolean isShared = isShared(range);
             Optional<Download> window = isShared ? window(around(range), own) : Optional.empty();
             if (window.isPresent()) {
                 awaitsWindow |= !window.get().content().isDone();
@@ -86,6 +86,20 @@ public final class SharedWindows implements AutoCloseable {
             }
         }
         return sources;
+    }
+
+    private static boolean isShared(ObjectRange range) {
+        return range.length() < SMALL_RANGE_BYTES && range.key().startsWith(ObjectId.KEY_PREFIX);
+    }
+
+    /** Returns whether the range needs no further request. */
+    synchronized boolean has(ObjectRange range) {
+        return isShared(range) && windows.containsKey(around(range));
+    }
+
+    /** Returns whether the range would now be read through a window. */
+    boolean wouldShare(ObjectRange range) {
+        return has(range) || (isShared(range) && memory.freeBytes() > 2L * WINDOW_STEP_BYTES);
     }
 
     private static ObjectRange around(ObjectRange range) {

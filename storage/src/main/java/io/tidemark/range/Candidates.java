@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class Candidates {
     /** One step reads small neighbouring batches together, up to this many and up to the size of a block. */
-    private static final int MAX_RANGES_PER_STEP = 128;
+    static final int MAX_RANGES_PER_STEP = 128;
 
     private final LogStretch stretch;
     private final TimeRange times;

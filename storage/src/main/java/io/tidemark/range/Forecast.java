@@ -79,12 +79,14 @@ final class Forecast {
             bytes = query.testsContent() ? bytes : Math.max(bytes, MARGIN * freeBytes);
         }
         bytes = Math.max(bytes, LogSegment.BLOCK_SIZE_BYTES);
-        if (before.hasLostBet()) {
-            double saved = Math.max(0, MAX_WASTE * before.usedBytes() - before.wastedBytes());
-            bytes = Math.min(bytes, 1 + saved + MAX_WASTE * (usedBytes - before.usedBytes()));
-        }
         return new Demand(
                 (query.testsContent() ? room - 1 + LAST_MATCH : room) * recordsPerMatch, bytes, recordsPerMatch);
+    }
+
+    /** Returns how many bytes the read can afford to download in vain. */
+    synchronized long creditBytes() {
+        double saved = Math.max(0, MAX_WASTE * before.usedBytes() - before.wastedBytes());
+        return before.hasLostBet() ? (long) (1 + saved + MAX_WASTE * (usedBytes - before.usedBytes())) : Long.MAX_VALUE;
     }
 
     synchronized History after(Filled page, long wastedBytes) {

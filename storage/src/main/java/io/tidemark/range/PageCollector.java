@@ -128,17 +128,16 @@ final class PageCollector {
         if (!hasTurn) {
             advance(scanners, scanner -> scanner.step(false));
         } else if (!first.hasCandidate()) {
-            advance(scanners, scanner -> readAhead.list(filled()));
+            advance(scanners, scanner -> readAhead.listFor(scanner, filled()));
         }
-        boolean mustDownload = scanners.stream()
-                .anyMatch(scanner -> !scanner.isReady() && !scanner.nextStep().isEmpty());
-        if (mustDownload && readAhead.download(scanners, filled()) && mayShare) {
+        int stepping = scanners.size();
+        if (readAhead.download(scanners, filled()) && mayShare) {
             scanners.addAll(
                     waiting.stream().filter(PartitionScanner::isReadyOutOfTurn).toList());
             waiting.removeIf(PartitionScanner::isReadyOutOfTurn);
         }
         advance(scanners, scanner -> {
-            if (scanner.damage().isEmpty()) {
+            if (scanner.damage().isEmpty() && scanners.subList(0, stepping).contains(scanner)) {
                 scanner.step(hasTurn && scanner.equals(first));
             }
             // Each goes on to its first match, so that they share the cores and the wait for their time indexes.

@@ -43,7 +43,7 @@ final class PagePlan {
     /**
      * @param scanners in the order of their partitions
      * @param roomBytes the memory for new downloads
-     * @param budgetBytes after so many bytes, the page ends
+     * @param budgetBytes limits the ranges that are downloaded but not yet read
      */
     PagePlan(
             RangeQuery query,

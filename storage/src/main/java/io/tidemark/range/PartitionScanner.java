@@ -49,8 +49,10 @@ final class PartitionScanner {
     /** Each match outside of these offsets is returned or in {@link #found}. */
     private Offsets unread;
 
-    /** The next step reads ranges until they should have this many records. It doubles with each step. */
+    /** The next steps read ranges until they should have this many records. Then it doubles. */
     private long stepRecords;
+
+    private long recordsInSteps;
 
     private long timeMs;
     private long foundBytes;
@@ -335,8 +337,7 @@ final class PartitionScanner {
             if (!unread.isBackward()) {
                 timeMs = Math.max(timeMs, current.listed().get(0).minTimestampMs());
             }
-            stepRanges = readsSingleRanges ? 1 : current.countForStep(stepRecords, unread);
-            stepRecords = Math.min(2 * stepRecords, Integer.MAX_VALUE);
+            stepRanges = readsSingleRanges ? 1 : current.countForStep(stepRecords - recordsInSteps, unread);
         }
     }
 
@@ -373,11 +374,9 @@ final class PartitionScanner {
             current.dropDownloads(isFirst || found.isEmpty() ? 0 : stepRanges);
             return;
         }
-        forecast.noteMatches(
+        noteRead(
                 found.size() - foundBefore,
-                ranges.stream().mapToLong(before::recordsOf).sum(),
-                !hasRead);
-        hasRead = true;
+                ranges.stream().mapToLong(before::recordsOf).sum());
         staleSnapshots = 0;
         current.removeFirst(stepRanges);
         stepRanges = 0;
@@ -385,6 +384,16 @@ final class PartitionScanner {
         if (unread.isBackward() && found.isEmpty() && !unread.isEmpty()) {
             ceiling.after(ranges, stretch, unread, /* mayQuery= */ !isReady())
                     .ifPresent(limitMs -> timeMs = Math.min(timeMs, limitMs));
+        }
+    }
+
+    private void noteRead(int matches, long records) {
+        forecast.noteMatches(matches, records, /* areFirstRanges= */ !hasRead);
+        hasRead = true;
+        recordsInSteps += records;
+        if (recordsInSteps >= stepRecords) {
+            recordsInSteps = 0;
+            stepRecords = Math.min(2 * stepRecords, Integer.MAX_VALUE);
         }
     }
 

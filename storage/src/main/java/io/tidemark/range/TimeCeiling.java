@@ -1,6 +1,8 @@
 package io.tidemark.range;
 
+import io.tidemark.layout.LogSegment;
 import io.tidemark.partition.BatchByteRange;
+import io.tidemark.partition.BatchLoader;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +16,12 @@ final class TimeCeiling {
     private long timeMs = Long.MIN_VALUE;
 
     private long offset;
+
+    /** The ranges that were searched before the last query, and since. */
+    private long askedRanges;
+
+    private long newRanges;
+    private long newBytes;
 
     /** Returns whether the read must pass this range before it gets its next limit. */
     boolean waitsFor(BatchByteRange range) {
@@ -30,7 +38,16 @@ final class TimeCeiling {
                 .mapToLong(BatchByteRange::maxRecordTimestampMs)
                 .max()
                 .orElseThrow();
-        if (mayQuery && seenMs > timeMs && seenMs < Long.MAX_VALUE) {
+        newRanges += searched.size();
+        newBytes += BatchLoader.sizeBytes(searched);
+        // A query can cost more than a few small batches.
+        boolean isWorthIt = searched.get(0).isBlock()
+                || newBytes >= LogSegment.BLOCK_SIZE_BYTES
+                || newRanges >= Math.min(askedRanges, Candidates.MAX_RANGES_PER_STEP);
+        if (mayQuery && isWorthIt && seenMs > timeMs && seenMs < Long.MAX_VALUE) {
+            askedRanges += newRanges;
+            newRanges = 0;
+            newBytes = 0;
             timeMs = seenMs;
             offset = stretch.snapshot().searchStart(seenMs + 1);
         }

@@ -100,11 +100,11 @@ public final class TimeRangeService {
 
     private <T> Optional<T> callUnlessDeleted(RangeSelection selection, Topic topic, Function<TopicSnapshots, T> call) {
         try {
-            return Optional.of(reader.sharingDownloads(
+            return Optional.of(reader.downloadingEarly(
                     selection.partitionsOf(topic).size(),
                     environment.sleeper(),
-                    shared -> shared.downloadingEarly((early, downloads) ->
-                            call.apply(new TopicSnapshots(topic, early, downloads, environment.executor())))));
+                    (early, downloads) ->
+                            call.apply(new TopicSnapshots(topic, early, downloads, environment.executor()))));
         } catch (TopicSnapshots.MissingHeadException e) {
             return Optional.empty();
         }

@@ -187,6 +187,22 @@ final class RangeWaitsTest {
                 .isEqualTo(3 * 16);
     }
 
+    @Test
+    void tinyBatchesOfManyPartitionsAreDownloadedOnceForEachObject() {
+        TimedLog log = new TimedLog(200).append(40, 1, 100);
+
+        assertThat(new CountedRead(log, query(log, TimeRange.ALL, Order.TIME), ALL).cost.gets())
+                .isEqualTo(40);
+    }
+
+    @Test
+    void searchBackwardsThroughTinyBatchesSeldomAsksTheIndex() {
+        TimedLog log = new TimedLog(64).append(200, 1, 100);
+
+        assertThat(new CountedRead(log, search(log, Order.NEWEST, offset -> false), 1).cost.units())
+                .isLessThan(700);
+    }
+
     /** Each reader stops at a match behind its first download, and starts the next reader there. */
     @Test
     void manyReadersOfAWideTopicStayWithinTheSpareMemory() {
