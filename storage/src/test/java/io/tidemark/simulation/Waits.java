@@ -77,6 +77,7 @@ public final class Waits implements StoreInterceptor, Executor, RuntimeEnvironme
     }
 
     /** Returns what the thread waits for, or the thread itself if it has ended. */
+    @SuppressWarnings("FutureReturnValueIgnored") // only its identity is needed
     private Object awaitStop(Thread thread) {
         for (int looks = 0; threads.contains(thread); looks++) {
             if (LockSupport.getBlocker(thread) instanceof FutureTask<?> task && !task.isDone()) {
