@@ -140,7 +140,8 @@ class LongAnswersTest {
 
     @Test
     void errorThatQuotesALoneSurrogateIsValidText() {
-        HttpAnswer answer = send("POST", CLUSTER + "/topics", "{\"" + "\\ud800\\u0000".repeat(1_000) + "\":1}");
+        // The parser quotes only the first half of the character that it does not expect.
+        HttpAnswer answer = send("POST", CLUSTER + "/topics", "{" + Character.toString(0x1F600) + "}");
 
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.json().path("message").asText()).contains("?");
