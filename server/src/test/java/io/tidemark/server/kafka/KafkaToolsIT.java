@@ -192,7 +192,7 @@ final class KafkaToolsIT {
                     .singleElement()
                     .satisfies(state ->
                             assertThat(state.currentTransactionStartOffset()).isEmpty());
-            assertThatThrownBy(producer::commitTransaction).hasMessageContaining("invalid state");
+            assertThatThrownBy(producer::commitTransaction).hasMessageContaining("fences the current one");
         }
     }
 
