@@ -38,7 +38,7 @@ WITH_SECRET = {"aws_secretsmanager_secret_version", "aws_ssm_parameter", "tls_pr
 
 AUTHORIZATIONS = {"AWS_IAM", "JWT"}
 PUBLIC_ACCESS_BLOCKS = ("block_public_acls", "block_public_policy", "ignore_public_acls", "restrict_public_buckets")
-MAX_ALARM_METRICS = 9
+MAX_ALARM_METRICS = 10
 
 
 @dataclass(frozen=True)

@@ -136,20 +136,20 @@ class CheckTest(unittest.TestCase):
             self.any("aws_cloudwatch_metric_alarm").values[key] = value
             self.assert_found("an alarm that notifies nobody")
 
-    def test_more_than_nine_alarm_metrics_are_found(self):
+    def test_more_than_ten_alarm_metrics_are_found(self):
         alarm = self.any("aws_cloudwatch_metric_alarm")
         missing = check.MAX_ALARM_METRICS - len(check.of_type(self.plan, "aws_cloudwatch_metric_alarm"))
         self.plan += [alarm] * missing
         self.assertEqual([], check.findings(self.plan))
         self.plan.append(alarm)
-        self.assert_found("10 alarm metrics")
+        self.assert_found("11 alarm metrics")
 
     def test_each_metric_in_metric_math_counts(self):
-        queries = [{"metric": [{"metric_name": "Errors"}]} for _ in range(10)] + [{"expression": "SUM(METRICS())", "metric": []}]
+        queries = [{"metric": [{"metric_name": "Errors"}]} for _ in range(11)] + [{"expression": "SUM(METRICS())", "metric": []}]
         values = {"metric_query": queries, "alarm_actions": ["arn:aws:sns:eu-central-1:111122223333:alarms"]}
         self.plan = [r for r in self.plan if r.type != "aws_cloudwatch_metric_alarm"]
         self.plan.append(check.Resource("aws_cloudwatch_metric_alarm.math", "aws_cloudwatch_metric_alarm", values, {}))
-        self.assert_found("10 alarm metrics")
+        self.assert_found("11 alarm metrics")
 
     def test_function_url_is_found(self):
         self.plan.append(check.Resource("aws_lambda_function_url.x", "aws_lambda_function_url", {}, {}))

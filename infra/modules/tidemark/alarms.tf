@@ -62,6 +62,26 @@ resource "aws_cloudwatch_metric_alarm" "this" {
   tags               = local.tags
 }
 
+# Work waits for up to one interval of the schedule. maintenance_missing_minutes is longer than that, so it gives the scale.
+resource "aws_cloudwatch_metric_alarm" "maintenance_lag" {
+  count = length(var.alarm_topic_arns) > 0 && var.metrics_namespace != "" ? 1 : 0
+
+  alarm_name          = "${var.name}-maintenance-lag"
+  alarm_description   = "Maintenance has a backlog: its oldest work has been due for ${2 * var.alarm_thresholds.maintenance_missing_minutes} minutes"
+  namespace           = var.metrics_namespace
+  metric_name         = "MaintenanceLag"
+  dimensions          = { FunctionName = local.function_names["maintenance"] }
+  statistic           = "Maximum"
+  period              = var.alarm_thresholds.maintenance_missing_minutes * 60
+  evaluation_periods  = 1
+  threshold           = 2 * var.alarm_thresholds.maintenance_missing_minutes * 60
+  comparison_operator = "GreaterThanOrEqualToThreshold"
+  treat_missing_data  = "notBreaching"
+  alarm_actions       = var.alarm_topic_arns
+  ok_actions          = var.alarm_topic_arns
+  tags                = local.tags
+}
+
 # This alarm is apart from the others, so that they do not depend on the HTTP API, which localstack/deploy.sh leaves out.
 resource "aws_cloudwatch_metric_alarm" "api" {
   count = length(var.alarm_topic_arns) > 0 ? 1 : 0

@@ -17,7 +17,7 @@ run "without_topics_there_are_no_alarms_and_no_dashboard" {
   }
 
   assert {
-    condition     = length(aws_cloudwatch_metric_alarm.this) + length(aws_cloudwatch_metric_alarm.api) == 0
+    condition     = length(aws_cloudwatch_metric_alarm.this) + length(aws_cloudwatch_metric_alarm.api) + length(aws_cloudwatch_metric_alarm.maintenance_lag) == 0
     error_message = "Alarms that notify nobody must not be created, because they cost money."
   }
 
@@ -77,6 +77,14 @@ run "maintenance_has_alarms" {
     error_message = "One dead letter must start the alarm."
   }
 
+  assert {
+    condition = [
+      for alarm in aws_cloudwatch_metric_alarm.maintenance_lag :
+      "${alarm.metric_name} ${alarm.dimensions.FunctionName} ${alarm.threshold} ${alarm.period} ${alarm.treat_missing_data}"
+    ] == ["MaintenanceLag tidemark-maintenance 3600 1800 notBreaching"]
+    error_message = "The alarm must start when work has been due for an hour, and not for an idle log."
+  }
+
   # Runs that use all their time start every 15 minutes.
   assert {
     condition = (
@@ -110,6 +118,11 @@ run "empty_namespace_sends_no_metrics" {
       !contains(keys(f.environment[0].variables), "TIDEMARK_METRICS_NAMESPACE")
     ])
     error_message = "Without a namespace, no function must send metrics."
+  }
+
+  assert {
+    condition     = length(aws_cloudwatch_metric_alarm.maintenance_lag) == 0
+    error_message = "An alarm without its metric must not be created."
   }
 
   assert {

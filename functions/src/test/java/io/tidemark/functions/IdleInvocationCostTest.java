@@ -106,7 +106,7 @@ class IdleInvocationCostTest {
     /**
      * Runs the schedules of one day. The queue has a backlog and an expired lock, but no worker. As in docs/cost.md, each
      * call is assumed to take 100 ms with 1,769 MB, and Lambda to log 1.5 KB about it. The module's tests check the
-     * schedules, and that there are six alarms.
+     * schedules, and that there are seven alarms.
      */
     @Test
     @Exhaustive
@@ -135,7 +135,7 @@ class IdleInvocationCostTest {
         assertThat(handlers).hasSameSizeAs(HttpLambdaFunction.values());
         assertThat(metricLines).as("only the daily sweep reports").hasSizeLessThanOrEqualTo(1);
         assertThat(month).isCloseTo(0.30, within(0.05));
-        assertThat(month + 6 * LambdaPrices.ALARM_PER_MONTH).isLessThan(1);
+        assertThat(month + 7 * LambdaPrices.ALARM_PER_MONTH).isLessThan(1);
     }
 
     private void createQueueWithALock() {

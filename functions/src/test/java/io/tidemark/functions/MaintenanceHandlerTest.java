@@ -37,10 +37,13 @@ class MaintenanceHandlerTest {
         Map<String, Object> report = later.handleRequest(Map.of(), FixedLambdaContext.with(Duration.ofMinutes(1)));
         assertThat(report).containsEntry("partitions_visited", 1).containsEntry("failed", List.of());
         assertThat(report.get("done")).asString().contains("seal=1", "merge=1");
+        assertThat((Long) report.get("oldest_due_seconds"))
+                .isGreaterThan(Duration.ofHours(47).toSeconds());
 
         Map<String, Object> scheduled = Map.of("detail-type", "Scheduled Event", "source", "aws.events");
         assertThat(later.handleRequest(scheduled, FixedLambdaContext.with(Duration.ofMinutes(1))))
-                .containsEntry("partitions_visited", 0);
+                .containsEntry("partitions_visited", 0)
+                .doesNotContainKey("oldest_due_seconds");
     }
 
     @Test

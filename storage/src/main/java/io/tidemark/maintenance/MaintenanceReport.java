@@ -36,8 +36,13 @@ public record MaintenanceReport(
      * @param sinceLastRun time since scheduled maintenance last started; empty for the first run and for manual runs.
      *     After a restart it may be up to ten minutes too high, because start times are stored only that often.
      * @param merge longest time that a page has waited to be merged, among the partitions processed
+     * @param oldestDue how long the oldest entry of the queue had been due when the run began; empty if none was due
      */
-    public record Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge) {}
+    public record Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge, Optional<Duration> oldestDue) {
+        public Lags(Optional<Duration> sinceLastRun, Optional<Duration> merge) {
+            this(sinceLastRun, merge, Optional.empty());
+        }
+    }
 
     /**
      * A maintenance step that was skipped or has failed.

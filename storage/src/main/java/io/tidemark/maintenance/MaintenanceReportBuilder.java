@@ -18,6 +18,8 @@ final class MaintenanceReportBuilder {
     private Optional<Instant> oldestUnmerged = Optional.empty();
     private final Set<PartitionId> visited = new HashSet<>();
     private final Set<PartitionId> heldForTables = new HashSet<>();
+    private final Set<PartitionId> partitionsLeftDue = new HashSet<>();
+    private Optional<Instant> oldestDue = Optional.empty();
     private int leftDue;
 
     synchronized void visited(PartitionId partition) {
@@ -30,6 +32,14 @@ final class MaintenanceReportBuilder {
 
     synchronized void leftDue() {
         leftDue++;
+    }
+
+    synchronized void leftDue(PartitionId partition) {
+        partitionsLeftDue.add(partition);
+    }
+
+    synchronized void dueSince(Instant oldest) {
+        oldestDue = Optional.of(oldest);
     }
 
     synchronized void done(MaintenanceStepName step) {
@@ -67,12 +77,13 @@ final class MaintenanceReportBuilder {
         Optional<Duration> mergeLag = oldestUnmerged.map(oldest -> Duration.between(oldest, time.start()));
         return new MaintenanceReport(
                 visited.size(),
-                leftDue + failures.throttled(),
+                leftDue + partitionsLeftDue.size() + failures.throttled(),
                 done,
                 failures.skippedSteps(),
                 failures.failedSteps(),
                 swept,
-                new MaintenanceReport.Lags(sinceLastRun, mergeLag),
+                new MaintenanceReport.Lags(
+                        sinceLastRun, mergeLag, oldestDue.map(oldest -> Duration.between(oldest, time.start()))),
                 time.elapsed(),
                 heldForTables.size());
     }

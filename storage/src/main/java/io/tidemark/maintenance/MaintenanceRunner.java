@@ -20,9 +20,12 @@ import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionMarkerWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -108,41 +111,69 @@ public final class MaintenanceRunner {
         MaintenanceTimeLimits time = new MaintenanceTimeLimits(environment.clock(), request);
         MaintenanceReportBuilder report = new MaintenanceReportBuilder();
         Optional<Duration> sinceLastRun = request.isScheduled() ? lastRun.replace(time.start()) : Optional.empty();
-        boolean followsQueue = request.topics().isEmpty();
-        boolean endsTransactions = request.includes(MaintenanceStepName.END_TRANSACTIONS);
-        List<MaintenanceQueueEntry> due =
-                followsQueue || endsTransactions ? queue.due(time.start(), report.failures()) : List.of();
-        if (endsTransactions) {
-            // handle transactions first, because open transactions block READ_COMMITTED readers
-            runTransactions(due, time, report);
-        }
-        List<PartitionMaintenanceTask> partitions = followsQueue
-                ? due.stream()
-                        .filter(PartitionMaintenanceTask.class::isInstance)
-                        .map(PartitionMaintenanceTask.class::cast)
-                        .toList()
-                : request.topics().stream()
-                        .flatMap(topic -> partitionsOf(topic, time, report))
-                        .toList();
         MaintenanceStores stores = paced(items, time::isOver);
-        partitionRunner(request, time, report)
-                .run(QueuedPartition.of(queue, partitions), () -> globalSteps.freeSpace(stores, time, report));
-        if (followsQueue) {
+        PartitionMaintenanceRunner runner = partitionRunner(request, time, report);
+        Consumer<List<PartitionMaintenanceTask>> visit = entries -> runner.run(
+                QueuedPartition.of(queue.within(time), entries), () -> globalSteps.freeSpace(stores, time, report));
+        DueEntries due = queue.due(time.start(), report.failures());
+        if (request.topics().isEmpty()) {
+            visit.accept(beginQueue(due, request, time, report));
+            while (due.hasNextPortion() && !time.isOverForPartitions()) {
+                List<MaintenanceQueueEntry> portion = due.nextPortion();
+                if (due.canLookAhead()) {
+                    // The search for transactions has not reached all entries.
+                    runTransactions(portion, request, time, report);
+                }
+                visit.accept(DueEntries.only(PartitionMaintenanceTask.class, portion));
+            }
+            due.waitingPartitions().forEach(report::leftDue);
             globalSteps.run(request, stores, time, report);
+        } else {
+            if (request.includes(MaintenanceStepName.END_TRANSACTIONS)) {
+                beginQueue(due, request, time, report);
+            }
+            visit.accept(request.topics().stream()
+                    .flatMap(topic -> partitionsOf(topic, time, report))
+                    .toList());
         }
         return report.build(time, sinceLastRun);
+    }
+
+    /**
+     * Handles the transactions of the whole queue, because they block READ_COMMITTED readers. The search for them gets
+     * only half of the time: otherwise a very long queue would never get shorter.
+     *
+     * @return the partitions of the first portion
+     */
+    private List<PartitionMaintenanceTask> beginQueue(
+            DueEntries due, MaintenanceRequest request, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
+        List<MaintenanceQueueEntry> first = due.nextPortion();
+        first.stream().map(MaintenanceQueueEntry::at).min(Instant::compareTo).ifPresent(report::dueSince);
+        due.beginLookAhead();
+        runTransactions(Stream.concat(first.stream(), due.lookAhead().stream()).toList(), request, time, report);
+        while (due.canLookAhead() && !time.isHalfOver()) {
+            runTransactions(due.lookAhead(), request, time, report);
+        }
+        return DueEntries.only(PartitionMaintenanceTask.class, first);
     }
 
     private MaintenanceStores paced(ItemStore store, BooleanSupplier isOver) {
         return MaintenanceStores.paced(objects, store, environment, budget, isOver);
     }
 
+    /** Begins with the newest entry, so that a transaction does not wait for a backlog of unused transactional ids. */
     private void runTransactions(
-            List<MaintenanceQueueEntry> due, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
-        for (MaintenanceQueueEntry entry : due) {
-            if (!(entry instanceof TransactionMaintenanceTask transaction)) {
-                continue;
-            }
+            List<MaintenanceQueueEntry> due,
+            MaintenanceRequest request,
+            MaintenanceTimeLimits time,
+            MaintenanceReportBuilder report) {
+        if (!request.includes(MaintenanceStepName.END_TRANSACTIONS)) {
+            return;
+        }
+        List<TransactionMaintenanceTask> transactions =
+                new ArrayList<>(DueEntries.only(TransactionMaintenanceTask.class, due));
+        transactions.sort(Comparator.comparing(TransactionMaintenanceTask::at).reversed());
+        for (TransactionMaintenanceTask transaction : transactions) {
             if (time.isOverForPartitions()) {
                 report.leftDue();
             } else {

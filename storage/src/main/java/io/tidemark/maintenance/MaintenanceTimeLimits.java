@@ -57,6 +57,11 @@ final class MaintenanceTimeLimits {
         return !clock.instant().isBefore(partitionsEnd);
     }
 
+    /** Returns whether half of the time for partitions is over. */
+    boolean isHalfOver() {
+        return elapsed().multipliedBy(2).compareTo(Duration.between(start, partitionsEnd)) >= 0;
+    }
+
     boolean isOver() {
         return !clock.instant().isBefore(end);
     }

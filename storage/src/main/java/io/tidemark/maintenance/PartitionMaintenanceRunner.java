@@ -1,5 +1,6 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TopicCache;
 import io.tidemark.topic.PartitionId;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,9 @@ final class PartitionMaintenanceRunner {
     private final Rules rules;
     private final MaintenanceTimeLimits time;
     private final MaintenanceReportBuilder report;
+
+    /** The partitions that this run has begun, and that stay due. Only the next run tries them again. */
+    private final Set<PartitionId> tried = ConcurrentHashMap.newKeySet();
 
     /**
      * How a run treats the queue and the disk.
@@ -72,7 +77,9 @@ final class PartitionMaintenanceRunner {
      * @param sweep frees the objects of merged pages; is called only while no merge or compaction is running
      */
     void run(List<QueuedPartition> partitions, Runnable sweep) {
-        List<QueuedPartition> waiting = partitions;
+        List<QueuedPartition> waiting = partitions.stream()
+                .filter(queued -> !tried.contains(queued.id()))
+                .toList();
         while (!waiting.isEmpty()) {
             // Objects are shared by all groups. So each group merges only its oldest pages before the sweep.
             int groups = (waiting.size() + GROUP_SIZE - 1) / GROUP_SIZE;
@@ -106,14 +113,15 @@ final class PartitionMaintenanceRunner {
     /** Reads the partition, and runs the steps before the merge. Returns empty if no further step can run. */
     private Optional<PartitionVisit> begin(QueuedPartition queued) {
         if (time.isOverForPartitions()) {
-            report.leftDue();
+            report.leftDue(queued.id());
             return Optional.empty();
         }
         report.visited(queued.id());
+        tried.add(queued.id());
         try {
             Optional<PartitionVisit> visit = read(queued).map(job -> new PartitionVisit(queued, job, heads, report));
             // Without a head, the topic was deleted. The purge removes its data.
-            visit.ifPresentOrElse(found -> run(steps.beforeMerge(), found), () -> queued.replace(Optional.empty()));
+            visit.ifPresentOrElse(found -> run(steps.beforeMerge(), found), () -> reschedule(queued, Optional.empty()));
             return visit;
         } catch (RuntimeException e) {
             fail(queued, e);
@@ -143,11 +151,23 @@ final class PartitionMaintenanceRunner {
     /** Repeats {@code step} until it has finished the partition, or until the deadline. */
     private void repeat(MaintenanceStep step, PartitionVisit visit) {
         for (int round = 0; round < MAX_ROUNDS && !time.isOverForPartitions(); round++) {
-            if (!visit.accept(step.name(), runOnce(step, visit.job()))) {
+            MaintenanceStepResult result = runOnce(step, visit.job());
+            if (result instanceof MaintenanceStepResult.Unfinished) {
+                break;
+            }
+            if (!visit.accept(step.name(), result)) {
                 return;
             }
         }
-        visit.leaveUnfinished(step.name());
+        leaveDue(visit, step.name());
+    }
+
+    private void leaveDue(PartitionVisit visit, MaintenanceStepName step) {
+        // Otherwise the report has the partition already, for an earlier step.
+        if (visit.isFinished()) {
+            report.leftDue(visit.queued().id());
+        }
+        visit.leaveUnfinished(step);
     }
 
     private static MaintenanceStepResult runOnce(MaintenanceStep step, MaintenanceStepInput job) {
@@ -188,7 +208,7 @@ final class PartitionMaintenanceRunner {
             });
         }
         if (round > 0) {
-            active.values().forEach(visit -> visit.leaveUnfinished(MaintenanceStepName.MERGE));
+            active.values().forEach(visit -> leaveDue(visit, MaintenanceStepName.MERGE));
         }
         return List.of();
     }
@@ -213,7 +233,7 @@ final class PartitionMaintenanceRunner {
         try {
             if (visit.isFinished() && time.isOverForPartitions()) {
                 // Other partitions have used up the time. This one keeps its place, so it comes before them next time.
-                report.leftDue();
+                report.leftDue(queued.id());
                 queued.release();
                 return;
             }
@@ -221,11 +241,17 @@ final class PartitionMaintenanceRunner {
             if (!visit.isFinished()) {
                 queued.postpone(time.start());
             } else if (rules.runsAllSteps()) {
-                queued.replace(visit.nextEntry());
+                reschedule(queued, visit.nextEntry());
             }
         } catch (RuntimeException e) {
             fail(queued, e);
         }
+    }
+
+    private void reschedule(QueuedPartition queued, Optional<PartitionMaintenanceTask> next) {
+        queued.replace(next);
+        // An entry in a later portion may be younger than this visit, so it needs its own.
+        tried.remove(queued.id());
     }
 
     private void fail(QueuedPartition queued, RuntimeException failure) {

@@ -72,7 +72,7 @@ final class QueuedPartition {
             isClaimed = false;
             return false;
         }
-        later.forEach(queue::delete);
+        queue.deleteAll(later);
         entries.retainAll(List.of(claim));
         return true;
     }

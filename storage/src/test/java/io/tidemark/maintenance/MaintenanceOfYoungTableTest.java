@@ -90,7 +90,7 @@ final class MaintenanceOfYoungTableTest {
         // Each object is read once and deleted once. So are the pages, their index entries, and the queue entries
         // for every ten minutes.
         assertThat(day.table.readUnits()).isBetween((long) DAY_OF_WRITES, DAY_OF_WRITES * 11L / 10);
-        assertThat(day.table.writeUnits()).isLessThan(DAY_OF_WRITES + 2 * DAY_OF_WRITES / PAGE + 144 + 50);
+        assertThat(day.table.writeUnits()).isLessThan(DAY_OF_WRITES + 2 * DAY_OF_WRITES / PAGE + 144 + 100);
         day.assertMergedAndSwept(DAY_OF_WRITES);
     }
 

@@ -38,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Isolated("captures the log")
 final class MaintenanceQueueHandlingTest {
     private static final int PARTITIONS = 40;
-    private static final int READ_AT_ONCE = 100;
     private static final Duration BUDGET = Duration.ofMinutes(5);
 
     private final SweepEnvironment env = new SweepEnvironment(37);
@@ -145,9 +144,10 @@ final class MaintenanceQueueHandlingTest {
     @Exhaustive
     void failedPartitionsAreHandledLastInNextMaintenanceRun() {
         appendEverywhere();
+        env.passes(PartitionMaintenanceTask.STEP);
         Instant longAgo = env.now().minus(Duration.ofDays(1));
         for (String name : List.of("many", "more")) {
-            Topic damaged = env.create(name, (READ_AT_ONCE + 1) * PartitionMaintenanceTask.SHARDS / 2);
+            Topic damaged = env.create(name, PARTITIONS);
             for (int i = 0; i < damaged.partitionCount(); i++) {
                 env.items()
                         .put(
@@ -161,10 +161,15 @@ final class MaintenanceQueueHandlingTest {
         }
 
         try (CapturedLogMessages log = new CapturedLogMessages()) {
-            run(StoreInterceptor.NONE, env.environment(), 1);
+            // A run has time for the damaged partitions, and for no other.
+            StoreInterceptor slow = new FaultInjector().beforeEach((call, number) -> {
+                if (call.key().endsWith(" H") && !call.key().contains(topic.id().toString())) {
+                    env.passes(Duration.ofSeconds(3));
+                }
+            });
+            assertThat(run(slow, env.environment(), 1).done()).doesNotContainKey(MaintenanceStepName.SEAL);
             assertThat(log.lines(Level.SEVERE)).isNotEmpty();
-            MaintenanceReport report = run(StoreInterceptor.NONE, env.environment(), 1);
-
+            MaintenanceReport report = run(slow, env.environment(), 1);
             assertThat(report.done()).containsEntry(MaintenanceStepName.SEAL, PARTITIONS);
         }
     }

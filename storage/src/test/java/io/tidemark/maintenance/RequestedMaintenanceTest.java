@@ -60,6 +60,7 @@ final class RequestedMaintenanceTest {
     private int queueEntries() {
         return new MaintenanceQueue(env.items())
                 .due(env.now().plus(Duration.ofDays(365)), new MaintenanceFailureLog())
+                .nextPortion()
                 .size();
     }
 

@@ -139,6 +139,16 @@ public final class Waits implements StoreInterceptor, Executor, RuntimeEnvironme
         return new Reply(endMicros, calls++, trips, new FutureTask<>(() -> true));
     }
 
+    /** Returns the time since the operation began. */
+    public synchronized Duration elapsed() {
+        return Duration.ofNanos(1_000 * micros);
+    }
+
+    /** Waits as if a call took this long. */
+    public void pass(Duration duration) {
+        join(send(duration.toNanos() / 1_000).arrival());
+    }
+
     /** A pause is no wait for a store. */
     @Override
     public void sleep(Duration duration) {}

@@ -77,6 +77,7 @@ public final class MaintenanceJob implements Job {
         invocation.add(InvocationMetric.MAINTENANCE_SKIPPED, report.skipped().size());
         invocation.add(InvocationMetric.MAINTENANCE_FAILED, report.failed().size());
         invocation.add(InvocationMetric.MAINTENANCE_LEFT_DUE, report.leftDue());
+        report.lags().oldestDue().ifPresent(lag -> invocation.add(InvocationMetric.MAINTENANCE_LAG, lag.toSeconds()));
         invocation.add(InvocationMetric.TABLE_HOLDS, report.heldForTables());
         report.lags().merge().ifPresent(lag -> invocation.add(InvocationMetric.MERGE_LAG, lag.toSeconds()));
         report.swept().ifPresent(swept -> invocation.add(InvocationMetric.GARBAGE_BYTES, swept.bytesDeleted()));
@@ -155,6 +156,7 @@ public final class MaintenanceJob implements Job {
         report.swept().ifPresent(swept -> answer.put("swept", toJson(swept)));
         report.lags().sinceLastRun().ifPresent(since -> answer.put("seconds_since_last_run", since.toSeconds()));
         report.lags().merge().ifPresent(lag -> answer.put("merge_lag_seconds", lag.toSeconds()));
+        report.lags().oldestDue().ifPresent(lag -> answer.put("oldest_due_seconds", lag.toSeconds()));
         answer.put("elapsed_ms", report.elapsed().toMillis());
         return answer;
     }

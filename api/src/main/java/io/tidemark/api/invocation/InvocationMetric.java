@@ -33,6 +33,8 @@ public enum InvocationMetric {
     MAINTENANCE_FAILED("MaintenanceFailed", Unit.COUNT),
     /** Number of partitions that still needed maintenance when a maintenance run had no time left. */
     MAINTENANCE_LEFT_DUE("MaintenanceLeftDue", Unit.COUNT),
+    /** How long the oldest entry of the maintenance queue had been due when the run began. */
+    MAINTENANCE_LAG("MaintenanceLag", Unit.SECONDS),
     /**
      * How long the oldest unmerged page has waited to be merged into a segment. Includes only the partitions that this
      * maintenance run has processed.
