@@ -51,9 +51,9 @@ final class CompactionCostTest {
         assertThat(cost.itemWrites().puts()).isEqualTo(1);
         assertThat(cost.itemWrites().updates()).isEqualTo(1);
         assertThat(cost.itemWrites().deletes()).isZero();
-        // Compaction makes 4 single-item reads: the topic (twice), the head, and its own saved progress. It also runs 6
+        // Compaction makes 5 single-item reads: the topic (twice), the head, the time and its progress. It also runs 6
         // queries: 5 for segments and 1 for aborted transactions.
-        assertThat(cost.itemReads().gets()).isEqualTo(4);
+        assertThat(cost.itemReads().gets()).isEqualTo(5);
         assertThat(cost.itemReads().queries()).isEqualTo(6);
     }
 

@@ -21,7 +21,9 @@ import io.tidemark.store.metered.MeteredItemStore;
 import io.tidemark.store.metered.MeteredObjectStore;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -186,6 +188,11 @@ final class BilledStores implements AutoCloseable {
     }
 
     private final class Table implements ItemStore {
+        @Override
+        public Instant now(Clock processClock) {
+            return call(cause(Cause.READS, false), ITEM, () -> meteredItems.now(processClock));
+        }
+
         @Override
         public Optional<Item> get(ItemKey key) {
             return call(cause(key, false), ITEM, () -> meteredItems.get(key));

@@ -87,6 +87,9 @@ public final class MeteredItemStore implements ItemStore {
 
     @Override
     public Instant now(Clock processClock) {
+        // DynamoDB tells its time in the reply to an eventually consistent read.
+        meter.add(Count.ITEM_GETS, 1);
+        meter.add(Count.HALF_READ_UNITS, 1);
         return items.now(processClock);
     }
 

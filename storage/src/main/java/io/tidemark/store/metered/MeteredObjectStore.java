@@ -11,6 +11,9 @@ import java.util.Optional;
 
 /** Counts the requests to another object store, and the bytes that they read and write. Thread-safe. */
 public final class MeteredObjectStore implements ObjectStore {
+    /** The adapter for S3 uploads a larger object in parts of this size. */
+    private static final int PART_BYTES = 8 << 20;
+
     private final ObjectStore objects;
     private final StoreUsageCounter meter;
     private final boolean isLocal;
@@ -90,6 +93,7 @@ public final class MeteredObjectStore implements ObjectStore {
 
     private final class MeteredObjectWriter implements ObjectWriter {
         private final ObjectWriter writer;
+        private long sizeBytes;
 
         private MeteredObjectWriter(ObjectWriter writer) {
             this.writer = writer;
@@ -98,7 +102,15 @@ public final class MeteredObjectStore implements ObjectStore {
         @Override
         public void append(Bytes part) {
             meter.add(Count.OBJECT_BYTES_WRITTEN, part.size());
+            long before = puts();
+            sizeBytes += part.size();
+            meter.add(Count.OBJECT_PUTS, puts() - before);
             writer.append(part);
+        }
+
+        /** S3 charges a put for each part, and for the start and the end of an upload in parts. */
+        private long puts() {
+            return sizeBytes <= PART_BYTES ? 1 : 2 + (sizeBytes + PART_BYTES - 1) / PART_BYTES;
         }
 
         @Override

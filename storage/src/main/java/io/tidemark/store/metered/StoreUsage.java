@@ -81,7 +81,7 @@ public record StoreUsage(
     /**
      * Totals for the requests that write or delete objects.
      *
-     * @param puts number of objects that were written, including failed writes
+     * @param puts number of requests that write objects, including failed ones. An upload in parts needs several.
      * @param bytes number of bytes that were written, including failed or unfinished writes
      * @param deletes number of keys in delete requests
      */

@@ -18,10 +18,14 @@ import io.tidemark.store.metered.StoreUsage.ItemReads;
 import io.tidemark.store.metered.StoreUsage.ItemWrites;
 import io.tidemark.store.metered.StoreUsage.ObjectReads;
 import io.tidemark.store.metered.StoreUsage.ObjectWrites;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MeteredStoreTest {
     private static final ItemKey KEY = new ItemKey("p", "s");
@@ -32,6 +36,25 @@ class MeteredStoreTest {
     private final StoreUsageCounter meter = new StoreUsageCounter();
     private final MeteredItemStore items = new MeteredItemStore(inner.items(), meter);
     private final ObjectStore objects = new MeteredObjectStore(inner.objects(), meter);
+
+    @Test
+    void timeOfTheTableCostsAGetWithHalfAReadUnit() {
+        items.now(Clock.systemUTC());
+
+        assertThat(meter.reading().itemReads()).isEqualTo(new ItemReads(1, 0, 0, 0, 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 1", "9, 4", "16, 4", "17, 5"})
+    void largeUploadCostsAPutForEachPartAndTwoMore(int mebibytes, int puts) {
+        Bytes part = Bytes.wrap(new byte[1 << 20]);
+        try (ObjectWriter writer = objects.write("large")) {
+            IntStream.range(0, mebibytes).forEach(i -> writer.append(part));
+            writer.commitIfAbsent();
+        }
+
+        assertThat(meter.reading().objectWrites().puts()).isEqualTo(puts);
+    }
 
     @Test
     void itemReadCostsOneReadUnitForEach4Kb() {
