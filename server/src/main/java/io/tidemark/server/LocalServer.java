@@ -27,6 +27,7 @@ import io.tidemark.server.runtime.ServerHeap;
 import io.tidemark.server.runtime.ServerPool;
 import io.tidemark.store.RetryingItemStore;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -331,6 +332,7 @@ public final class LocalServer implements AutoCloseable {
     /** Stops the server. First waits some seconds until running requests have finished, and then closes the stores. */
     @Override
     public void close() {
+        stores.embedded().ifPresent(EmbeddedStore::stopErasing);
         kafka.leave();
         // HTTP requests for groups need the Kafka port until they end.
         listener.stop(GRACE);

@@ -59,6 +59,11 @@ public final class ItemsByCause implements ItemStore {
     }
 
     @Override
+    public void eraseDeleted() {
+        store(CostCause.OTHER_WRITES).eraseDeleted();
+    }
+
+    @Override
     public Instant now(Clock processClock) {
         return store(CostCause.TABLE_READS).now(processClock);
     }

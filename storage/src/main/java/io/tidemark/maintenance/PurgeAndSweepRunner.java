@@ -22,6 +22,9 @@ final class PurgeAndSweepRunner {
      */
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(10);
 
+    private static final Duration ERASE_INTERVAL = Duration.ofDays(1);
+    private static final Duration ERASE_RETRY = Duration.ofHours(1);
+
     private static final int SWEEPS_FOR_SPACE = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(PurgeAndSweepRunner.class);
@@ -29,6 +32,9 @@ final class PurgeAndSweepRunner {
     private final RuntimeEnvironment environment;
     private final MaintenanceSettings settings;
     private volatile Instant nextCheck = Instant.MIN;
+
+    /** The first run erases, because an earlier process may have stopped before it could. */
+    private volatile Instant nextErase = Instant.MIN;
 
     /**
      * Number of upcoming maintenance runs that must sweep, even if the daily sweep is not due.
@@ -65,6 +71,10 @@ final class PurgeAndSweepRunner {
             sweep(!runsAllSteps || sweepsLeft > 0, stores, time, report);
             sweepsLeft = Math.max(0, sweepsLeft - 1);
         }
+        if (request.includes(MaintenanceStepName.SWEEP) && (!runsAllSteps || isEraseDue(time.start()))) {
+            // This also runs if the time is over. Otherwise a backlog would keep deleted records on the disk.
+            erase(stores.items(), time, report);
+        }
         boolean isUnfinished =
                 time.isOver() || report.failures().throttled() > throttledBefore || report.hasUnfinishedSweep();
         if (runsAllSteps && !isUnfinished) {
@@ -75,6 +85,21 @@ final class PurgeAndSweepRunner {
     /** Deletes the objects that a merge in this run has replaced so far. */
     void freeSpace(MaintenanceStores stores, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
         sweep(true, stores, time, report);
+    }
+
+    private boolean isEraseDue(Instant now) {
+        boolean wasClockSetBack = nextErase.isAfter(now.plus(ERASE_INTERVAL));
+        return !now.isBefore(nextErase) || wasClockSetBack;
+    }
+
+    private void erase(ItemStore items, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
+        try {
+            nextErase = time.start().plus(ERASE_RETRY);
+            items.eraseDeleted();
+            nextErase = time.start().plus(ERASE_INTERVAL);
+        } catch (RuntimeException e) {
+            report.failures().failed(Optional.of(MaintenanceStepName.SWEEP), "erasing deleted data", e);
+        }
     }
 
     private void purge(ItemStore items, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {

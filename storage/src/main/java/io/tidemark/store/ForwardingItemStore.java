@@ -34,6 +34,11 @@ public class ForwardingItemStore implements ItemStore {
     }
 
     @Override
+    public void eraseDeleted() {
+        items.eraseDeleted();
+    }
+
+    @Override
     public Instant now(Clock processClock) {
         return items.now(processClock);
     }

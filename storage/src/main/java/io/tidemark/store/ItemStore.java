@@ -80,6 +80,12 @@ public interface ItemStore {
         return processClock.instant();
     }
 
+    /**
+     * Removes the bytes of all that was deleted or replaced before this call from the files of a local store. This can
+     * take as long as a copy of the files, while other calls go on. Other stores do nothing.
+     */
+    default void eraseDeleted() {}
+
     /** Throws if there are more than {@link #MAX_KEYS} keys. Implementations of {@link #getAll} call this first. */
     static void checkKeys(Set<ItemKey> keys) {
         if (keys.size() > MAX_KEYS) {

@@ -58,6 +58,11 @@ public final class RetryingItemStore implements ItemStore {
     }
 
     @Override
+    public void eraseDeleted() {
+        items.eraseDeleted();
+    }
+
+    @Override
     public Instant now(Clock processClock) {
         return ThrottlingRetry.briefly(environment, () -> items.now(processClock));
     }

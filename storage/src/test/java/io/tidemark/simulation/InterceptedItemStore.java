@@ -39,6 +39,11 @@ public final class InterceptedItemStore implements ItemStore {
     }
 
     @Override
+    public void eraseDeleted() {
+        items.eraseDeleted();
+    }
+
+    @Override
     public Instant now(Clock processClock) {
         return interceptor.intercept(
                 StoreCall.of(CallType.GET, new ItemKey("now", "clock")), () -> items.now(processClock));

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,6 +49,9 @@ final class CrashSafeFile extends FileBaseDefault {
     /** Whether the manifest's checksum has matched the file, with the journal entries that were read so far. */
     private boolean isVerified;
 
+    /** A draft is deleted after a crash. So it leaves the journal and the manifest to the file that it will replace. */
+    private boolean isDraft;
+
     private CrashSafeFile(UninterruptibleFile file, Journal journal, Manifest manifest) {
         this.file = file;
         this.journal = journal;
@@ -68,6 +73,25 @@ final class CrashSafeFile extends FileBaseDefault {
             opened.close();
             throw e;
         }
+    }
+
+    /** Begins a new file, which can {@linkplain #takeOver take over} the journal and the manifest from another one. */
+    static CrashSafeFile draft(Path path, Path journalPath, Manifest manifest, FileOpener opener) throws IOException {
+        CrashSafeFile draft = new CrashSafeFile(
+                opener.open(path), new Journal(opener.open(journalPath), Journal.MAX_BYTES), manifest);
+        draft.isDraft = true;
+        return draft;
+    }
+
+    /**
+     * Gives this draft the name of another file. Both must have no pending changes. Until the next {@link #force}, the
+     * manifest has no checksum, so a start after a crash accepts either file.
+     */
+    void takeOver(Path path) throws IOException {
+        journal.erase();
+        manifest.remove(ItemFiles.DATABASE);
+        Files.move(file.path(), path, StandardCopyOption.ATOMIC_MOVE);
+        isDraft = false;
     }
 
     private synchronized void replay() throws IOException {
@@ -151,6 +175,16 @@ final class CrashSafeFile extends FileBaseDefault {
         List<JournaledFileChange> group;
         synchronized (this) {
             group = List.copyOf(pending);
+        }
+        if (isDraft) {
+            // Summing up the new blocks now keeps the takeover short.
+            checksum();
+            apply(group);
+            file.sync();
+            synchronized (this) {
+                pending = new ArrayList<>();
+            }
+            return;
         }
         if (group.isEmpty() && manifest.get(ItemFiles.DATABASE).isPresent()) {
             return;

@@ -32,6 +32,11 @@ final class CrashSafeMvStoreFile extends SingleFileStore {
         return store;
     }
 
+    /** See {@link CrashSafeFile#takeOver}. */
+    void takeOver(Path path) throws IOException {
+        file.takeOver(path);
+    }
+
     /** Creates the file if it does not exist. */
     void create() throws IOException {
         file.create();

@@ -45,7 +45,7 @@ final class DataDirectory {
         this.objects = DiskObjectStore.read(path, manifest);
         opened.push(objects);
         this.itemFiles = ItemFiles.read(path, manifest, UninterruptibleFile::new, Journal.MAX_BYTES);
-        this.items = EmbeddedItemStore.in(itemFiles, objects::sync);
+        this.items = EmbeddedItemStore.beside(objects, itemFiles);
         opened.push(items::close);
         if (itemFiles.format() == ItemFiles.NO_FORMAT
                 && !objects.list("", "", 1).isEmpty()) {

@@ -14,12 +14,17 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.embedded.EmbeddedDatabaseSerializers.EncodedItem;
 import io.tidemark.store.embedded.files.DamagedFileException;
+import io.tidemark.store.embedded.objects.DiskObjectStore;
 import io.tidemark.store.embedded.objects.StoreMemoryLimiter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.h2.mvstore.DataUtils;
@@ -39,8 +44,18 @@ import org.h2.mvstore.MVStoreException;
  * <p>If the disk is full, writes are rejected and reads continue.
  */
 public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
-    private final MVStore store;
-    private final MVMap<ItemKey, EncodedItem> items;
+    // A draft replaces these two under the lock of this object and the write lock of "replacing".
+    private MVStore store;
+    private MVMap<ItemKey, EncodedItem> items;
+
+    private final ReadWriteLock replacing = new ReentrantReadWriteLock();
+
+    /** Is held during {@link #eraseDeleted}. Take it before the lock of this object. */
+    private final Object erasing = new Object();
+
+    private volatile Optional<DatabaseDraft> draft = Optional.empty();
+    private volatile boolean mayErase = true;
+
     private final Optional<Files> files;
 
     /** The memory limit of an in-memory store; empty for a store on disk. */
@@ -50,7 +65,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
             new ConcurrentWriteBatcher<>(this::commit);
     private volatile boolean closed;
 
-    private record Files(ItemFiles items, Runnable syncObjects) {}
+    private record Files(ItemFiles items, Runnable syncObjects, Optional<DiskObjectStore> objects) {}
 
     private EmbeddedItemStore(MVStore store, Optional<Files> files, Optional<StoreMemoryLimiter> memory) {
         this.store = store;
@@ -66,7 +81,14 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
      *     objects.
      */
     static EmbeddedItemStore in(ItemFiles files, Runnable syncObjects) {
-        return new EmbeddedItemStore(files.store(), Optional.of(new Files(files, syncObjects)), Optional.empty());
+        return new EmbeddedItemStore(
+                files.store(), Optional.of(new Files(files, syncObjects, Optional.empty())), Optional.empty());
+    }
+
+    /** Returns the store of a directory with these objects. {@link #eraseDeleted} covers them too. */
+    static EmbeddedItemStore beside(DiskObjectStore objects, ItemFiles files) {
+        return new EmbeddedItemStore(
+                files.store(), Optional.of(new Files(files, objects::sync, Optional.of(objects))), Optional.empty());
     }
 
     public static EmbeddedItemStore inMemory(StoreMemoryLimiter memory) {
@@ -114,9 +136,83 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         return writes.run(new PendingItemWrite(key, false, current -> ItemUpdateEvaluator.update(current, update)));
     }
 
+    @Override
+    public void eraseDeleted() {
+        synchronized (erasing) {
+            if (files.isEmpty() || !mayErase) {
+                return;
+            }
+            try {
+                rewrite(files.get());
+                if (files.get().objects().isPresent()) {
+                    files.get().objects().get().eraseDeleted(() -> mayErase);
+                }
+            } catch (IOException | UncheckedIOException | MVStoreException e) {
+                throw new StoreUnavailableException(
+                        Effect.NONE,
+                        StoreUnavailableException.Kind.DISK,
+                        "cannot copy the live data into new files; check the disk and its free space: "
+                                + e.getMessage(),
+                        e);
+            }
+        }
+    }
+
+    private void rewrite(Files opened) throws IOException {
+        MVStore old = store;
+        try (DatabaseDraft copy = beginDraft(opened.items())) {
+            while (mayErase && read(copy::copyStep)) {
+                opened.objects().ifPresent(DiskObjectStore::checkFreeSpace);
+            }
+            replaceBy(copy, opened.items());
+        } finally {
+            draft = Optional.empty();
+            if (!old.equals(store)) {
+                old.closeImmediately();
+            }
+        }
+    }
+
+    private synchronized DatabaseDraft beginDraft(ItemFiles itemFiles) throws IOException {
+        DatabaseDraft begun = itemFiles.beginDraft();
+        draft = Optional.of(begun);
+        return begun;
+    }
+
+    private synchronized void replaceBy(DatabaseDraft copy, ItemFiles itemFiles) throws IOException {
+        if (!mayErase) {
+            // The draft may be incomplete.
+            return;
+        }
+        try {
+            copy.copyChanged(items);
+            itemFiles.replaceBy(copy);
+        } finally {
+            replacing.writeLock().lock();
+            try {
+                store = itemFiles.store();
+                items = EmbeddedDatabaseSerializers.items(store);
+            } finally {
+                replacing.writeLock().unlock();
+            }
+        }
+    }
+
+    /** Ends {@link #eraseDeleted} after its current step, for good. */
+    void stopErasing() {
+        mayErase = false;
+    }
+
     /** Waits for the writes that are being committed, and then closes the files. Later writes fail. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        stopErasing();
+        synchronized (erasing) {
+            closeFiles();
+        }
+    }
+
+    private synchronized void closeFiles() {
         if (closed) {
             return;
         }
@@ -128,6 +224,15 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         if (closed) {
             throw new StoreUnavailableException(Effect.NONE, "the item store is closed");
         }
+        replacing.readLock().lock();
+        try {
+            return readPinned(reader);
+        } finally {
+            replacing.readLock().unlock();
+        }
+    }
+
+    private <T> T readPinned(Function<MVMap<ItemKey, EncodedItem>, T> reader) {
         // pin the current version of the data, so that MVStore does not overwrite it during the read
         MVStore.TxCounter usage = store.registerVersionUsage();
         try {
@@ -162,6 +267,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         }
         try {
             changes.apply();
+            draft.ifPresent(copy -> copy.changed(changes.keys()));
         } catch (RuntimeException | Error e) {
             // Some changes may be applied and others not. Close the store, so that readers cannot see this state.
             // Nothing is lost: the changes are in the journal file, and the next start replays it.
@@ -216,6 +322,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     }
 
     private void closeImmediately() {
+        stopErasing();
         closed = true;
         files.ifPresentOrElse(opened -> opened.items().closeImmediately(), store::closeImmediately);
     }

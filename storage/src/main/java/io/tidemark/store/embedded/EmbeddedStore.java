@@ -103,6 +103,14 @@ public final class EmbeddedStore implements AutoCloseable {
         return directory.map(opened -> opened.objects().findDamage()).orElse(List.of());
     }
 
+    /**
+     * Ends {@link ItemStore#eraseDeleted} early, now and in later calls. Call it before a stop waits for maintenance. The
+     * next process erases the rest.
+     */
+    public void stopErasing() {
+        items.stopErasing();
+    }
+
     /** Waits until all running writes are stored, and then unlocks the directory for other processes. */
     @Override
     public void close() {

@@ -34,6 +34,7 @@ final class ItemFiles {
     static final String DATABASE = "items.mv";
     static final String DATABASE_JOURNAL = "items.mv.journal";
     static final String WRITES = "items.mv.writes";
+    static final String DRAFT = "items.mv.new";
     static final List<String> NAMES = List.of(DATABASE, DATABASE_JOURNAL, WRITES);
 
     /** The format of a database that was never written. */
@@ -62,17 +63,27 @@ final class ItemFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ItemFiles.class);
 
     private final Path directory;
-    private final CrashSafeMvStoreFile database;
-    private final MVStore store;
+    private final FileOpener opener;
     private final Journal journal;
     private final Manifest manifest;
+    private CrashSafeMvStoreFile database;
+    private MVStore store;
     private boolean writes;
+
+    /** Whether a power loss could bring back the database that a draft has replaced. No checkpoint may begin then. */
+    private boolean mustSyncDirectory;
 
     /** Whether writes use the reserve. Each failed checkpoint takes memory, so they try the next one only at its end. */
     private boolean lacksCheckpoint;
 
     private ItemFiles(
-            Path directory, CrashSafeMvStoreFile database, MVStore store, Journal journal, Manifest manifest) {
+            Path directory,
+            CrashSafeMvStoreFile database,
+            MVStore store,
+            Journal journal,
+            Manifest manifest,
+            FileOpener opener) {
+        this.opener = opener;
         this.directory = directory;
         this.database = database;
         this.store = store;
@@ -96,20 +107,21 @@ final class ItemFiles {
                 new Journal(opener.open(directory.resolve(WRITES)), journalBytes, journalBytes / RESERVE_DIVISOR);
         try {
             CrashSafeFile file = CrashSafeFile.open(path, directory.resolve(DATABASE_JOURNAL), manifest, opener);
-            return read(directory, file, journal, manifest);
+            return read(directory, file, journal, manifest, opener);
         } catch (IOException | RuntimeException e) {
             journal.close();
             throw e;
         }
     }
 
-    private static ItemFiles read(Path directory, CrashSafeFile file, Journal journal, Manifest manifest)
+    private static ItemFiles read(
+            Path directory, CrashSafeFile file, Journal journal, Manifest manifest, FileOpener opener)
             throws IOException {
         Path path = directory.resolve(DATABASE);
         try {
             CrashSafeMvStoreFile database = CrashSafeMvStoreFile.open(path, file);
             MVStore store = EmbeddedDatabaseSerializers.open(new MVStore.Builder().adoptFileStore(database));
-            ItemFiles files = new ItemFiles(directory, database, store, journal, manifest);
+            ItemFiles files = new ItemFiles(directory, database, store, journal, manifest, opener);
             files.checkFormat();
             if (manifest.get(DATABASE).isEmpty()) {
                 DatabaseCheck.run(path, file, store);
@@ -189,6 +201,7 @@ final class ItemFiles {
      * @param format the format that the files have from now on
      */
     void startWriting(int format) throws IOException {
+        Files.deleteIfExists(directory.resolve(DRAFT));
         database.create();
         journal.create();
         DirectorySync.syncDirectory(directory);
@@ -220,9 +233,7 @@ final class ItemFiles {
      * @throws StoreUnavailableException if the disk is full or broken
      */
     void write(Bytes entry) {
-        if (!writes) {
-            throw new IllegalStateException("data directory " + directory + " is open only for reading");
-        }
+        checkWritable();
         Effect effect = Effect.NONE;
         try {
             makeRoomFor(entry);
@@ -234,6 +245,34 @@ final class ItemFiles {
                     effect, Kind.DISK, "cannot write item file " + path() + ": " + e.getMessage(), e);
         }
         manifest.raise(ACKNOWLEDGED, journal.lastNumber());
+    }
+
+    private void checkWritable() {
+        if (!writes) {
+            throw new IllegalStateException("data directory " + directory + " is open only for reading");
+        }
+    }
+
+    /** Begins an empty database of the same format. */
+    DatabaseDraft beginDraft() throws IOException {
+        checkWritable();
+        Path path = directory.resolve(DRAFT);
+        Files.deleteIfExists(path);
+        CrashSafeFile file = CrashSafeFile.draft(path, directory.resolve(DATABASE_JOURNAL), manifest, opener);
+        return new DatabaseDraft(path, CrashSafeMvStoreFile.open(path(), file), format());
+    }
+
+    /**
+     * Replaces the database by a draft with the same items, and erases both journals. {@link #store} can change also if
+     * this fails. The caller must then close the old one.
+     */
+    void replaceBy(DatabaseDraft draft) throws IOException {
+        checkpoint();
+        database = draft.takeOver(path());
+        store = draft.store();
+        mustSyncDirectory = true;
+        checkpoint();
+        journal.erase();
     }
 
     private void makeRoomFor(Bytes entry) throws IOException {
@@ -256,6 +295,10 @@ final class ItemFiles {
      * the journal.
      */
     private void checkpoint() throws IOException {
+        if (mustSyncDirectory) {
+            DirectorySync.syncDirectory(directory);
+            mustSyncDirectory = false;
+        }
         store.commit();
         database.flush();
         manifest.raise(ACKNOWLEDGED, journal.lastNumber());

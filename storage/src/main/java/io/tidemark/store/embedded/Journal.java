@@ -235,6 +235,13 @@ final class Journal implements Closeable {
         writeZeros(position, fileBytes);
     }
 
+    /** Removes all entries, and leaves none of their bytes in the file. */
+    void erase() throws IOException {
+        clear();
+        freeSpace();
+        file.sync();
+    }
+
     /** Removes what an earlier process has left behind the entries, because its sequence numbers may be any. */
     private void trim() throws IOException {
         if (mustTrim) {

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.h2.mvstore.MVMap;
 
 /**
@@ -36,6 +37,10 @@ final class PendingItemChanges {
 
     void delete(ItemKey key) {
         changed.put(key, Optional.empty());
+    }
+
+    Set<ItemKey> keys() {
+        return changed.keySet();
     }
 
     boolean isEmpty() {

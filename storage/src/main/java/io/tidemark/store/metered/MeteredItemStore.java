@@ -86,6 +86,11 @@ public final class MeteredItemStore implements ItemStore {
     }
 
     @Override
+    public void eraseDeleted() {
+        items.eraseDeleted();
+    }
+
+    @Override
     public Instant now(Clock processClock) {
         // DynamoDB tells its time in the reply to an eventually consistent read.
         meter.add(Count.ITEM_GETS, 1);

@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -111,6 +112,15 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
         if (!writes) {
             throw new IllegalStateException("data directory " + directory + " is open only for reading");
         }
+    }
+
+    /** Replaces the shared files that still hold bytes of deleted objects, as long as {@code goesOn} is true. */
+    public void eraseDeleted(BooleanSupplier goesOn) throws IOException {
+        checkWritable();
+        packed.eraseDeleted(() -> {
+            checkFreeSpace();
+            return goesOn.getAsBoolean();
+        });
     }
 
     /** Reads all shared files, and describes each damaged place. */

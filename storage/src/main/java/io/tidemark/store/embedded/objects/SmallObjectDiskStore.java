@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,6 +48,9 @@ import org.slf4j.LoggerFactory;
  */
 final class SmallObjectDiskStore implements Closeable {
     private static final Pattern FILE_NAME = Pattern.compile("[0-9]{1,18}");
+
+    /** Erasing moves about this much at once. Writes and a stop wait for one such step. */
+    private static final int ERASE_STEP_BYTES = 4 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(SmallObjectDiskStore.class);
 
@@ -310,6 +314,60 @@ final class SmallObjectDiskStore implements Closeable {
         }
         add(contents);
         file.setUnused();
+    }
+
+    /** Moves the live objects out of each file that has deleted ones, and removes it. A damaged file stays. */
+    void eraseDeleted(BooleanSupplier goesOn) throws IOException {
+        for (ObjectPackFile file : retireFilesWithDeletedObjects()) {
+            while (true) {
+                if (!goesOn.getAsBoolean()) {
+                    return;
+                }
+                // This search needs no lock, so writes get their turn.
+                List<PackedObject> live = index.values().stream()
+                        .filter(object -> object.file().equals(file))
+                        .toList();
+                if (!moveSome(file, live)) {
+                    break;
+                }
+            }
+        }
+    }
+
+    /** Returns these files, which get no more objects. */
+    private synchronized List<ObjectPackFile> retireFilesWithDeletedObjects() throws IOException {
+        List<ObjectPackFile> found = files.stream()
+                .filter(file -> file.usedBytes() < file.sizeBytes())
+                .filter(file -> !file.hasLostObjects() && !file.hasDamagedObjects())
+                .toList();
+        if (newest.filter(found::contains).isPresent()) {
+            startFile();
+        }
+        return found;
+    }
+
+    /** Returns whether the file needs another call. */
+    private synchronized boolean moveSome(ObjectPackFile file, List<PackedObject> live) throws IOException {
+        if (live.isEmpty()) {
+            file.setUnused();
+            removeUnusedFiles();
+            return false;
+        }
+        Map<String, Bytes> contents = new LinkedHashMap<>();
+        List<PackedObject> moved = new ArrayList<>();
+        long bytes = 0;
+        for (PackedObject object : live) {
+            if (bytes < ERASE_STEP_BYTES
+                    && index.get(object.key()).equals(Optional.of(object))
+                    && file.isIntact(object)) {
+                contents.put(object.key(), file.read(object, 0, object.sizeBytes()));
+                moved.add(object);
+                bytes += object.sizeBytes();
+            }
+        }
+        add(contents);
+        deleteFromFiles(moved);
+        return !file.hasDamagedObjects();
     }
 
     private void removeUnusedFiles() throws IOException {
