@@ -5,6 +5,7 @@ import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TimestampType;
 import io.tidemark.simulation.TopicEnvironment;
+import java.time.Instant;
 import java.util.List;
 
 /** Reads what the function of a subscription has answered. */
@@ -15,6 +16,7 @@ public final class FuzzedSubscriberAnswer implements FuzzedParser {
     @Override
     public List<byte[]> examples() {
         return FuzzedParser.utf8(
+                "{\"statusCode\":429,\"headers\":{\"Retry-After\":\"3\"},\"body\":\"{}\"}",
                 "{\"batchItemFailures\":[{\"itemIdentifier\":{\"partition\":\"orders-0\",\"offset\":7}}]}",
                 "{\"errorMessage\":\"no such account\"}");
     }
@@ -22,6 +24,7 @@ public final class FuzzedSubscriberAnswer implements FuzzedParser {
     @Override
     public boolean parse(byte[] input) {
         LambdaKafkaEventCodec.error(input);
+        LambdaKafkaEventCodec.pause("f", input, SENT, Instant.EPOCH);
         LambdaKafkaEventCodec.answer(input, SENT);
         // An answer that cannot be read is a failed call.
         return true;

@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import javax.net.ssl.SSLException;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.config.ConnectionConfig;
@@ -224,26 +223,20 @@ public final class HttpSubscriberInvoker implements SubscriberInvoker, AutoClose
         if (status / 100 != 2 || error.isPresent() || text.startsWith(TIMED_OUT)) {
             return new Answer.Failed(Optional.empty(), error.orElse(head + (text.isEmpty() ? "" : ": " + text)));
         }
-        return LambdaKafkaEventCodec.answer(body, records);
+        return LambdaKafkaEventCodec.pause(function, body, records, clock.instant())
+                .orElseGet(() -> LambdaKafkaEventCodec.answer(body, records));
     }
 
-    /** An overloaded function can name the records that are left. An empty list may be a default, so it accepts none. */
     private Answer refusal(String function, ClassicHttpResponse response, byte[] body, List<DeliveredRecord> records) {
         int status = response.getCode();
         Duration pause = RetryAfter.of(status, name -> header(response, name), clock.instant());
-        if ((status == 429 || status == 503)
-                && LambdaKafkaEventCodec.answer(body, records) instanceof Answer.Failed left
-                && left.firstFailed().isPresent()) {
-            String error = "HTTP status " + status + ": " + UrlSecrets.hideInError(function, left.error());
-            List<Integer> handled = IntStream.range(0, records.size())
-                    .filter(i -> !left.includes(i))
-                    .boxed()
-                    .toList();
-            return new Answer.Unavailable(error, false, pause, false, Set.copyOf(handled));
-        }
+        String head = "HTTP status " + status;
+        Optional<Answer> partly = status == 429 || status == 503
+                ? LambdaKafkaEventCodec.partlyHandled(function, head, pause, body, records)
+                : Optional.empty();
         // Many web frameworks answer 404 if a record names something that does not exist.
-        return new Answer.Unavailable(
-                "the function was not called: HTTP status " + status, false, pause, status == 404);
+        return partly.orElseGet(
+                () -> new Answer.Unavailable("the function was not called: " + head, false, pause, status == 404));
     }
 
     /** Names the target of a redirect, without its login, query and fragment. */

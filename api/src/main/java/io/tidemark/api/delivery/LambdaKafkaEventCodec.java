@@ -18,6 +18,8 @@ import io.tidemark.record.TimestampType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,6 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * JSON format of the requests to subscribed functions, and of their responses. It matches Lambda's Kafka trigger; see
@@ -160,6 +164,58 @@ public final class LambdaKafkaEventCodec {
         }
         return failed(failures, answer.path("othersHandled").booleanValue(), records)
                 .orElseGet(() -> wrongForm(FAILURES + " names no record of the batch", body, records));
+    }
+
+    /** Reads a result with the {@code statusCode} 429 or 503 and the header Retry-After. Returns empty for any other. */
+    public static Optional<Answer> pause(String function, byte[] body, List<DeliveredRecord> records, Instant now) {
+        JsonNode result;
+        try {
+            result = tree(body);
+        } catch (IOException notJson) {
+            return Optional.empty();
+        }
+        int status =
+                result.path("statusCode").isInt() ? result.path("statusCode").intValue() : 0;
+        if ((status != 429 && status != 503)
+                || header(result, "Retry-After").isEmpty()
+                || records.stream().anyMatch(record -> isEcho(result, record))) {
+            return Optional.empty();
+        }
+        JsonNode inner = result.path("body");
+        String text = inner.isTextual() ? inner.textValue() : inner.toString();
+        byte[] list = result.path(FAILURES).isEmpty()
+                ? Bytes.utf8(result.path("isBase64Encoded").asBoolean() ? base64Body(result) : text)
+                        .toByteArray()
+                : body;
+        String error = "the function asks for a pause with statusCode " + status;
+        Duration pause = RetryAfter.of(status, name -> header(result, name), now);
+        return partlyHandled(function, error, pause, list, records)
+                .or(() -> Optional.of(new Answer.Unavailable(error, false, pause, false)));
+    }
+
+    private static Optional<String> header(JsonNode result, String name) {
+        return Stream.of("headers", "multiValueHeaders")
+                .flatMap(field -> result.path(field).propertyStream())
+                .filter(header -> header.getKey().equalsIgnoreCase(name))
+                .map(Map.Entry::getValue)
+                .map(value -> (value.isArray() ? value.path(0) : value).asText(""))
+                .filter(value -> !value.isBlank())
+                .findFirst();
+    }
+
+    /** An overloaded function can name the records that are left. An empty list may be a default, so it accepts none. */
+    static Optional<Answer> partlyHandled(
+            String function, String status, Duration pause, byte[] body, List<DeliveredRecord> records) {
+        if (!(answer(body, records) instanceof Answer.Failed left)
+                || left.firstFailed().isEmpty()) {
+            return Optional.empty();
+        }
+        String error = status + ": " + UrlSecrets.hideInError(function, left.error());
+        Set<Integer> handled = IntStream.range(0, records.size())
+                .filter(i -> !left.includes(i))
+                .boxed()
+                .collect(Collectors.toSet());
+        return Optional.of(new Answer.Unavailable(error, false, pause, false, handled));
     }
 
     /** Returns the decoded body of an answer in the style of API Gateway; else an empty text. */

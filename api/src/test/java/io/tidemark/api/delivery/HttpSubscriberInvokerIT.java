@@ -293,6 +293,41 @@ class HttpSubscriberInvokerIT {
         assertThat(((Answer.Unavailable) answer(status, "")).mayTakeOthers()).isEqualTo(expected);
     }
 
+    /** In the result, @ names the second of three records, and # is the same as a string. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            429,"headers":{"Retry-After":"30"}                  | 30 []
+            503,"headers":{"retry-after":9999}                  | 900 []
+            429,"headers":{"Retry-After":0}                     | 0 []
+            429,"multiValueHeaders":{"Retry-After":["7"]}       | 7 []
+            429,"headers":{"Retry-After":"7"},@                 | 7 [0]
+            429,"headers":{"Retry-After":"7"},"body":"{#}"      | 7 [0]
+            429,"headers":{"Retry-After":"7"},"body":"too fast" | 7 []
+            429,"headers":{"Retry-After":null}                  | Failed
+            429,@                                               | Failed
+            500,"headers":{"Retry-After":"7"}                   | Failed
+            200,"headers":{"Retry-After":"7"}                   | Handled
+            429,"headers":{"Retry-After":"echo"}                | Handled
+            """)
+    void resultPausesOnlyWithItsStatusCodeAndRetryAfter(String result, String expected) throws IOException {
+        DeliveredRecord one = RECORDS.get(0);
+        Bytes value = Bytes.utf8("{\"statusCode\":429,\"headers\":{\"Retry-After\":\"echo\"}}");
+        StoredRecord stored = new StoredRecord(0, 0, Optional.empty(), Optional.of(value), List.of());
+        List<DeliveredRecord> records = Stream.of(3, 4, 5)
+                .map(offset -> new DeliveredRecord(one.source(), offset, one.timestampType(), stored))
+                .toList();
+        String list = "'batchItemFailures':[{'itemIdentifier':{'partition':'orders-0','offset':4}}]";
+        String fields = result.replace("@", list.replace("'", "\"")).replace("#", list.replace("'", "\\\""));
+
+        Answer answer = invoker.call(serve(200, "Server: test", "{\"statusCode\":" + fields + "}"), records);
+
+        assertThat(
+                        answer instanceof Answer.Unavailable pause
+                                ? pause.retryAfter().toSeconds() + " " + pause.handled()
+                                : answer.getClass().getSimpleName())
+                .isEqualTo(expected);
+    }
+
     /** In the body, @ is the entry that names the second of three records. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -104,7 +104,8 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
                 return new Answer.Failed(
                         Optional.empty(), LambdaKafkaEventCodec.error(body).orElseGet(response::functionError));
             }
-            return LambdaKafkaEventCodec.answer(body, records);
+            return LambdaKafkaEventCodec.pause(function, body, records, Instant.now())
+                    .orElseGet(() -> LambdaKafkaEventCodec.answer(body, records));
         } catch (LambdaException e) {
             // Status 500 is an internal error of Lambda, so the subscriber function may have started. Any other error
             // status means that the function did not start, for example because it is throttled or missing.

@@ -135,4 +135,13 @@ class LambdaSubscriberInvokerIT {
         answer(429, Map.of("X-Amzn-ErrorType", "TooManyRequestsException", "Retry-After", "30"), "{}");
         assertThat(((Answer.Unavailable) call()).retryAfter()).hasSeconds(30);
     }
+
+    @Test
+    void resultWithStatus429AndRetryAfterSetsThePause() {
+        answer(200, Map.of(), "{\"statusCode\":429,\"headers\":{\"Retry-After\":\"30\"}}");
+        assertThat(call())
+                .isInstanceOfSatisfying(
+                        Answer.Unavailable.class,
+                        pause -> assertThat(pause.retryAfter()).hasSeconds(30));
+    }
 }
