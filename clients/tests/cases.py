@@ -855,6 +855,21 @@ class Errors(Case):
             self.proxy.fate = lambda _, fate=fate: fate
             self.write_fails(message, requests, url=self.proxy.url.partition("/v3/")[0])
 
+    def test_forbidden_with_a_far_date_names_the_clock(self):
+        for date, advice in (
+            ("Wed, 20 May 2020 16:00:00 GMT", "clock"),
+            ("Wed, 20 May 2099 16:00:00 GMT", "clock"),
+            (time.strftime("%a, %d %b %Y %H:%M:%S GMT", time.gmtime()), "execute-api:Invoke"),
+            ("soon", "execute-api:Invoke"),
+        ):
+            self.proxy.fate = lambda _, date=date: (403, {"message": "Forbidden"}, {"Date": date})
+            self.write_fails(advice, connect={"sign": True})
+
+    def test_late_first_answer_names_the_timeout(self):
+        self.proxy.fate = lambda _: HANG
+
+        self.fails("no answer within the timeout", "offsets_at", time="now", connect={"timeout_ms": 3000})
+
     def test_missing_iam_right_is_named_and_the_signature_is_not(self):
         def deny(request):
             return 403, {"message": f"{request.headers['authorization']} {request.headers['x-amz-security-token']}"}, {}

@@ -92,7 +92,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     do_GET = do_POST = do_PUT = do_DELETE = forward
 
     def answer(self, status, body, headers, cut=None):
-        self.send_response(status)
+        self.send_response_only(status)
         for name, value in {"Content-Type": "application/json", "Content-Length": len(body), **headers}.items():
             self.send_header(name, str(value))
         self.end_headers()

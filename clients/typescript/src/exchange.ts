@@ -14,6 +14,7 @@ export interface Outgoing {
 export interface Answer {
   status: number;
   retryAfter: string | null | undefined;
+  date: string | null | undefined;
   body: Uint8Array;
 }
 
@@ -44,6 +45,7 @@ const withFetch: Exchange = async (url, request) => {
   return {
     status: response.status,
     retryAfter: response.headers.get("retry-after"),
+    date: response.headers.get("date"),
     body: reader ? await bodyOf(() => reader.read()) : new Uint8Array(),
   };
 };
@@ -63,8 +65,9 @@ function withNode(caFile: string | undefined, isDirect: boolean): Exchange {
     return new Promise((resolve, reject) => {
       request(url, { ...options, ca, agent }, (response) => {
         const [status, retryAfter] = [response.statusCode ?? 0, response.headers["retry-after"]];
+        const { date } = response.headers;
         const chunks = response[Symbol.asyncIterator]();
-        bodyOf(() => chunks.next()).then((body) => resolve({ status, retryAfter, body }), reject);
+        bodyOf(() => chunks.next()).then((body) => resolve({ status, retryAfter, date, body }), reject);
       })
         .on("error", reject)
         .end(body);

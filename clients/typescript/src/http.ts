@@ -15,6 +15,7 @@ const LONGEST_PAUSE_MS = 5000;
 const ATTEMPTS_BEFORE_CONTACT = 5;
 /** A write on condition has met an open transaction, or a busy partition. */
 const NOTHING_STORED: unknown[] = [50301, 50302];
+const MAX_CLOCK_SKEW_MS = 300_000;
 const CLOCK_ADVICE = "The clock of this machine differs from that of AWS by more than five minutes. Set it.";
 
 const NO_CONNECTION = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|bad port)$/;
@@ -157,7 +158,8 @@ export class Http {
       const isClear = problem instanceof TidemarkError && problem.status !== 404;
       const { message, status, isTemporary } = isClear ? problem : this.strangeAnswer();
       const advice = " If you may not list clusters, end the URL with /v3/clusters/CLUSTER_ID.";
-      throw Object.assign(new TidemarkError(message + (status === 403 ? advice : ""), status), { isTemporary });
+      const isDenied = status === 403 && !message.endsWith(CLOCK_ADVICE);
+      throw Object.assign(new TidemarkError(message + (isDenied ? advice : ""), status), { isTemporary });
     }
   }
 
@@ -203,15 +205,16 @@ export class Http {
         ? answer.body
         : [this.#refusal(`${method} ${path}`, answer, login), Number(answer.retryAfter) * 1000 || 0];
     } catch (problem) {
+      const isLate = late.signal.aborted;
       // This also drops an answer that is too large.
       late.abort();
-      return [this.#unreachable(problem), 0];
+      return [this.#unreachable(problem, isLate), 0];
     } finally {
       over.abort();
     }
   }
 
-  #unreachable(problem: unknown): TidemarkError {
+  #unreachable(problem: unknown, isLate: boolean): TidemarkError {
     const cause = (problem as Error).cause ?? problem;
     const code = String((cause as { code?: unknown }).code ?? messageOf(cause));
     if (NO_TLS.test(code) && !this.#hasAnswered) {
@@ -228,12 +231,15 @@ export class Http {
     } else if (this.#hasAnswered) {
       error = new TidemarkError(`The connection to ${this.#root} broke, or had no answer in time.`);
       error.mayHaveApplied = true;
+    } else if (isLate) {
+      error = new TidemarkError(`${this.#root} gave no answer within the timeout. It may be starting or overloaded.`);
+      error.mayHaveApplied = true;
     }
     error.isTemporary = true;
     return error;
   }
 
-  #refusal(call: string, { status, body }: Answer, login: Record<string, string>): TidemarkError {
+  #refusal(call: string, { status, date, body }: Answer, login: Record<string, string>): TidemarkError {
     let fields: { error_code?: number; message?: unknown; Message?: unknown; kafka_error?: string } = {};
     try {
       fields = { ...(JSON.parse(new TextDecoder().decode(body)) as object) };
@@ -248,7 +254,11 @@ export class Http {
     }
     const reason = message.replace(/\.?(\n.*)?$/s, "") || "no reason given";
     if (status === 401 || (status === 403 && !isOwn)) {
-      const advice = /^Signature (expired|not yet current)/.test(reason) ? CLOCK_ADVICE : this.#login.advice;
+      // A token and a password work with any clock.
+      const needsClock = status === 403 && !/^(Bearer|Basic) /.test(login.authorization ?? "");
+      const isFarOff = Math.abs(Date.parse(date ?? "") - Date.now()) > MAX_CLOCK_SKEW_MS;
+      const isClock = (needsClock && isFarOff) || /^Signature (expired|not yet current)/.test(reason);
+      const advice = isClock ? CLOCK_ADVICE : this.#login.advice;
       message = `${this.#root} has refused ${call} with status ${status} (${reason}). ${advice}`;
     } else if (status < 400) {
       message = `${this.#root} redirects, and the client follows no redirect. Give the final URL.`;

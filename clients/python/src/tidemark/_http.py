@@ -27,6 +27,7 @@ _ATTEMPTS_BEFORE_CONTACT = 5
 _MAX_ANSWER_BYTES = 64 << 20
 # A write on condition has met an open transaction, or a busy partition.
 _NOTHING_STORED = (50301, 50302)
+_MAX_CLOCK_SKEW_S = 300
 _CLOCK_ADVICE = "The clock of this machine differs from that of AWS by more than five minutes. Set it."
 
 
@@ -38,6 +39,16 @@ def segment(name: str) -> str:
 
 def pause_s(attempt: int) -> float:
     return min(_LONGEST_PAUSE_S, _FIRST_PAUSE_S * 2.0 ** min(attempt - 1, 10)) * random.uniform(0.5, 1)
+
+
+def _blames_clock(date: str, login: dict[str, str]) -> bool:
+    """Returns whether the date of an answer is too far off for a signature. A token and a password need no clock."""
+    from email.utils import mktime_tz, parsedate_tz
+
+    parts = parsedate_tz(date)
+    if not parts or parts[0] not in range(1970, 10000) or re.match("Bearer |Basic ", login.get("Authorization", "")):
+        return False
+    return abs(mktime_tz(parts) - int(time.time())) > _MAX_CLOCK_SKEW_S
 
 
 def is_outage(error: TidemarkError) -> bool:
@@ -139,7 +150,8 @@ class Http:
                 # This is a new error, because the caller's own request was not sent.
                 advice = " If you may not list clusters, end the URL with /v3/clusters/CLUSTER_ID."
                 cause = self.strange_answer() if error.status == 404 else error
-                unsent = TidemarkError(f"{cause}{advice if error.status == 403 else ''}", error.status)
+                is_denied = error.status == 403 and _CLOCK_ADVICE not in str(error)
+                unsent = TidemarkError(f"{cause}{advice if is_denied else ''}", error.status)
                 unsent._is_temporary = error._is_temporary
                 raise unsent from None
             except (LookupError, TypeError):
@@ -190,7 +202,8 @@ class Http:
         if response.status // 100 == 2:
             return bytes(answer)
         asked = response.headers.get("Retry-After", "")
-        refusal = self._refusal(f"{method} {path}", response.status, bytes(answer), login)
+        date = response.headers.get("Date", "")
+        refusal = self._refusal(f"{method} {path}", response.status, bytes(answer), login, date)
         return refusal, float(asked) if asked.isdecimal() else 0
 
     def _unreachable(self, problem: Exception) -> TidemarkError:
@@ -214,12 +227,15 @@ class Http:
         elif self._has_answered:
             error = TidemarkError(f"The connection to {self._root} broke, or had no answer in time.")
             error._may_have_applied = True
+        elif isinstance(problem, exceptions.ReadTimeoutError):
+            error = TidemarkError(f"{self._root} gave no answer within the timeout. It may be starting or overloaded.")
+            error._may_have_applied = True
         else:
             error = self.strange_answer()
         error._is_temporary = True
         return error
 
-    def _refusal(self, call: str, status: int, answer: bytes, login: dict[str, str]) -> TidemarkError:
+    def _refusal(self, call: str, status: int, answer: bytes, login: dict[str, str], date: str) -> TidemarkError:
         try:
             fields = dict(json.loads(answer))
         except (ValueError, TypeError):
@@ -232,7 +248,9 @@ class Http:
                 message = message.replace(login[name].rpartition(" ")[2], "…")
         reason = message.partition("\n")[0].rstrip(".") or "no reason given"
         if status == 401 or (status == 403 and not is_own):
-            advice = _CLOCK_ADVICE if re.match("Signature (expired|not yet current)", reason) else self._login.advice
+            names_clock = re.match("Signature (expired|not yet current)", reason)
+            is_clock = names_clock or (status == 403 and _blames_clock(date, login))
+            advice = _CLOCK_ADVICE if is_clock else self._login.advice
             message = f"{self._root} has refused {call} with status {status} ({reason}). {advice}"
         elif status == 407:
             message = "The proxy has refused the login. Check the user and the password in HTTP_PROXY."

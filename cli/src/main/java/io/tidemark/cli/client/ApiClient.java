@@ -14,6 +14,7 @@ import io.tidemark.api.http.ApiReply;
 import io.tidemark.client.transport.Endpoints;
 import io.tidemark.client.transport.HttpTransport;
 import io.tidemark.client.transport.HttpTransport.Answer;
+import io.tidemark.client.transport.Proxies;
 import io.tidemark.client.transport.Retrier;
 import io.tidemark.client.transport.Retrier.Outcome;
 import io.tidemark.client.transport.Retrier.Patience;
@@ -21,6 +22,7 @@ import io.tidemark.client.transport.Retrier.Request;
 import io.tidemark.record.Bytes;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +52,7 @@ public final class ApiClient {
     private final URI base;
     private final Login login;
     private final Peer peer;
+    private final Map<String, String> environment;
     private final String root;
     /** What the path of each call is added to. */
     private final String prefix;
@@ -65,8 +68,10 @@ public final class ApiClient {
     }
 
     /** For a cluster, asks for its id, unless the URL ends with it. */
-    ApiClient(URI base, Login login, ServerTrust trust, Peer peer) {
-        this.retrier = new Retrier(new HttpTransport(trust.context()), login.credentials(), PATIENCE);
+    ApiClient(URI base, Login login, ServerTrust trust, Peer peer, Map<String, String> environment) {
+        this.environment = environment;
+        this.retrier = new Retrier(
+                new HttpTransport(trust.context(), proxy(base, environment)), login.credentials(), PATIENCE);
         this.trust = trust;
         this.base = base;
         this.login = login;
@@ -79,9 +84,17 @@ public final class ApiClient {
         }
     }
 
+    private static Optional<URI> proxy(URI base, Map<String, String> environment) {
+        try {
+            return Proxies.forUrl(base, environment);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(String.valueOf(e.getMessage()));
+        }
+    }
+
     /** Returns a client for the schema registry of the same server. */
     public RegistryClient registry() {
-        return new RegistryClient(new ApiClient(base, login, trust, Peer.REGISTRY));
+        return new RegistryClient(new ApiClient(base, login, trust, Peer.REGISTRY, environment));
     }
 
     public NameHints hints() {
@@ -101,8 +114,10 @@ public final class ApiClient {
             throw switch (e.status()) {
                 case 404 -> strangeAnswer();
                 case 403 ->
-                    new CommandFailure(e.getMessage() + " If you may not list clusters, end the URL with " + CLUSTERS
-                            + "/CLUSTER_ID.");
+                    String.valueOf(e.getMessage()).endsWith(HttpTransport.CLOCK_ADVICE)
+                            ? e
+                            : new CommandFailure(e.getMessage() + " If you may not list clusters, end the URL with "
+                                    + CLUSTERS + "/CLUSTER_ID.");
                 default -> e;
             };
         }
@@ -251,15 +266,25 @@ public final class ApiClient {
         if (!error.has("error_code")) {
             message = base + " answered with status " + status
                     + (message.isEmpty() ? "." : ": " + message.replaceAll("\\.$", "") + ".")
-                    + ((status == 401 || status == 403) && peer != Peer.OTHER_REGISTRY
-                            ? " Check the rights of your AWS credentials, or the token in TIDEMARK_TOKEN. A custom domain needs --sign."
-                            : "");
+                    + gatewayAdvice(answer, message);
         }
         if (status == 401 && (error.has("error_code") || peer == Peer.OTHER_REGISTRY)) {
             message = base + " " + login.refusal();
         }
         return new ApiRefusal(
                 status, error, message, () -> peer == Peer.OTHER_REGISTRY ? "" : hints().path(call.path()));
+    }
+
+    private String gatewayAdvice(Answer answer, String message) {
+        if (answer.status() == 407) {
+            return " " + HttpTransport.PROXY_LOGIN_ADVICE;
+        }
+        if ((answer.status() != 401 && answer.status() != 403) || peer == Peer.OTHER_REGISTRY) {
+            return "";
+        }
+        return answer.blamesClock() || message.matches("(?s)Signature (expired|not yet current).*")
+                ? " " + HttpTransport.CLOCK_ADVICE
+                : " Check the rights of your AWS credentials, or the token in TIDEMARK_TOKEN. A custom domain needs --sign.";
     }
 
     private JsonNode errorIn(byte[] body) {
@@ -271,6 +296,13 @@ public final class ApiClient {
     }
 
     private CommandFailure unreachable(IOException problem) {
+        if (problem instanceof HttpTransport.ProxyException) {
+            return new ApiOutage(String.valueOf(problem.getMessage()));
+        }
+        if (problem instanceof SocketTimeoutException) {
+            return new ApiOutage(base + " gave " + problem.getMessage()
+                    + ". It may be starting or overloaded. The last request may have taken effect.");
+        }
         if (problem instanceof ConnectException) {
             String advice = peer == Peer.OTHER_REGISTRY
                     ? "Check the URL of the other registry."

@@ -81,7 +81,7 @@ public final class ConnectionOptions {
         URI base = Endpoints.choose(url, environment, expectsTls)
                 .orElseThrow(() -> new CommandFailure("The URL must look like " + LOCAL_URL
                         + ", without a user or a query. Correct --url or TIDEMARK_URL."));
-        return new ApiClient(base, login(base, login, environment), trust, peer);
+        return new ApiClient(base, login(base, login, environment), trust, peer, environment);
     }
 
     private Login login(URI base, Optional<String> login, Map<String, String> environment) {

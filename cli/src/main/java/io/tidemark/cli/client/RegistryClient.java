@@ -35,7 +35,8 @@ public final class RegistryClient {
         Login login = new Login(
                 given.credentials(),
                 "refused the login. Give --source-user and TIDEMARK_SOURCE_PASSWORD, or TIDEMARK_SOURCE_TOKEN.");
-        return new RegistryClient(new ApiClient(base, login, new ServerTrust(ca), ApiClient.Peer.OTHER_REGISTRY));
+        return new RegistryClient(
+                new ApiClient(base, login, new ServerTrust(ca), ApiClient.Peer.OTHER_REGISTRY, environment));
     }
 
     public static String subjectPath(String subject) {

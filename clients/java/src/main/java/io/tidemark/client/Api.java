@@ -1,14 +1,18 @@
 package io.tidemark.client;
 
+import static io.tidemark.client.transport.HttpTransport.CLOCK_ADVICE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tidemark.client.transport.Endpoints;
+import io.tidemark.client.transport.HttpTransport;
 import io.tidemark.client.transport.HttpTransport.Answer;
 import io.tidemark.client.transport.Retrier;
 import io.tidemark.client.transport.Retrier.Outcome;
 import io.tidemark.client.transport.Retrier.Request;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,8 +33,6 @@ final class Api {
     private static final Map<String, String> JSON_BODY = Map.of("Content-Type", "application/json");
     private static final Map<String, String> FOR_BINARY_ANSWER =
             Map.of("Content-Type", "application/json", "Accept", "application/octet-stream");
-    private static final String CLOCK_ADVICE =
-            "The clock of this machine differs from that of AWS by more than five minutes. Set it.";
 
     private final Retrier retrier;
     private final String root;
@@ -125,7 +127,8 @@ final class Api {
                 // This is a new exception, because the caller's own request was not sent.
                 String advice = " If you may not list clusters, end the URL with /v3/clusters/CLUSTER_ID.";
                 throw new TidemarkException(
-                        (e.status() == 404 ? strangeAnswer() : e).reason() + (e.status() == 403 ? advice : ""),
+                        (e.status() == 404 ? strangeAnswer() : e).reason()
+                                + (e.status() == 403 && !e.reason().endsWith(CLOCK_ADVICE) ? advice : ""),
                         e.status(),
                         "",
                         e.isTemporary(),
@@ -161,8 +164,8 @@ final class Api {
         } catch (IOException e) {
             error = MissingNode.getInstance();
         }
-        String message = explain(
-                request.method() + " " + request.uri().toString().substring(root.length()), answer.status(), error);
+        String message =
+                explain(request.method() + " " + request.uri().toString().substring(root.length()), answer, error);
         throw failure(message, answer.status(), error, outcome);
     }
 
@@ -180,11 +183,17 @@ final class Api {
         if (!(problem instanceof IOException)) {
             return "The credentials are not usable: " + problem.getMessage();
         }
+        if (problem instanceof HttpTransport.ProxyException) {
+            return String.valueOf(problem.getMessage());
+        }
         if (problem instanceof ConnectException) {
             return "No server answers at " + root + ". Start one with \"tidemark local\", or correct TIDEMARK_URL.";
         }
         if (retrier.hasAnswered()) {
             return "The connection to " + root + " broke, or had no answer in time.";
+        }
+        if (problem instanceof SocketTimeoutException) {
+            return root + " gave " + problem.getMessage() + ". It may be starting or overloaded.";
         }
         return problem instanceof SSLException
                 ? "No secure connection to " + root + " is possible: " + problem.getMessage()
@@ -192,13 +201,19 @@ final class Api {
                 : strangeAnswer().reason();
     }
 
-    private String explain(String call, int status, JsonNode error) {
+    private String explain(String call, Answer answer, JsonNode error) {
+        int status = answer.status();
         boolean isOwn = error.has("error_code");
         String message = error.path("message").asText(error.path("Message").asText());
         String reason = message.isEmpty() ? "no reason given" : message.replaceFirst("(?s)\\.?(\n.*)?$", "");
         if (status == 401 || (status == 403 && !isOwn)) {
-            String advice = reason.matches("Signature (expired|not yet current).*") ? CLOCK_ADVICE : loginAdvice;
+            String advice = answer.blamesClock() || reason.matches("Signature (expired|not yet current).*")
+                    ? CLOCK_ADVICE
+                    : loginAdvice;
             return root + " has refused " + call + " with status " + status + " (" + reason + "). " + advice;
+        }
+        if (status == 407) {
+            return HttpTransport.PROXY_LOGIN_ADVICE;
         }
         if (status / 100 == 3) {
             return root + " redirects, and the client follows no redirect. Give the final URL.";

@@ -3,12 +3,26 @@ package io.tidemark.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.Nightly;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.testing.TidemarkServer;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.hc.client5.http.utils.DateUtils;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Signatures are tested by {@code system-tests/signed-commands/run}. */
 class ConnectionOptionsIT {
@@ -44,5 +58,65 @@ class ConnectionOptionsIT {
         problems.forEach((url, message) -> assertThatThrownBy(
                         () -> new ConnectionOptions().connect(Map.of("TIDEMARK_URL", url)))
                 .hasMessageContaining(message));
+    }
+
+    @Test
+    void httpsProxyGetsTheConnectionAndItsRefusalIsNamed() throws IOException {
+        try (ServerSocket proxy = listen()) {
+            CompletableFuture<String> request = answerOnce(proxy, "407 Login", "");
+
+            assertThatThrownBy(() -> new ConnectionOptions()
+                            .connect(Map.of("TIDEMARK_URL", "https://tidemark.test", "HTTPS_PROXY", url(proxy))))
+                    .hasMessageContaining("The proxy has refused the login");
+            assertThat(request.join()).startsWith("CONNECT tidemark.test:443");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-10, '', Set it.", "60, '', Set it.", "0, '', CLUSTER_ID.", "60, a.b.c, CLUSTER_ID."})
+    void forbiddenWithAFarDateNamesOnlyTheClock(int minutes, String token, String end) throws IOException {
+        try (ServerSocket gateway = listen()) {
+            String date = DateUtils.formatStandardDate(Instant.now().plusSeconds(60L * minutes));
+            var unused = answerOnce(gateway, "403 Forbidden\r\nDate: " + date, "{\"message\":\"Forbidden\"}");
+
+            assertThatThrownBy(() -> new ConnectionOptions()
+                            .connect(Map.of("TIDEMARK_URL", url(gateway), "TIDEMARK_TOKEN", token)))
+                    .hasMessageEndingWith(end);
+        }
+    }
+
+    @Test
+    @Nightly
+    void lateFirstAnswerNamesTheTimeout() throws IOException {
+        try (ServerSocket silent = listen()) {
+            assertThatThrownBy(() -> new ConnectionOptions().connect(Map.of("TIDEMARK_URL", url(silent))))
+                    .hasMessageContaining("timeout of 60 seconds");
+        }
+    }
+
+    private static ServerSocket listen() throws IOException {
+        return new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+    }
+
+    private static String url(ServerSocket socket) {
+        return "http://127.0.0.1:" + socket.getLocalPort();
+    }
+
+    /** Returns the head of the request. Java's own server would replace the date. */
+    private static CompletableFuture<String> answerOnce(ServerSocket server, String head, String body) {
+        return CompletableFuture.supplyAsync(() -> {
+            try (Socket client = server.accept()) {
+                String request = new BufferedReader(
+                                new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))
+                        .lines()
+                        .takeWhile(line -> !line.isEmpty())
+                        .collect(Collectors.joining("\n"));
+                client.getOutputStream()
+                        .write(("HTTP/1.1 " + head + "\r\n\r\n" + body).getBytes(StandardCharsets.UTF_8));
+                return request;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 }

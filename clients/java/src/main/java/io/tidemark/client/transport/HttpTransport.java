@@ -2,8 +2,10 @@ package io.tidemark.client.transport;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import org.apache.hc.client5.http.RouteInfo;
 import org.apache.hc.client5.http.auth.CredentialsProvider;
 import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 import org.apache.hc.client5.http.config.ConnectionConfig;
@@ -26,6 +29,7 @@ import org.apache.hc.client5.http.routing.HttpRoutePlanner;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
 import org.apache.hc.client5.http.ssl.TlsSocketStrategy;
+import org.apache.hc.client5.http.utils.DateUtils;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpHost;
@@ -43,12 +47,18 @@ import org.jspecify.annotations.Nullable;
  * delays the exit of the JVM by 300 ms.
  */
 public final class HttpTransport implements AutoCloseable {
+    public static final String CLOCK_ADVICE =
+            "The clock of this machine differs from that of AWS by more than five minutes. Set it.";
+    public static final String PROXY_LOGIN_ADVICE =
+            "The proxy has refused the login. Check the user and the password in its URL, or in http.proxyUser and http.proxyPassword.";
+
     /** A proxy may have closed an idle connection. The check takes a millisecond, so a busy one goes without it. */
     static final long CHECK_AFTER_IDLE_MS = 100;
 
     /** A connection can die without a sign while Lambda freezes the process. A request on it would wait until it times out. */
     private static final int MAX_IDLE_SECONDS = 10;
 
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
     private static final int CONNECT_SECONDS = 10;
     private static final int ANSWER_SECONDS = 60;
 
@@ -60,8 +70,19 @@ public final class HttpTransport implements AutoCloseable {
 
     private final CloseableHttpClient client;
 
+    /** There is no connection to a proxy. The message is for the user. */
+    public static final class ProxyException extends ConnectException {
+        private static final long serialVersionUID = 1L;
+
+        ProxyException(HttpHost proxy) {
+            super("No connection through the proxy " + proxy
+                    + " is possible. Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY.");
+        }
+    }
+
+    /** @param blamesClock whether AWS would refuse a signature, because its time is too far from the date of this answer */
     @SuppressWarnings("ArrayRecordComponent") // a page of records is too large to copy
-    public record Answer(int status, byte[] body, Optional<String> user, Duration retryAfter) {
+    public record Answer(int status, byte[] body, Optional<String> user, Duration retryAfter, boolean blamesClock) {
         public boolean isSuccess() {
             return status / 100 == 2;
         }
@@ -142,7 +163,8 @@ public final class HttpTransport implements AutoCloseable {
                         response.getCode(),
                         read(response.getEntity()),
                         header(response, "Tidemark-User"),
-                        Duration.ofSeconds(Long.parseLong(seconds.orElse("0"))));
+                        Duration.ofSeconds(Long.parseLong(seconds.orElse("0"))),
+                        blamesClock(response, headers));
             });
         } catch (IOException | RuntimeException e) {
             // If the time ends while the client takes a connection, it can throw anything.
@@ -150,15 +172,33 @@ public final class HttpTransport implements AutoCloseable {
                 throw e;
             }
             if (context.getEndpointDetails() == null && !(e instanceof SSLException)) {
-                throw (ConnectException) new ConnectException(e.getMessage()).initCause(e);
+                throw (ConnectException) Optional.ofNullable(context.getHttpRoute())
+                        .map(RouteInfo::getProxyHost)
+                        .<ConnectException>map(ProxyException::new)
+                        .orElseGet(() -> new ConnectException(e.getMessage()))
+                        .initCause(e);
             }
-            if (request.isCancelled()) {
-                throw new IOException("no answer in " + time.toSeconds() + " seconds", e);
+            if (request.isCancelled() || e instanceof SocketTimeoutException) {
+                long seconds = request.isCancelled() ? time.plusMillis(500).toSeconds() : ANSWER_SECONDS;
+                throw (IOException)
+                        new SocketTimeoutException("no answer within the timeout of " + seconds + " seconds")
+                                .initCause(e);
             }
             throw e;
         } finally {
             answered.complete(true);
         }
+    }
+
+    /** A token and a password work with any clock. */
+    private static boolean blamesClock(HttpResponse response, Map<String, String> sent) {
+        return response.getCode() == 403
+                && !sent.getOrDefault("Authorization", "").matches("(Bearer|Basic) .*")
+                && header(response, "Date")
+                        .map(DateUtils::parseStandardDate)
+                        .filter(date ->
+                                Duration.between(date, Instant.now()).abs().compareTo(MAX_CLOCK_SKEW) > 0)
+                        .isPresent();
     }
 
     /** An interrupt does not end a read from a socket. An answer that is on its way gets at least a second. */

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Finds the proxy that the variables of the environment give for a URL. */
+/** Finds the proxy that the environment and the system properties give for a URL. */
 public final class Proxies {
     private Proxies() {}
 
@@ -21,13 +22,41 @@ public final class Proxies {
     public static Optional<URI> forUrl(URI url, Map<String, String> environment) {
         String host = String.valueOf(url.getHost()).toLowerCase(Locale.ROOT);
         if (Endpoints.isThisMachine(url)
-                || System.getProperty(url.getScheme() + ".proxyHost") != null
-                || Arrays.stream(variable(environment, "no_proxy").orElse("").split("[,|\\s]+"))
-                        .anyMatch(entry -> covers(entry, host) || covers(entry, host + ":" + url.getPort()))) {
+                || entries(property("http.nonProxyHosts")).anyMatch(entry -> host.matches(pattern(entry)))) {
+            return Optional.empty();
+        }
+        String prefix = url.getScheme() + ".proxy";
+        Optional<String> login = login(prefix).or(() -> login("http.proxy"));
+        String named = System.getProperty(prefix + "Host");
+        if (named != null) {
+            // Without a login, Java's own selector finds this proxy.
+            String port = property(prefix + "Port").orElse(url.getScheme().equals("https") ? "443" : "80");
+            return login.filter(any -> !named.isBlank())
+                    .map(user -> parse("The proxy of " + prefix + "Host", "http://" + user + named + ":" + port));
+        }
+        if (entries(variable(environment, "no_proxy"))
+                .anyMatch(entry -> covers(entry, host) || covers(entry, host + ":" + url.getPort()))) {
             return Optional.empty();
         }
         String name = url.getScheme() + "_proxy";
-        return variable(environment, name).map(text -> parse(name, text.contains("://") ? text : "http://" + text));
+        return variable(environment, name)
+                .map(text -> text.contains("://") ? text : "http://" + text)
+                .map(text -> text.contains("@") ? text : text.replace("://", "://" + login.orElse("")))
+                .map(text -> parse(name.toUpperCase(Locale.ROOT), text));
+    }
+
+    /** Returns the login in the system properties, as it stands in a URL before the host. */
+    private static Optional<String> login(String prefix) {
+        String password = System.getProperty(prefix + "Password", "");
+        return property(prefix + "User").map(user -> Endpoints.encode(user) + ":" + Endpoints.encode(password) + "@");
+    }
+
+    private static Optional<String> property(String name) {
+        return Optional.ofNullable(System.getProperty(name)).filter(value -> !value.isBlank());
+    }
+
+    private static Stream<String> entries(Optional<String> list) {
+        return Arrays.stream(list.orElse("").split("[,|\\s]+"));
     }
 
     private static Optional<String> variable(Map<String, String> environment, String name) {
@@ -37,17 +66,21 @@ public final class Proxies {
 
     /** An entry is a host or its domain, and can have stars. */
     private static boolean covers(String entry, String host) {
-        String pattern = Arrays.stream(
-                        entry.toLowerCase(Locale.ROOT).replaceFirst("^\\.", "").split("\\*", -1))
+        return !entry.isEmpty() && host.matches("(.*\\.)?" + pattern(entry.replaceFirst("^\\.", "")));
+    }
+
+    private static String pattern(String withStars) {
+        return Arrays.stream(withStars.toLowerCase(Locale.ROOT).split("\\*", -1))
                 .map(Pattern::quote)
                 .collect(Collectors.joining(".*"));
-        return !entry.isEmpty() && host.matches("(.*\\.)?" + pattern);
     }
 
     private static URI parse(String name, String text) {
         // The message leaves out the text, which may have a password.
-        if (!text.matches("https?://([\\w.~%!$&'()*+,;=:-]+@)?([a-zA-Z\\d.-]+|\\[[\\da-fA-F:.]+])(:\\d{1,5})?/?")) {
-            throw new IllegalArgumentException(name.toUpperCase(Locale.ROOT) + " must look like http://proxy:3128.");
+        if (!text.matches("https?://([\\w.~%!$&'()*+,;=:-]+@)?([a-zA-Z\\d.-]+|\\[[\\da-fA-F:.]+])(:\\d{1,5})?/?")
+                || text.matches(".*%(?!\\p{XDigit}{2}).*")
+                || Endpoints.parse(text.replaceFirst("//.*@", "//"), "http").isEmpty()) {
+            throw new IllegalArgumentException(name + " must look like http://proxy:3128.");
         }
         return URI.create(text);
     }

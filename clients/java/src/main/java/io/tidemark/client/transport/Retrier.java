@@ -161,8 +161,12 @@ public final class Retrier {
                 request.isRepeatable() && !NOTHING_STORED.matcher(text).find();
         // A gateway also answers 503 when it stops waiting for a function that goes on.
         return new Outcome(
-                Optional.of(
-                        new Answer(status, text.getBytes(StandardCharsets.UTF_8), answer.user(), answer.retryAfter())),
+                Optional.of(new Answer(
+                        status,
+                        text.getBytes(StandardCharsets.UTF_8),
+                        answer.user(),
+                        answer.retryAfter(),
+                        answer.blamesClock())),
                 Optional.empty(),
                 TEMPORARY.contains(status) || (status == 500 && !isOwn && patience.repeatsCrashes()),
                 status >= 500 && (status != 503 || !isOwn || mayBePartial));

@@ -1,12 +1,17 @@
 package io.tidemark.client.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
 import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Isolated
 final class ProxiesTest {
     private static final Map<String, String> VARIABLES = Map.of(
             "HTTPS_PROXY",
@@ -28,5 +33,37 @@ final class ProxiesTest {
     })
     void proxyFollowsTheVariablesButNeverTakesLoopback(URI url, String proxy) {
         assertThat(Proxies.forUrl(url, VARIABLES).map(URI::toString).orElse("")).isEqualTo(proxy);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http.nonProxyHosts=a|*.EXAMPLE, ''",
+        "http.nonProxyHosts=example, http://secure:1",
+        "http.proxyUser=bo http.proxyPassword=p@:, http://bo:p%40%3A@secure:1",
+        "https.proxyHost=p https.proxyPort=3 http.proxyUser=bo, http://bo:@p:3",
+        "https.proxyHost=p https.proxyUser=cy http.proxyUser=bo, http://cy:@p:443",
+        "https.proxyHost=p https.proxyUser=cy http.nonProxyHosts=api.*, ''"
+    })
+    void systemPropertiesGiveExceptionsAndTheLogin(String properties, String proxy) {
+        Properties before = (Properties) System.getProperties().clone();
+        try {
+            Stream.of(properties.split(" "))
+                    .map(pair -> pair.split("=", 2))
+                    .forEach(pair -> System.setProperty(pair[0], pair[1]));
+
+            assertThat(Proxies.forUrl(URI.create("https://api.example"), VARIABLES)
+                            .map(URI::toString)
+                            .orElse(""))
+                    .isEqualTo(proxy);
+        } finally {
+            System.setProperties(before);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ann:100%@p:1", "p:99999", "a..b", "socks5://p"})
+    void wrongProxyIsRefusedWithoutItsPassword(String proxy) {
+        assertThatThrownBy(() -> Proxies.forUrl(URI.create("https://api.example"), Map.of("HTTPS_PROXY", proxy)))
+                .hasMessage("HTTPS_PROXY must look like http://proxy:3128.");
     }
 }
