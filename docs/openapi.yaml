@@ -4045,6 +4045,9 @@ components:
           examples: [[{value: {type: [paid]}}]]
         batch_window_ms:
           $ref: "#/components/schemas/SubscriptionBatchWindowMs"
+        start_paused:
+          description: true to create it paused. One that exists keeps its state.
+          type: [boolean, "null"]
       additionalProperties: false
     # These have names because openapi-typescript makes a property required if the default stands in the property itself.
     SubscriptionBatchSize:
@@ -4258,6 +4261,9 @@ components:
           $ref: "#/components/schemas/NewQueueFunctionBatchSize"
         decode:
           $ref: "#/components/schemas/NewQueueFunctionDecode"
+        start_paused:
+          description: true to create it paused. One that exists keeps its state.
+          type: [boolean, "null"]
       additionalProperties: false
     NewQueueFunctionConcurrency:
       description: the most calls that run at the same time, for all partitions together

@@ -3,6 +3,7 @@ package io.tidemark.api;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.delivery.QueueFunctionJson;
 import io.tidemark.api.delivery.QueueFunctionJson.Sight;
+import io.tidemark.api.delivery.SubscriptionJson;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.http.ApiRequest;
 import io.tidemark.api.http.HttpErrorConverter;
@@ -165,8 +166,11 @@ final class QueueRoutes {
             throw HttpErrorException.badRequest(refusal);
         });
         request.describeChange(Change.of("target", QueueFunctionJson.logged(settings)));
-        boolean isNew = HttpErrorConverter.valueOf(
-                functions.put(name(request), settings, service.delivery().maxPartitions()));
+        boolean isNew = HttpErrorConverter.valueOf(functions.put(
+                name(request),
+                settings,
+                service.delivery().maxPartitions(),
+                SubscriptionJson.startsPaused(request.text())));
         return reply(isNew ? 201 : 200, request, HttpErrorConverter.valueOf(queues.describe(name(request))));
     }
 

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tidemark.api.ApiFactory;
@@ -47,12 +48,15 @@ public abstract class HttpEventHandler implements RequestStreamHandler {
                             .build())
                     .build())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            // A declared filter keeps all digits of its numbers.
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
             .build();
 
     private final HttpLambdaFunction function;
     private final InvocationRunner invocations;
-    private final HttpApi api;
+    final HttpApi api;
 
     HttpEventHandler(HttpLambdaFunction function, HandlerDependencies service) {
         this.function = function;
@@ -68,8 +72,8 @@ public abstract class HttpEventHandler implements RequestStreamHandler {
         output.write(invocations.run(
                 function.handlerName(),
                 known,
-                call -> GatewayResponse.encode(
-                        request.map(http -> answer(fields(http), call)).orElseGet(() -> answerOther(event, call)))));
+                call -> request.map(http -> GatewayResponse.encode(answer(fields(http), call)))
+                        .orElseGet(() -> answerOther(event, call))));
     }
 
     /** Returns a missing node for an event that has more tokens than any request. */
@@ -97,11 +101,11 @@ public abstract class HttpEventHandler implements RequestStreamHandler {
         return CpuLimit.UNSHARED.call(() -> api.answer(request.head(function), request::content, invocation));
     }
 
-    private ApiReply answerOther(JsonNode event, FunctionInvocation invocation) {
+    byte[] answerOther(JsonNode event, FunctionInvocation invocation) {
         if (OtherEvents.isWarmUp(event)) {
             invocation.setIdle();
         }
-        return OtherEvents.answer(function, event);
+        return GatewayResponse.encode(OtherEvents.answer(function, event));
     }
 
     private static GatewayEvent fields(APIGatewayV2HTTPEvent event) {

@@ -7,6 +7,7 @@ import io.tidemark.cli.access.UsersCommand;
 import io.tidemark.cli.check.CheckCommand;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.load.LoadCommand;
+import io.tidemark.cli.manage.ApplyCommand;
 import io.tidemark.cli.manage.CostCommand;
 import io.tidemark.cli.manage.GroupsCommand;
 import io.tidemark.cli.manage.QueuesCommand;
@@ -41,6 +42,7 @@ final class Commands {
             TailCommand.class,
             HistogramCommand.class,
             TopicsCommand.class,
+            ApplyCommand.class,
             GroupsCommand.class,
             SubscriptionsCommand.class,
             QueuesCommand.class,

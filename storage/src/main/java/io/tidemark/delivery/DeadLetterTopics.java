@@ -41,7 +41,7 @@ public final class DeadLetterTopics {
      * Configs of a topic for dead letters. Its records never expire. Records of any size and with any timestamp are
      * accepted.
      */
-    private static final Map<String, String> CONFIGS = Map.of(
+    public static final Map<String, String> CONFIGS = Map.of(
             "retention.ms", "-1",
             "max.message.bytes", Integer.toString(Integer.MAX_VALUE),
             "message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));

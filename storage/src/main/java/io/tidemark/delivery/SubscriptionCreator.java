@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  * delivery in all partitions. After a crash between these steps, the client can repeat its request to complete the
  * subscription.
  */
-final class SubscriptionCreator {
+public final class SubscriptionCreator {
     static final int MAX_BATCH_SIZE = 10_000;
     static final int MAX_TRIES = 100;
 
@@ -65,15 +65,28 @@ final class SubscriptionCreator {
      *
      * @param maxPartitions how many partitions all subscriptions together may have
      */
-    ResultOrError<Subscription> put(SubscriptionRequest request, int maxPartitions) {
+    ResultOrError<Subscription> put(SubscriptionRequest request, int maxPartitions, boolean startsPaused) {
+        return nameOf(request)
+                .then(name -> topics.describe(request.topic())
+                        .then(topic -> put(request, name, topic, maxPartitions, startsPaused)));
+    }
+
+    /** Checks the name and the settings, but not the filters, and nothing that needs the store. */
+    public static ResultOrError<Settings> check(SubscriptionRequest request) {
+        return nameOf(request)
+                .then(name -> deadLetterName(request, name))
+                .then(letters -> checked(settings(request, request.start().orElse(Settings.LATEST))));
+    }
+
+    private static ResultOrError<SubscriptionName> nameOf(SubscriptionRequest request) {
         return SubscriptionName.parse(request.name())
                 .then(name -> name.equals(RedriveStore.NAME)
                         ? refused("The name " + RedriveStore.NAME + " is reserved. Choose another one.")
-                        : topics.describe(request.topic()).then(topic -> put(request, name, topic, maxPartitions)));
+                        : ResultOrError.of(name));
     }
 
     private ResultOrError<Subscription> put(
-            SubscriptionRequest request, SubscriptionName name, Topic topic, int maxPartitions) {
+            SubscriptionRequest request, SubscriptionName name, Topic topic, int maxPartitions, boolean startsPaused) {
         Optional<Subscription> existing = store.find(topic.id(), name);
         long start = request.start()
                 .orElseGet(() -> existing.map(found -> found.settings().start()).orElse(Settings.LATEST));
@@ -81,14 +94,7 @@ final class SubscriptionCreator {
             return refused("The start of an existing subscription cannot change. Leave it out, and use :seek to"
                     + " move the subscription.");
         }
-        Settings settings = new Settings(
-                request.function(),
-                start,
-                request.batchSize().orElse(DEFAULT_BATCH_SIZE),
-                request.tries().orElse(DEFAULT_TRIES),
-                request.decodes().orElse(false),
-                request.filters(),
-                request.batchWindow());
+        Settings settings = settings(request, start);
         return checked(settings)
                 .then(this::checkFilters)
                 .then(this::checkLayout)
@@ -102,7 +108,7 @@ final class SubscriptionCreator {
                                 name,
                                 settings,
                                 letters,
-                                existing.filter(Subscription::paused).isPresent(),
+                                existing.map(Subscription::paused).orElse(startsPaused),
                                 existing.map(Subscription::incarnationId)
                                         .orElseGet(() -> environment.random().nextLong())),
                         topic))
@@ -110,6 +116,17 @@ final class SubscriptionCreator {
                     store.updateRedriveOf(stored);
                     return stored;
                 });
+    }
+
+    private static Settings settings(SubscriptionRequest request, long start) {
+        return new Settings(
+                request.function(),
+                start,
+                request.batchSize().orElse(DEFAULT_BATCH_SIZE),
+                request.tries().orElse(DEFAULT_TRIES),
+                request.decodes().orElse(false),
+                request.filters(),
+                request.batchWindow());
     }
 
     private static ResultOrError<Settings> checked(Settings settings) {
@@ -167,6 +184,14 @@ final class SubscriptionCreator {
     }
 
     private ResultOrError<Optional<TopicName>> deadLetterTopic(SubscriptionRequest request, SubscriptionName name) {
+        return deadLetterName(request, name)
+                .then(letters -> letters.isEmpty()
+                        ? ResultOrError.of(letters)
+                        : deadLetters.createTopic(letters.get()).map(created -> letters));
+    }
+
+    private static ResultOrError<Optional<TopicName>> deadLetterName(
+            SubscriptionRequest request, SubscriptionName name) {
         boolean isForDeadLetters = DeadLetterTopics.isDeadLetterTopic(request.topic());
         if (isForDeadLetters && request.deadLetters().orElse(false)) {
             return refused("This is a dead-letter topic. Its subscriptions cannot have dead letters.");
@@ -174,9 +199,7 @@ final class SubscriptionCreator {
         if (isForDeadLetters || !request.deadLetters().orElse(true)) {
             return ResultOrError.of(Optional.empty());
         }
-        return DeadLetterTopics.topicOf(request.topic(), name)
-                .then(deadLetters::createTopic)
-                .map(created -> Optional.of(created.name()));
+        return DeadLetterTopics.topicOf(request.topic(), name).map(Optional::of);
     }
 
     /**
@@ -197,11 +220,12 @@ final class SubscriptionCreator {
         return topics.restartPartitionCreation(topic).map(current -> {
             forEachPartition(
                     current,
-                    partition -> store.createCursor(
-                            stored,
-                            current.partition(partition),
-                            () -> startFinder.find(
-                                    current, partition, stored.settings().start())));
+                    partition -> store.createCursor(stored, current.partition(partition), () -> {
+                        // With all its cursors, a subscription looks complete. So the head gets its flag first.
+                        store.wake(current.partition(partition));
+                        return startFinder.find(
+                                current, partition, stored.settings().start());
+                    }));
             wakeAll(current);
             return stored;
         });

@@ -135,7 +135,12 @@ public final class SubscriptionService {
      *     topic with 3 partitions count as 6.
      */
     public ResultOrError<Subscription> put(SubscriptionRequest request, int maxPartitions) {
-        return creation.put(request, maxPartitions);
+        return put(request, maxPartitions, false);
+    }
+
+    /** @param startsPaused whether a new subscription is paused. One that exists keeps its state. */
+    public ResultOrError<Subscription> put(SubscriptionRequest request, int maxPartitions, boolean startsPaused) {
+        return creation.put(request, maxPartitions, startsPaused);
     }
 
     /** Returns the subscriptions of a topic, sorted by name. */

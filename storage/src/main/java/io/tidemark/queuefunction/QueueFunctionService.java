@@ -106,17 +106,24 @@ public final class QueueFunctionService {
      * @return whether the queue had no function before
      */
     public ResultOrError<Boolean> put(QueueName name, Settings settings, int maxFunctions) {
+        return put(name, settings, maxFunctions, false);
+    }
+
+    /** @param startsPaused whether a new function is paused. One that exists keeps its state. */
+    public ResultOrError<Boolean> put(QueueName name, Settings settings, int maxFunctions, boolean startsPaused) {
+        Stop first = startsPaused ? Stop.ALL : Stop.NONE;
         // The description completes a creation that has stopped. The item is read before the queue is opened, so
         // one with another id is left from a deleted queue.
         return log.queues()
                 .admin()
                 .describe(name)
                 .map(status -> store.findAny(status.topicId(), name.group()))
-                .then(stored -> log.queues().open(name).then(queue -> put(queue, stored, settings, maxFunctions)));
+                .then(stored ->
+                        log.queues().open(name).then(queue -> put(queue, stored, settings, maxFunctions, first)));
     }
 
     private ResultOrError<Boolean> put(
-            QueueHandle queue, Optional<QueueFunctionItem> stored, Settings settings, int maxFunctions) {
+            QueueHandle queue, Optional<QueueFunctionItem> stored, Settings settings, int maxFunctions, Stop first) {
         if (stored.isEmpty() && store.list(Optional.empty()).size() >= maxFunctions) {
             return ResultOrError.failure(
                     KafkaError.POLICY_VIOLATION,
@@ -129,18 +136,19 @@ public final class QueueFunctionService {
                         group -> group.config()
                                 .altered(group.config().notSetAmong(GROUP_DEFAULTS))
                                 .map(group::withConfig))
-                .then(configured -> save(queue, stored, settings))
+                .then(configured -> save(queue, stored, settings, first))
                 .map(isNew -> {
                     touchHeads(queue);
                     return isNew;
                 });
     }
 
-    private ResultOrError<Boolean> save(QueueHandle queue, Optional<QueueFunctionItem> stored, Settings settings) {
+    private ResultOrError<Boolean> save(
+            QueueHandle queue, Optional<QueueFunctionItem> stored, Settings settings, Stop first) {
         Optional<QueueFunctionItem> own = stored.filter(item -> item.function().queueId() == queue.queueId());
         if (own.isEmpty()) {
             stored.ifPresent(store::delete);
-            if (store.create(queue, settings)) {
+            if (store.create(queue, settings, first)) {
                 return ResultOrError.of(true);
             }
         }

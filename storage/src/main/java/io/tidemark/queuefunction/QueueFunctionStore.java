@@ -43,12 +43,12 @@ record QueueFunctionStore(ItemStore items, RandomGenerator random) {
     }
 
     /** Returns false if the queue has got an item meanwhile. */
-    boolean create(QueueHandle queue, QueueFunction.Settings settings) {
+    boolean create(QueueHandle queue, QueueFunction.Settings settings, QueueFunction.Stop stop) {
         QueueFunctionItem item = new QueueFunctionItem(
                 queue.topic().id(),
                 queue.name().topic(),
                 queue.name().group(),
-                QueueFunction.of(queue.queueId(), settings),
+                QueueFunction.of(queue.queueId(), settings).with(stop),
                 random.nextLong());
         return items.update(item.key(), item.updateWhen(ItemFormatVersion.absentCondition()))
                 instanceof ConditionalWriteResult.Applied;

@@ -141,12 +141,15 @@ public final class EventFilter implements RecordFilter {
 
     /** Returns what makes the filters of subscriptions: for the records that match at least one pattern. */
     public static RecordFilter.Compiler compiler(SchemaLookup schemas) {
-        return patterns -> cached(patterns)
+        return patterns -> ofSubscription(patterns)
+                .map(valid -> new EventFilter(valid, /* isForSearch= */ false, new RecordDecoder(schemas)));
+    }
+
+    static ResultOrError<FilterCondition> ofSubscription(List<String> patterns) {
+        return cached(patterns)
                 .then(compiled -> compiled.patterns().compares()
                         ? refused("Only a read has the operator compare. A subscription has numeric.")
-                        : ResultOrError.of(compiled))
-                .map(compiled ->
-                        new EventFilter(compiled.patterns(), /* isForSearch= */ false, new RecordDecoder(schemas)));
+                        : ResultOrError.of(compiled.patterns()));
     }
 
     /**
@@ -222,7 +225,7 @@ public final class EventFilter implements RecordFilter {
         return pattern;
     }
 
-    private static ResultOrError<Compiled> refused(String message) {
+    private static <T> ResultOrError<T> refused(String message) {
         return ResultOrError.failure(KafkaError.INVALID_REQUEST, message);
     }
 

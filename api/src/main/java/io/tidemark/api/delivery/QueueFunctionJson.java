@@ -32,7 +32,10 @@ public final class QueueFunctionJson {
 
     public static Settings readPut(String text) {
         JsonFieldReader body = JsonFieldReader.of(
-                "The body", StrictJsonMapper.read(text), List.of("function", "concurrency", "batch_size", "decode"));
+                "The body",
+                StrictJsonMapper.read(text),
+                List.of("function", "concurrency", "batch_size", "decode", SubscriptionJson.START_PAUSED));
+        body.flag(SubscriptionJson.START_PAUSED);
         return new Settings(
                 SubscriptionJson.function(body),
                 body.number("concurrency", 1, QueueFunctionService.MAX_CONCURRENCY)

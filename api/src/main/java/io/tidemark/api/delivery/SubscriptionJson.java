@@ -3,11 +3,13 @@ package io.tidemark.api.delivery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.JsonFieldReader;
 import io.tidemark.api.json.RestResourcePathAndName;
 import io.tidemark.api.json.TimestampParser;
 import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.delivery.SubscriptionCreator;
 import io.tidemark.delivery.SubscriptionRequest;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
@@ -21,7 +23,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** Reads and writes the JSON of subscriptions. */
-final class SubscriptionJson {
+public final class SubscriptionJson {
+    /** With this field, a new subscription or function of a queue gets no call before a request could pause it. */
+    public static final String START_PAUSED = "start_paused";
+
     private static final int MAX_FUNCTION_LENGTH = 500;
 
     private final String clusterId;
@@ -44,7 +49,9 @@ final class SubscriptionJson {
                         "dead_letters",
                         "decode",
                         "filters",
-                        "batch_window_ms"));
+                        "batch_window_ms",
+                        START_PAUSED));
+        body.flag(START_PAUSED);
         return new SubscriptionRequest(
                 topic,
                 name,
@@ -59,6 +66,20 @@ final class SubscriptionJson {
                         .toList(),
                 Duration.ofMillis(body.number("batch_window_ms", Integer.MIN_VALUE, Integer.MAX_VALUE)
                         .orElse(0L)));
+    }
+
+    /** Reads {@link #START_PAUSED} of a body that is known to be valid. */
+    public static boolean startsPaused(String text) {
+        return StrictJsonMapper.read(text).path(START_PAUSED).booleanValue();
+    }
+
+    /** Throws what a PUT with this body would, as far as that needs no store. */
+    public static void check(TopicName topic, String name, String text) {
+        SubscriptionRequest request = readPut(topic, name, text);
+        HttpErrorConverter.valueOf(SubscriptionCreator.check(request));
+        if (!request.filters().isEmpty()) {
+            HttpErrorConverter.valueOf(EventFilter.ofSubscription(request.filters()));
+        }
     }
 
     static String function(JsonFieldReader body) {

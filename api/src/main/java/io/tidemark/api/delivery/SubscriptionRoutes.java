@@ -77,7 +77,8 @@ public final class SubscriptionRoutes {
         }
         request.describeChange(Change.of("target", UrlSecrets.hostOf(wanted.function())));
         boolean exists = describe(request) instanceof ResultOrError.Success;
-        HttpErrorConverter.valueOf(subscriptions.put(wanted, access.maxPartitions()));
+        HttpErrorConverter.valueOf(
+                subscriptions.put(wanted, access.maxPartitions(), SubscriptionJson.startsPaused(request.text())));
         return reply(exists ? 200 : CREATED, request)
                 .withWarning(TimestampParser.doubtInField(request.text(), "start"));
     }

@@ -3,7 +3,7 @@ package io.tidemark.api.delivery;
 import java.util.regex.Pattern;
 
 /** Hides the parts of a subscriber's URL that can be secret: the user with the password, the query and the fragment. */
-final class UrlSecrets {
+public final class UrlSecrets {
     /** A stored error is cut with "…". If that is before the path, it can be in the middle of the password. */
     private static final Pattern LOGIN = Pattern.compile("(?<=://)[^/?#\\s]*(?=@|…$)");
 
@@ -15,7 +15,7 @@ final class UrlSecrets {
     private UrlSecrets() {}
 
     /** @param text a URL, or an error that may quote a URL or its path. An ARN stays as it is. */
-    static String hide(String text) {
+    public static String hide(String text) {
         return QUERY.matcher(LOGIN.matcher(text).replaceAll("***")).replaceAll("$1***");
     }
 

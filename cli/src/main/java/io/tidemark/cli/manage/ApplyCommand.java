@@ -1,0 +1,103 @@
+package io.tidemark.cli.manage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.api.apply.ApplyPlan;
+import io.tidemark.api.apply.ClusterApi;
+import io.tidemark.api.delivery.SubscriberInvocationConfig;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorException;
+import io.tidemark.api.http.HttpLimits;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiRefusal;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.Output;
+import io.tidemark.cli.client.Terminal;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command {@code tidemark apply}. */
+@Command(
+        name = "apply",
+        description = "create and change the topics, subscriptions and queues that a file declares",
+        footer = {
+            "It deletes nothing, and keeps each setting that the file leaves out. A file looks like this:",
+            "  {\"topics\": {\"orders\": {\"partitions\": 6, \"queues\": {\"packers\": {\"start\": \"earliest\"}}}}}"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class ApplyCommand implements Runnable {
+    @Spec
+    CommandSpec spec;
+
+    @Parameters(paramLabel = "FILE", description = "the declaration as JSON, or - for standard input")
+    String file;
+
+    @Option(names = "--dry-run", description = "check the file and show what differs, but change nothing")
+    boolean isDryRun;
+
+    @Mixin
+    ConnectionOptions connection;
+
+    @Override
+    public void run() {
+        Consumer<String> print = line -> Output.of(spec).println(Terminal.safe(line));
+        try {
+            JsonNode declaration = StrictJsonMapper.read(read());
+            ApplyPlan plan = ApplyPlan.of(declaration, routesOf(connection.connect()), ApplyCommand::refusal);
+            if (plan.changes().isEmpty()) {
+                spec.commandLine().getErr().println("Nothing differs.");
+            } else if (isDryRun) {
+                plan.changes().forEach(print);
+                spec.commandLine().getErr().println("Nothing was changed, because of --dry-run.");
+            } else {
+                plan.run(print);
+            }
+        } catch (HttpErrorException e) {
+            throw new CommandFailure(e.problem().message().replaceFirst("^The body", "The declaration"));
+        }
+    }
+
+    private String read() {
+        try (InputStream input = file.equals("-") ? System.in : new FileInputStream(file)) {
+            byte[] bytes = input.readNBytes(HttpLimits.MAX_CARRIED_BYTES + 1);
+            return StrictUtf8Codec.decode(bytes)
+                    .filter(text -> bytes.length <= HttpLimits.MAX_CARRIED_BYTES)
+                    .orElseThrow(() -> new CommandFailure(file + " must be JSON in UTF-8, of at most 6 MB."));
+        } catch (IOException e) {
+            throw new CommandFailure("The declaration cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** No route says which functions a host may call, so this checks only the form. */
+    private static Optional<String> refusal(String function) {
+        return SubscriberInvocationConfig.refuseUnlessUrl(function)
+                .filter(noUrl -> !function.startsWith("arn:"))
+                .map(neither -> "function must be the ARN of a Lambda function, or for a local server a URL.");
+    }
+
+    private static ClusterApi routesOf(ApiClient api) {
+        return (method, path, body) -> {
+            ApiCall call = method.equals("GET") ? ApiCall.get(path) : ApiCall.json(method, path, body);
+            // After a lost answer, these two would be refused the second time.
+            boolean isOnce = method.equals("PATCH") || (path.equals("/topics") && !body.has("validate_only"));
+            try {
+                return api.json(isOnce ? call : call.repeatable());
+            } catch (CommandFailure e) {
+                int status = e instanceof ApiRefusal refusal && !refusal.isFromGateway() ? refusal.status() : 502;
+                throw new HttpErrorException(new HttpError(status, String.valueOf(e.getMessage())));
+            }
+        };
+    }
+}

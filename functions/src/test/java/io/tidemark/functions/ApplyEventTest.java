@@ -1,0 +1,298 @@
+package io.tidemark.functions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Exhaustive;
+import io.tidemark.Tidemark;
+import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.delivery.DeliverySettings;
+import io.tidemark.api.delivery.EventFilter;
+import io.tidemark.api.delivery.SubscriberInvocationConfig;
+import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.layout.PartitionHead;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.StoreUnavailableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** In the JSON of these tests, ' stands for ", and @ for a start and the function F. */
+final class ApplyEventTest {
+    private static final String F = "arn:aws:lambda:eu-central-1:111122223333:function:f";
+    private static final String ORDERS =
+            "'orders':{'partitions':2,'configs':{'retention.ms':-1},'subscriptions':{'s':{@,'tries':7}},'queues':{'q':{@,'concurrency':3}}}";
+
+    private TestEnvironment log = new TestEnvironment(1);
+
+    @Test
+    void secondApplyWritesNothing() {
+        String topics = ORDERS
+                + ",'b':{'configs':{'preallocate':' TRUE','segment.ms':null},'subscriptions':{'s':{@,'paused':false,'filters':[{'value':{'n':[0.10,1e2,1.0000000000000000001,null]}}]}}}";
+        assertThat(apply(topics)).hasSize(6);
+        FaultInjector store = new FaultInjector();
+
+        assertThat(apply(topics, store)).isEmpty();
+
+        assertThat(store.calls()).isNotEmpty().noneMatch(StoreCall::isWrite);
+        assertThat(get("b/subscriptions/s").toString()).contains("1.0000000000000000001");
+    }
+
+    @Test
+    void omittedSettingsAndPausesAndPositionsStay() {
+        apply(ORDERS);
+        http("POST", "orders/records", "{'partition_id':0,'value':{'type':'STRING','data':'x'}}");
+        http("POST", "orders/subscriptions/s:pause", "");
+        http("POST", "orders/queues/q:pause", "");
+
+        apply("'orders':{'configs':{'segment.ms':5},'subscriptions':{'s':{'start':'latest','function':'" + F
+                + "','batch_size':4}},'queues':{'q':{'start':'latest','batch_size':4}}}");
+
+        assertThat(apply("'orders':{}")).isEmpty();
+        assertThat(get("orders/configs/retention.ms").path("value").asText()).isEqualTo("-1");
+        assertThat(get("orders/subscriptions/s").toString())
+                .contains("\"batch_size\":4,\"tries\":7", "PAUSED", "\"lag\":1");
+        assertThat(get("orders/queues/q").toString())
+                .contains("\"concurrency\":3,\"batch_size\":4", "PAUSED", "\"lag\":1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'z':{'partition':1}                                      | z has the unknown field
+            'z':{'partitions':0}                                     | z: partitions
+            'z':{'allow':['all']}                                    | z: allow
+            'z':{'configs':{'retention':1}}                          | z: Unknown topic config
+            'z':{'queues':[]}                                        | z: queues
+            'z/x':{}                                                 | z/x: a name
+            'z.x':{},'z_x':{}                                        | z_x: another
+            'orders':{'partitions':1}                                | orders: it has 2
+            'orders':{'configs':{'retention.ms':'x'}}                | orders: Invalid value
+            'z':{'queues':{'q':{}}}                                  | z.queues.q: start is missing
+            'z':{'queues':{'q':{'start':'20260131'}}}                | z.queues.q: The time
+            'z':{'queues':{'q':{'start':'latest','paused':true}}}    | z.queues.q: function is missing
+            'z':{'queues':{'q':{@,'concurrency':101}}}               | z.queues.q: concurrency
+            'z':{'queues':{'q':{@,'retry_backoff_ms':-1}}}           | z.queues.q: retry_backoff_ms
+            'z':{'queues':{'q':{'start':'latest','function':'x'}}}   | z.queues.q: This deployment may not
+            'z':{'subscriptions':{'redrive':{@}}}                    | z.subscriptions.redrive: The name
+            'z':{'subscriptions':{'s':{@,'tries':0}}}                | z.subscriptions.s: The number of tries
+            'z':{'subscriptions':{'s':{@,'paused':'yes'}}}           | z.subscriptions.s: paused
+            'z':{'subscriptions':{'s':{@,'filters':[{'value':1}]}}}  | z.subscriptions.s:
+            'orders':{'subscriptions':{'t':{@}},'queues':{'q':{@}}}  | orders.subscriptions.t: the subscription s
+            'orders':{'subscriptions':{'s':{@}},'queues':{'r':{@}}}  | orders.queues.r: the queue q
+            'orders':{'subscriptions':{'s':{@},'t':{@}},'queues':{'q':{'start':'latest'}}} | orders.subscriptions.t: the queue q
+            'y':{'queues':{'q':{@,'dead_letters':true}}},'z':{'queues':{'q':{@,'dead_letters':false}}} | z.queues.q: all queues
+            """)
+    void wrongEntryIsNamedBeforeAnyWrite(String topics, String message) {
+        apply(ORDERS);
+        FaultInjector store = new FaultInjector();
+
+        assertThatThrownBy(() -> apply("'a':{}," + topics, store)).hasMessageStartingWith("topics." + message);
+
+        assertThat(store.calls()).noneMatch(StoreCall::isWrite);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'partitions':3                               | more_partitions
+            'configs':{'retention.ms':'999999999999'}    | lower_retention
+            'configs':{'retention.bytes':0}              | lower_retention
+            'configs':{'tidemark.table.retention.ms':86400000} | lower_retention
+            'configs':{'cleanup.policy':'delete,compact'} | other_cleanup_policy
+            """)
+    void riskyChangeNeedsItsConsent(String fields, String consent) {
+        apply(ORDERS);
+
+        assertThatThrownBy(() -> apply("'orders':{" + fields + "}")).hasMessageContaining(consent);
+        assertThat(apply("'orders':{'allow':['" + consent + "']," + fields + "}"))
+                .hasSize(1);
+        assertThat(apply("'orders':{" + fields + "}")).isEmpty();
+    }
+
+    @Test
+    void renamePausesTheOldEntryFirst() {
+        apply("'t':{'subscriptions':{'z':{'start':'latest','function':'" + F + ":live'}}}");
+        assertThatThrownBy(() -> apply("'t':{'queues':{'a':{@}}}")).hasMessageContaining("twice");
+
+        assertThat(apply("'t':{'subscriptions':{'a':{@},'z':{@,'paused':true}}}"))
+                .startsWith("topics.t.subscriptions.z: pause");
+        assertThat(apply("'t':{'subscriptions':{'a':{@},'b':{@}}}")).hasSize(1);
+    }
+
+    @Exhaustive
+    @Test
+    void renamedQueueIsFoundOnALaterPage() {
+        String others = IntStream.range(0, 210)
+                .mapToObj(i -> "'a" + i + "':{'start':'latest','dead_letters':false}")
+                .collect(Collectors.joining(","));
+        apply("'other':{'queues':{" + others + "}},'t':{'queues':{'z':{@}}}");
+
+        assertThatThrownBy(() -> apply("'t':{'queues':{'y':{@}}}")).hasMessageContaining("the queue z");
+    }
+
+    @Test
+    void newPausedEntryIsNeverActive() {
+        List<String> states = new ArrayList<>();
+        String topics = "'t':{'subscriptions':{'s':{@,'paused':true}},'queues':{'q':{@,'paused':true}}}";
+
+        apply(topics, new FaultInjector().afterEach(call -> states.addAll(states())));
+
+        assertThat(states).containsOnly("PAUSED");
+        assertThat(apply(topics.replace("true", "false"))).hasSize(2);
+        assertThat(states()).containsExactly("ACTIVE", "ACTIVE", "IDLE");
+    }
+
+    private List<String> states() {
+        return Stream.of("t/subscriptions/s", "t/queues/q")
+                .flatMap(path -> get(path).findValuesAsText("state").stream())
+                .toList();
+    }
+
+    @Test
+    void settingsOfAnExistingQueueChangeItsGroup() {
+        int waitMs = 0;
+        for (boolean hasLetters : List.of(false, true, false, true)) {
+            String topics = "'t':{'queues':{'q':{@}}},'u':{'queues':{'q':{@,'dead_letters':%s,'retry_backoff_ms':%d}}}"
+                    .formatted(hasLetters, waitMs);
+            apply(topics);
+
+            assertThat(get("t/queues/q").hasNonNull("dead_letter_topic")).isEqualTo(hasLetters);
+            assertThat(get("t/queues/q").path("retry_backoff_ms").asInt()).isEqualTo(waitMs);
+            assertThat(apply(topics)).isEmpty();
+            waitMs += 500;
+        }
+    }
+
+    @Test
+    void declaredDeadLetterTopicsKeepTheirLetters() {
+        apply(ORDERS + ",'dlq.q':{'queues':{'q':{'start':'earliest'}}},'orders.s.dead':{}");
+
+        assertThat(Stream.of("dlq.q", "orders.s.dead")
+                        .map(topic -> get(topic + "/configs/retention.ms")
+                                .path("value")
+                                .asText()))
+                .containsOnly("-1");
+    }
+
+    @Test
+    void deniedStoreIsTriedAgainUntilTheDeadline() {
+        Instant allowed = log.now().plusSeconds(30);
+        FaultInjector store = new FaultInjector()
+                .withCause(StoreUnavailableException.Kind.DENIED)
+                .fail(call -> log.now().isBefore(allowed));
+
+        assertThatThrownBy(() -> apply(ORDERS, store)).hasMessageStartingWith("topics.orders: The store denied");
+        assertThat(apply(ORDERS, store)).hasSize(4);
+    }
+
+    @Exhaustive
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void applyGoesOnAfterAStopAtEachWrite(boolean exists) {
+        String before = exists ? ORDERS : "";
+        String topics = exists
+                ? ORDERS.replace("@", "@,'paused':true,'batch_size':9").replace(":2", ":3,'allow':['more_partitions']")
+                : ORDERS;
+        apply(before);
+        FaultInjector whole = new FaultInjector();
+        apply(topics, whole);
+        List<Object> expected = state();
+
+        for (long writes = whole.calls().stream().filter(StoreCall::isWrite).count(); writes > 0; writes--) {
+            log = new TestEnvironment(1);
+            apply(before);
+            AtomicLong left = new AtomicLong(writes);
+            FaultInjector stopping = new FaultInjector().afterEach(call -> {
+                if (call.isWrite() && left.decrementAndGet() == 0) {
+                    throw new LinkageError("the process stops");
+                }
+            });
+            assertThatThrownBy(() -> apply(topics, stopping)).hasMessageContaining("the process stops");
+
+            apply(topics);
+
+            assertThat(state()).as("after %d writes", writes).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void subscriptionThatLooksCompleteHasFlaggedItsHead() {
+        ItemKey head = PartitionHead.key(log.create("t", 1, Map.of()).partition(0));
+        List<Boolean> flags = new ArrayList<>();
+
+        apply("'t':{'subscriptions':{'s':{@}}}", new FaultInjector().afterEach(call -> {
+                    if (!get("t/subscriptions/s").path("partitions").isEmpty()) {
+                        flags.add(log.items()
+                                .get(head)
+                                .orElseThrow()
+                                .attribute("push")
+                                .isPresent());
+                    }
+                }));
+
+        assertThat(flags).containsOnly(true);
+    }
+
+    private List<Object> state() {
+        return Stream.of(
+                        "orders/configs",
+                        "orders/subscriptions",
+                        "orders/queues/q",
+                        "dlq.q/configs",
+                        "orders.s.dead/configs")
+                .<Object>map(this::get)
+                .toList();
+    }
+
+    private List<String> apply(String topics) {
+        return apply(topics, new FaultInjector());
+    }
+
+    private List<String> apply(String topics, FaultInjector store) {
+        AdminHandler admin = new AdminHandler(service(log.process(store)), log::passes);
+        JsonNode event = StrictJsonMapper.read(json("{'topics':{" + topics + "}}"));
+        return LambdaApiHost.invoke(admin, event, Duration.ofSeconds(25))
+                .required("changes")
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
+    }
+
+    private JsonNode get(String path) {
+        return http("GET", path, "");
+    }
+
+    private JsonNode http(String method, String path, String body) {
+        LambdaApiHost host = new LambdaApiHost();
+        host.start(service(log.process()));
+        return host.send(
+                        method,
+                        "/v3/clusters/test/topics/" + path,
+                        Map.of("content-type", "application/json"),
+                        json(body))
+                .json();
+    }
+
+    private HandlerDependencies service(Tidemark process) {
+        HandlerDependencies service = new HandlerDependencies(process, "test", log.clock());
+        process.useFilters(EventFilter.compiler(service.schemas().lookup()));
+        return service.with(SubscriberInvocationConfig.checkingOnly(new DeliverySettings(List.of(F), 100, "", "test")));
+    }
+
+    private static String json(String text) {
+        return text.replace("@", "'start':'earliest','function':'" + F + "'").replace('\'', '"');
+    }
+}

@@ -1,0 +1,61 @@
+package io.tidemark.cli.manage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.cli.CommandResult;
+import io.tidemark.testing.TidemarkServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ApplyCommandIT {
+    @AutoClose
+    private static final TidemarkServer SERVER = TidemarkServer.start();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void dryRunShowsWhatApplyThenChangesOnce() throws IOException {
+        String caller = "{'start':'earliest','function':'http://127.0.0.1:"
+                + SERVER.url().getPort() + "/?key=secret','paused':true}";
+        String file = "{'topics':{'t':{'partitions':2,'subscriptions':{'s':@},'queues':{'q':@}}}}".replace("@", caller);
+
+        String shown = apply(file, true).out();
+
+        assertThat(shown)
+                .startsWith("topics.t: create, partitions 2\n")
+                .hasLineCount(4)
+                .doesNotContain("secret");
+        assertThat(apply(file, false)).isEqualTo(new CommandResult(0, shown, ""));
+        assertThat(apply(file, false)).isEqualTo(new CommandResult(0, "", "Nothing differs.\n"));
+        assertThat(apply(file.replace("true", "false"), false))
+                .isEqualTo(new CommandResult(0, "topics.t.subscriptions.s: resume\ntopics.t.queues.q: resume\n", ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                        | The declaration is empty
+            {}                                        | topics is missing
+            {'topics':{'a':{},'a':{}}}                | Duplicate field 'a'
+            {'topics':{'a':{},'b':{'configs':{'x':1}}}} | topics.b: Unknown topic config
+            {'topics':{'a':{'queues':{'q':{'start':'latest','function':'f'}}}}} | topics.a.queues.q: function must
+            """)
+    void wrongFileChangesNothing(String file, String message) throws IOException {
+        CommandResult result = apply(file, false);
+
+        assertThat(result.status()).isOne();
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains(message);
+    }
+
+    private CommandResult apply(String json, boolean isDryRun) throws IOException {
+        Path file = Files.writeString(directory.resolve("topics.json"), json.replace('\'', '"'));
+        return CommandResult.of("apply", file.toString(), "--url=" + SERVER.url(), "--dry-run=" + isDryRun);
+    }
+}
