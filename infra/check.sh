@@ -47,7 +47,7 @@ for first in aws_iam_role_policy.function aws_dynamodb_table.log aws_s3_bucket.l
     }
 done
 
-for folder in modules/tidemark modules/tidemark/examples/{minimal,frugal,server,tables,complete}; do
+for folder in modules/tidemark modules/tidemark/examples/{minimal,frugal,server,tables,topics,complete}; do
     echo "infra: $folder"
     terraform -chdir="$folder" "${init[@]}" >/dev/null
     terraform -chdir="$folder" validate -no-color

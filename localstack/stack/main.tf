@@ -15,6 +15,7 @@ module "tidemark" {
   }
 
   subscriber_functions = var.subscriber_functions
+  topics               = var.topics
 
   # LocalStack does not support snapshots and traces. Alarms stay off too: it answers 500 when the provider reads them back.
   snap_start = false

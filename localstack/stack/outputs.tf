@@ -3,6 +3,11 @@ output "api_url" {
   value       = "${trimsuffix(var.endpoint, "/")}/_aws/execute-api/${aws_api_gateway_stage.live.rest_api_id}/${aws_api_gateway_stage.live.stage_name}"
 }
 
+output "api_execution_arn" {
+  description = "Start of the ARN of every route, for a target of EventBridge. Append /METHOD/path."
+  value       = aws_api_gateway_stage.live.execution_arn
+}
+
 output "table_name" {
   description = "Name of the DynamoDB table."
   value       = module.tidemark.table_name

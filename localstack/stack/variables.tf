@@ -22,6 +22,12 @@ variable "subscriber_functions" {
   default     = []
 }
 
+variable "topics" {
+  description = "Topics with their subscriptions and queues, as in docs/topics-as-code.md."
+  type        = any
+  default     = {}
+}
+
 variable "architecture" {
   description = "Processor of this machine: arm64 or x86_64."
   type        = string

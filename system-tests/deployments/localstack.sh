@@ -20,6 +20,7 @@ deploy_and_check() {
     "$check" "$TIDEMARK_TEST_ENDPOINT" "$(sed -n '$s/^export TIDEMARK_URL=//p' deployed)"
 }
 deploy_and_check
+terraform -chdir=localstack/stack output -raw api_execution_arn | grep -E '^arn:aws:execute-api:us-east-1:[0-9]{12}:\w+/live$'
 localstack/smoke.sh "$TIDEMARK_TEST_ENDPOINT" local
 
 # The stack of release 0.6.0 has alarms. They must go without being read, because on LocalStack that would hang.

@@ -187,6 +187,19 @@ variable "subscriber_functions" {
   }
 }
 
+# With an object type, Terraform would drop a mistyped field without a word. The function admin refuses it.
+variable "topics" {
+  description = "Topics to create and change, by name, with their partitions, configs, subscriptions and queues. Nothing is ever deleted. See docs/topics-as-code.md."
+  type        = any
+  default     = {}
+  nullable    = false
+
+  validation {
+    condition     = can(keys(var.topics))
+    error_message = "topics must have the names as its keys, such as { orders = { partitions = 6 } }."
+  }
+}
+
 variable "max_subscribed_partitions" {
   description = "How many partitions all subscriptions together may have. Each can occupy one run of deliver and one of your function, so keep it below half of the account's concurrent executions. It also limits how many queues can have a function."
   type        = number

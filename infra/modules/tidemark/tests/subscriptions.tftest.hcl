@@ -21,6 +21,25 @@ run "nothing_without_subscriber_functions" {
     )
     error_message = "Without subscriber functions there must be no stream, no schedule and no function for subscriptions."
   }
+
+  assert {
+    condition     = length(aws_lambda_invocation.topics) == 0
+    error_message = "Without topics, Terraform must call no function."
+  }
+}
+
+run "declared_function_must_be_a_subscriber_function" {
+  command = plan
+
+  variables {
+    subscriber_functions = ["arn:aws:lambda:eu-central-1:111122223333:function:billing"]
+    topics = {
+      plain  = {}
+      orders = { queues = { packers = { start = "latest", function = "arn:aws:lambda:eu-central-1:111122223333:function:billing2" } } }
+    }
+  }
+
+  expect_failures = [aws_lambda_invocation.topics]
 }
 
 run "subscriptions" {
