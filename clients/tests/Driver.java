@@ -317,7 +317,7 @@ public class Driver {
                 record.headers().stream()
                         .map(h -> Arrays.asList(h.getKey(), h.getValue().orElse(null)))
                         .toList());
-        shown.put("cursor", job.get("do").asText().equals("follow") ? record.cursor() : null);
+        shown.put("cursor", job.get("do").asText().equals("follow") || job.has("with_cursor") ? record.cursor() : null);
         return shown;
     }
 }

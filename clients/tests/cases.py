@@ -323,6 +323,110 @@ def keyed(key, value="v", **others):
 
 
 @only_on("server", "functions")
+class ScrollBack(Case):
+    def back(self, cursor=None, query=None, **job):
+        """Returns the values, then what was lost, and the cursor."""
+        query = {"newest_first": True, "cursor": cursor, **(query or {})}
+        rows, cursor = self.do("read", brief=True, with_cursor=True, query=query, **job)
+        return [row[2] if isinstance(row[2], str) else row for row in rows], cursor
+
+    def write_in_one_millisecond(self, values, partitions):
+        records = [keyed("a", value, partition=n % partitions, time=at(0)) for n, value in enumerate(values)]
+        self.do("write_all", url=URL, records=records)
+
+    def delete_before(self, offset):
+        below = {"partitions": [{"partition_id": 0, "before_offset": offset}]}
+        self.directly("POST", f"/topics/{self.topic}/records:delete", below)
+
+    def test_each_step_in_one_millisecond_is_one_request_and_the_end_stays_the_end(self):
+        self.create(partitions=3)
+        self.write_in_one_millisecond("abcdefghij", 3)
+        steps, cursor = [], None
+        for language in (LANGUAGES * 7)[:7]:
+            values, cursor = self.back(cursor, {"exact_key": "a", "limit": 3}, language=language)
+            steps.append("".join(values))
+            self.write_in_one_millisecond("xyz", 3)
+
+        self.assertEqual((steps, len(self.proxy.requests)), (["jgd", "ahe", "bif", "c", "", "", ""], 4))
+
+    def test_cursor_of_each_record_ignores_new_records_and_partitions(self):
+        self.create(partitions=3)
+        self.write_in_one_millisecond("abcdef", 2)
+        records, _ = self.do("read", with_cursor=True, query={"newest_first": True})
+        self.directly("PATCH", f"/topics/{self.topic}", {"partitions_count": 4})
+        self.write_in_one_millisecond(3 * "wxyz", 4)
+
+        for done, record in enumerate(records, 1):
+            values, cursor = self.back(record["cursor"], {"limit": 1})
+            self.assertEqual(values + self.back(cursor)[0], [*"ecafdb"[done:]])
+
+    def test_steps_after_a_stop_inside_a_large_page_become_one_small_request(self):
+        self.create()
+        self.write(*map(str, range(200)))
+        values, cursor = self.back(take=37)
+        self.proxy.requests.clear()
+        for _ in range(4):
+            older, cursor = self.back(cursor, {"limit": 5})
+            values += older
+
+        self.assertEqual(values, [str(199 - n) for n in range(57)])
+        self.assertEqual([json.loads(each.body)["limit"] for each in self.proxy.requests], [5, 5, 10, 20, 2, 5, 5, 5])
+
+    def test_only_deleted_records_that_were_still_to_come_are_lost(self):
+        self.create()
+        self.write(*"abcdefgh")
+        _, in_first_page = self.back(take=3)
+        _, cursor = self.back(self.back(query={"limit": 1})[1], take=2)
+
+        self.delete_before(2)
+        self.assertEqual(self.back(cursor, {"limit": 1})[0], ["e"])
+        self.assertEqual(self.back(cursor, on_lost=True)[0], [*"edc", [0, 0, 2]])
+        self.assertEqual(self.back(in_first_page, on_lost=True)[0], [*"edc"])
+        self.delete_before(7)
+        self.assertEqual(
+            self.fails("deleted", "read", query={"newest_first": True, "cursor": cursor})["lost"], [0, 0, 5]
+        )
+
+    def test_cursor_is_refused_in_the_other_direction_and_as_a_condition(self):
+        self.create()
+        self.write_in_one_millisecond("abc", 1)
+        _, forwards = self.do("read", with_cursor=True, take=1)
+        self.fails("goes forwards", "read", query={"newest_first": True, "cursor": forwards})
+        self.fails("has no end", "read", query={"end": "now", "cursor": forwards})
+
+        for _, cursor in self.back(take=1), self.back(query={"limit": 1}), self.back():
+            query = {"newest_first": True, "cursor": cursor}
+            for do in "read", "follow":
+                self.fails("goes backwards", do, take=1, query={"cursor": cursor})
+            self.fails("damaged", "follow", language=f"old_{self.language}", take=1, query={"cursor": cursor})
+            self.fails("not for this key", "read", query={**query, "key": "b"})
+            self.fails("has not seen the newest", "write_unless", query=query, record=keyed("a"))
+
+    @only_on("server")
+    def test_cursor_of_a_topic_that_was_created_again_is_refused(self):
+        self.create()
+        self.write(*"abc")
+        stops = self.back(take=1), self.back(query={"limit": 1})
+        self.directly("DELETE", f"/topics/{self.topic}")
+        self.create()
+        self.write(*"xyz")
+
+        for _, cursor in stops:
+            self.fails("created again", "read", query={"newest_first": True, "cursor": cursor})
+
+    def test_server_that_names_no_ends_gives_all_records_but_no_cursor(self):
+        self.create(partitions=2)
+        self.write_in_one_millisecond("abcd", 2)
+        body = {"order": "newest", "limit": 1, "isolation_level": "read_committed"}
+        page = self.directly("POST", f"/topics/{self.topic}/records:read", body)
+        del page["end_offsets"], page["topic_id"]
+        self.proxy.fate = lambda request: PASS if b"page_token" in request.body else (200, page, {})
+
+        self.assertEqual(self.texts(url=self.proxy.url, query={"newest_first": True}), [*"cadb"])
+        self.fails("release 0.7.0", "read", with_cursor=True, take=1, query={"newest_first": True})
+
+
+@only_on("server", "functions")
 class Conditions(Case):
     def setUp(self):
         super().setUp()

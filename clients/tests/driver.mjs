@@ -42,7 +42,7 @@ function shown(record, job) {
     bytes: base64(record.bytes),
     time: record.time.getTime(),
     headers: record.headers.map(([name, data]) => [name, base64(data)]),
-    cursor: job.do === "follow" ? record.cursor : null,
+    cursor: job.do === "follow" || job.with_cursor ? record.cursor : null,
   };
 }
 

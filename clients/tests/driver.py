@@ -47,7 +47,7 @@ def shown(record, job):
         "bytes": base64(record.bytes),
         "time": round(record.time.timestamp() * 1000),
         "headers": [[name, base64(data)] for name, data in record.headers],
-        "cursor": record.cursor if job["do"] == "follow" else None,
+        "cursor": record.cursor if job["do"] == "follow" or job.get("with_cursor") else None,
     }
 
 

@@ -25,7 +25,7 @@ PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name 
 RECIPES = "docs/conditional-writes.md"
 PAGES += ["docs/sources.md", RECIPES]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
-MAX_LINES, MAX_LINES_OF_A_RECIPE = 10, 18
+MAX_LINES, MAX_LINES_OF_A_RECIPE, MAX_LINES_OF_THE_CHAT = 10, 18, 15
 # This memory cannot hold a million records, so a client whose memory grows with them fails.
 JAVA = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", "examples:lib/*"]
 NODE = ["node", "--max-old-space-size=96"]
@@ -49,6 +49,7 @@ def extract(root):
     for page in PAGES:
         for name, code in re.findall(r"^```\w+ (\S+)\n(.*?)^```", (root / page).read_text(), re.MULTILINE | re.DOTALL):
             max_lines = MAX_LINES_OF_A_RECIPE if page == RECIPES else MAX_LINES
+            max_lines = MAX_LINES_OF_THE_CHAT if name.lower().startswith("chat.") else max_lines
             assert code.count("\n") <= max_lines, f"{name} has more than {max_lines} lines"
             assert not Path("examples", name).exists(), f"two programs have the name {name}"
             Path("examples", name).write_text(code)
@@ -204,6 +205,25 @@ def run_account():
     print("libraries: of six withdrawals at once, the three that are covered are stored")
 
 
+def run_chat():
+    """All messages have the same millisecond, and more arrive between the runs."""
+
+    def say(room, message):
+        key, value = ({"type": "STRING", "data": each} for each in (room, message))
+        call("POST", "/topics/chats/records", {"key": key, "value": value, "timestamp": 1779292800000})
+
+    assert len(output([*command(LANGUAGES[0], "chat"), "room-1"]).splitlines()) == 1
+    for n in range(90):
+        say(f"room-{n % 2}", f"message {n // 2}")
+    cursor = []
+    for language, end in zip(LANGUAGES * 4, [45, 25, 5, 0]):
+        *lines, last = output([*command(language, "chat"), "room-1", *cursor]).splitlines()
+        assert lines == [f"message {n}" for n in range(end)][::-1][:20], (language, lines)
+        cursor = [last.removeprefix("older: ")]
+        say("room-1", "new")
+    print("libraries: the chat scrolls back through each message once")
+
+
 def run_claim_name():
     ((owner, status),) = set(at_once([*command("python", "claim_name"), "tea", f"user-{n}"] for n in range(6)))
     assert (status, [each["value"]["data"] for each in stored_in("names")]) == (0, [owner])
@@ -314,6 +334,7 @@ if __name__ == "__main__":
     for each in LANGUAGES:
         run_all(each)
     run_account()
+    run_chat()
     if "python" in LANGUAGES:
         run_claim_name()
         run_pipeline(Path(sys.argv[1]))

@@ -60,7 +60,7 @@ def iso(second: int) -> str:
 
 
 def has_cursor(query: Json) -> bool:
-    return not query.keys() & {"end", "newest_first"}
+    return "newest_first" in query or "end" not in query
 
 
 # A gateway refuses a signed request that the proxy has changed.
@@ -112,17 +112,24 @@ class Model(Case):
         before = len(self.proxy.requests)
         got: list[list[Any]] = []
         job: Json = {"query": query}
-        for stop in [*self.chance.choices(["limit", "break", "follow"], k=self.chance.randint(0, 3)), "end"]:
-            matches = [each.as_read() for each in self.log if each.meets(query)]
-            left = [each for each in matches if each not in got][:: -1 if "newest_first" in query else 1]
+        order = {"newest_first": True} if "newest_first" in query else {}
+        stops = ["limit", "break", "record" if order else "follow"]
+        log = self.log
+        for stop in [*self.chance.choices(stops, k=self.chance.randint(0, 3)), "end"]:
+            matches = [each.as_read() for each in log if each.meets(query)]
+            left = [each for each in matches if each not in got][:: -1 if order else 1]
             count = len(left) if stop == "end" else self.chance.randint(0, len(left) + 1)
+            if order and not got and stop in ("break", "record"):
+                count = count // 5 + 1  # mostly inside the first page, which may have no token
             self.shrink_pages(len(left) // 5 + 1)
             rows, cursor = self.read_part(job, has_cursor(query), stop, count, len(left))
 
             self.assert_first_of(left, count, rows, f"{query}, after {len(got)} records, stop by {stop}")
             if cursor:
                 got += rows
-                repeated = self.chance.choice([query, {}])
+                # Backwards, nothing comes that is appended after the first request.
+                log = list(log) if order and count else log
+                repeated = self.chance.choice([query, order])
                 language = LANGUAGES[int(self.chance.random() * len(LANGUAGES))]
                 job = {"query": repeated | {"cursor": cursor}, "language": language}
                 self.append(self.chance.randint(1, 4))
@@ -131,6 +138,9 @@ class Model(Case):
     def read_part(self, job: Json, resumes: bool, stop: str, count: int, left: int) -> tuple[list[Any], str | None]:
         if stop == "follow" and resumes and 0 < count <= left:
             records = self.do("follow", take=count, **job)
+            cursor = records[-1]["cursor"]
+        elif stop == "record" and 0 < count <= left:
+            records = self.do("read", with_cursor=True, **job)[0][:count]
             cursor = records[-1]["cursor"]
         else:
             if stop != "end":

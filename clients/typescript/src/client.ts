@@ -62,7 +62,7 @@ interface SearchOptions extends ReaderOptions {
 export interface ReadOptions extends SearchOptions {
   /** The first time that is left out. */
   end?: Time;
-  /** Goes on from the `cursor` of an earlier read to the present end, with that read's search. */
+  /** Goes on from the `cursor` of an earlier read with that read's search: to the present end, or back if both are `newestFirst`. */
   cursor?: string | Uint8Array | undefined;
   newestFirst?: boolean;
   limit?: number;
@@ -223,8 +223,8 @@ export class Topic<V = unknown> {
       throw new RangeError("limit must be 0 or more. For all records, leave it out.");
     }
     const query = { ...queryOf(options), to: forApi(options.end), order: options.newestFirst ? "newest" : undefined };
-    if (options.cursor && (query.to !== undefined || query.order)) {
-      throw new RangeError("A read with a cursor has no end, and is not newest first.");
+    if (options.cursor && query.to !== undefined && !query.order) {
+      throw new RangeError("A read with a cursor has no end, unless it is newest first.");
     }
     return this.#records(query, null, options, false);
   }

@@ -101,6 +101,9 @@ export class Witness {
     if ((query.to ?? query.search ?? query.filters) !== undefined || query.isolation_level !== "read_committed") {
       return "must be committed, and have no end, search or filters";
     }
+    if (query.order && !this.#start.caught_up) {
+      return "goes back from a cursor, so it has not seen the newest records. Give the first read";
+    }
     if (this.hasLost) {
       return "has lost records";
     }

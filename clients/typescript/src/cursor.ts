@@ -10,10 +10,15 @@ export interface Cursor {
   query: Query;
   /** Names the page to fetch; null for the first one. */
   token: string | null;
-  /** The last offset that was returned from each partition. A page that is fetched again has these records too. */
+  /**
+   * The last offset that was returned from each partition. A page that is fetched again has these records too.
+   * Backwards, each partition begins at its end in the first page. A partition that is missing was added later.
+   */
   seen: Record<number, number>;
   /** Whether the page of the token begins with a look at the present end. Others go on to an end that was fixed before. */
   caught_up?: boolean;
+  /** Set when a read backwards knows its ends. Inside the first page, it may have no token that names the topic. */
+  topic_id?: string | null;
 }
 
 export interface Progress {
@@ -21,14 +26,33 @@ export interface Progress {
   page_token?: string;
   next_page_token?: string;
   caught_up?: boolean;
+  end_offsets?: { partition_id: number; offset: number }[];
+  topic_id?: string;
 }
+
+/** The token of a read backwards that has nothing left. */
+export const ENDED = "ended";
 
 export const KEYS = ["key", "exact_key"];
 
-export const NO_CURSOR = "Only follow has a cursor, and a read that has no end and is not newest first.";
+export const NO_CURSOR = "Only follow has a cursor, and a read that has no end or is newest first.";
 
-export const textOf = (cursor: Cursor): string =>
-  toBase64(toJson(cursor)).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+export function textOf(cursor: Cursor): string {
+  if (cursor.query.order && !cursor.caught_up && !cursor.topic_id) {
+    throw new TidemarkError("The cursor of a read that is newest first needs a server of release 0.7.0 or later.");
+  }
+  // Earlier clients refuse the form with "back". They would skip the wrong records.
+  const json = toJson(cursor.query.order ? { back: cursor } : cursor);
+  return toBase64(json).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+}
+
+/** Returns the lowest offset that may still come. */
+export const unseenFrom = ({ query, seen }: Cursor, partition: number): number =>
+  query.order ? 0 : (seen[partition] ?? -1) + 1;
+
+/** Returns the offset after the highest one that may still come. */
+export const unseenTo = ({ seen, topic_id }: Cursor, partition: number): number =>
+  topic_id ? (seen[partition] ?? 0) : Infinity;
 
 /** @param asked the query of this call */
 export function parseCursor(topic: string, given: string | Uint8Array, asked: Query): Cursor {
@@ -37,7 +61,8 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
     // Bytes come from the header of a record.
     const cursor = textOrBytes(given) as string;
     const json = textOrBytes(fromBase64(cursor.trim().replaceAll("-", "+").replaceAll("_", "/")));
-    saved = fromJson(json as string) as Cursor;
+    const fields = fromJson(json as string) as Cursor & { back?: Cursor };
+    saved = fields.back ?? fields;
   } catch {
     // The check below gives the message.
   }
@@ -48,6 +73,13 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
     throw new TidemarkError(`The cursor is for the topic ${saved.topic}, not for ${topic}.`);
   }
   const { query } = saved;
+  if (query.order !== asked.order) {
+    throw new RangeError(
+      query.order
+        ? "The cursor goes backwards. Give it only to a read that is newest first."
+        : "The cursor goes forwards, so its read is not newest first. Leave out one of them.",
+    );
+  }
   if (KEYS.some((name) => asked[name] !== undefined && asked[name] !== query[name])) {
     throw new TidemarkError("The cursor is not for this key. Give the key as the first read did, or no cursor.");
   }
@@ -60,6 +92,15 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
   return saved;
 }
 
+/** Keeps the ends of the first page of a read backwards. If that page is fetched again, it can have newer records. */
+function withEnds(start: Cursor, { end_offsets: ends = [], topic_id }: Progress): Cursor {
+  if (start.topic_id && topic_id && start.topic_id !== topic_id) {
+    throw new TidemarkError("The topic was deleted and created again. Leave out the cursor to start again.");
+  }
+  const seen = Object.fromEntries(ends.map((end) => [end.partition_id, end.offset]));
+  return start.caught_up ? { ...start, seen, caught_up: false, topic_id } : start;
+}
+
 /** Makes the cursors of one page when they are asked for. It keeps no content, because each record refers to it. */
 export class PageCursors {
   readonly #start: Cursor;
@@ -69,10 +110,11 @@ export class PageCursors {
   /** The last result. In the order of the page, each cursor takes one step from there. */
   #last: [number, Cursor["seen"]];
 
-  constructor(start: Cursor, page: Progress) {
+  constructor(asked: Cursor, page: Progress) {
+    const [start, lastToken] = asked.query.order ? [withEnds(asked, page), ENDED] : [asked, null];
     // With its own token, a first page can be fetched again, and then reports what was deleted meanwhile.
     this.#start = page.page_token ? { ...start, token: page.page_token, caught_up: false } : start;
-    this.#end = { ...start, token: page.next_page_token ?? null, caught_up: page.caught_up ?? false };
+    this.#end = { ...start, token: page.next_page_token ?? lastToken, caught_up: page.caught_up ?? false };
     this.#partitions = page.data.map((fields) => fields.partition_id);
     this.#offsets = page.data.map((fields) => fields.offset);
     this.#last = [0, start.seen];
@@ -82,10 +124,10 @@ export class PageCursors {
   after(count: number): Cursor {
     const [done, known] = this.#last[0] <= count ? this.#last : [0, this.#start.seen];
     const seen = { ...known };
-    // Newest first, the offsets below those of this page are still to come.
-    for (let i = done; i < count && !this.#start.query.order; i++) {
+    const further = this.#start.query.order ? Math.min : Math.max;
+    for (let i = done; i < count; i++) {
       const partition = this.#partitions[i] as number;
-      seen[partition] = Math.max(this.#offsets[i] as number, seen[partition] ?? -1);
+      seen[partition] = further(this.#offsets[i] as number, seen[partition] ?? 0);
     }
     this.#last = [count, seen];
     return { ...(count === this.#offsets.length ? this.#end : this.#start), seen };

@@ -11,8 +11,6 @@ export interface Page extends Progress {
   kind?: string;
   data: Fields[];
   retry_after_ms?: number;
-  end_offsets?: { partition_id: number; offset: number }[];
-  topic_id?: string;
   lost?: { partition_id: number; from_offset: number; to_offset: number }[];
 }
 

@@ -1,7 +1,7 @@
 /** Reads time ranges page by page, and follows a topic. */
 
 import { Witness, witnesses } from "./condition.js";
-import { type Cursor, NO_CURSOR, PageCursors, type Query, textOf } from "./cursor.js";
+import { type Cursor, ENDED, NO_CURSOR, PageCursors, type Query, textOf, unseenFrom, unseenTo } from "./cursor.js";
 import { RecordsLost, TidemarkError } from "./errors.js";
 import { sleep } from "./http.js";
 import type { Page, Pages } from "./pages.js";
@@ -18,7 +18,10 @@ export interface ReaderOptions {
 
 /** The records of `read` or `follow`, for one loop. */
 export interface Records<V = unknown> extends AsyncGenerator<TopicRecord<V>, void> {
-  /** A text with which `read` or `follow` goes on after the last record of the loop. It also moves while none matches. */
+  /**
+   * A text with which `read` or `follow` goes on after the last record of the loop. It also moves while none matches.
+   * If this read is newest first, only another such read takes it.
+   */
   readonly cursor: string;
   /** Resolves when the start "latest" is fixed. Each record that is written after that comes. */
   readonly ready: Promise<void>;
@@ -29,7 +32,7 @@ type Settings = ReaderOptions & { form: Form; follows: boolean; limit?: number }
 export class Reader<V> {
   readonly #pages: Pages;
   readonly #settings: Settings;
-  /** Only the API's own following gives a token at the end. */
+  /** Forwards, only the API's own following gives a token at the end. */
   readonly #canResume: boolean;
   readonly #witness: Witness;
   #start: Cursor;
@@ -37,7 +40,8 @@ export class Reader<V> {
   /** How many records of the page are done. */
   #done = 0;
   #left: number;
-  #asksForLimit = true;
+  /** How many records were not new. Backwards, only those since the last new one count. */
+  #skipped = 0;
   #pagesWithRecords = 0;
 
   constructor(pages: Pages, start: Cursor, settings: Settings) {
@@ -45,8 +49,8 @@ export class Reader<V> {
     this.#start = start;
     this.#settings = settings;
     this.#witness = new Witness(start);
-    this.#canResume = start.query.to === undefined && start.query.order === undefined;
-    this.#left = settings.limit ?? Infinity;
+    this.#canResume = start.query.to === undefined || start.query.order !== undefined;
+    this.#left = start.token === ENDED ? 0 : (settings.limit ?? Infinity);
   }
 
   records(): Records<V> {
@@ -112,8 +116,8 @@ export class Reader<V> {
   /** The cursor moves into a page only when the program knows what was lost before it. */
   #begin(start: Cursor, page: Page): void {
     for (const { partition_id: partition, from_offset: from, to_offset: to } of page.lost ?? []) {
-      const first = Math.max(from, (start.seen[partition] ?? -1) + 1);
-      this.#lose(partition, first, to, "were deleted before the read reached them");
+      const [first, end] = [Math.max(from, unseenFrom(start, partition)), Math.min(to, unseenTo(start, partition))];
+      this.#lose(partition, first, end, "were deleted before the read reached them");
     }
     this.#witness.see(page);
     [this.#start, this.#cursors, this.#done] = [start, new PageCursors(start, page), 0];
@@ -129,12 +133,12 @@ export class Reader<V> {
     for (let fields; (fields = page.data[this.#done]); this.#done++) {
       const { partition_id: partition, offset } = fields;
       this.#settings.signal?.throwIfAborted();
-      if (offset <= (this.#start.seen[partition] ?? -1)) {
-        // Small pages would take long to pass what an earlier run has seen.
-        this.#asksForLimit = false;
+      if (offset < unseenFrom(this.#start, partition) || offset >= unseenTo(this.#start, partition)) {
+        this.#skipped++;
       } else if (fields.too_large) {
         this.#lose(partition, offset, offset + 1, "are too large for HTTP, and only a Kafka client can read them");
       } else {
+        if (this.#start.query.order) this.#skipped = 0;
         const cursors = this.#canResume ? this.#cursors : undefined;
         return new TopicRecord<V>(this.#start.topic, fields, this.#settings.form, cursors, ++this.#done);
       }
@@ -143,10 +147,13 @@ export class Reader<V> {
   }
 
   #request(token: string | null, left: number): Query {
-    const wanted = this.#asksForLimit && left < Infinity ? left : undefined;
+    const { query } = this.#start;
+    // Small pages would take long to pass what an earlier run has seen. Backwards they only double, because
+    // each later step of a scroll would fetch a full page again.
+    const wanted = (query.order || !this.#skipped) && left < Infinity ? Math.max(left, this.#skipped) : undefined;
     // Only a token names a page for good. Earlier releases give none for the first page, so it gets one record.
     const limit = this.#settings.follows && token === null ? 1 : wanted;
-    return { ...this.#start.query, follow: this.#canResume, page_token: token ?? undefined, limit };
+    return { ...query, follow: this.#canResume && !query.order, page_token: token ?? undefined, limit };
   }
 
   #lose(partition: number, from: number, to: number, reason: string): void {

@@ -182,13 +182,14 @@ class Topic:
         `exact_key` finds only the bytes that `write` stores for that key. `key` also finds other spellings.
         Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
         With the `cursor` of an earlier read, it goes on from there to the present end, with that read's search.
+        If both reads are `newest_first`, it goes on with the older records.
         """
         if limit is not None and limit < 0:
             raise ValueError("limit must be 0 or more. For all records, leave it out.")
         query = _query(start, search, self._keys(key, exact_key), filters, partition, read_committed)
         query |= ({} if end is None else {"to": for_api(end)}) | ({"order": "newest"} if newest_first else {})
-        if cursor and (end is not None or newest_first):
-            raise ValueError("A read with a cursor has no end, and is not newest first.")
+        if cursor and end is not None and not newest_first:
+            raise ValueError("A read with a cursor has no end, unless it is newest first.")
         first = parse_cursor(self.name, cursor, query) if cursor else Cursor(self.name, query, None, {}, True)
         return Records(Pages(self._http, self._path), first, self._encoder.form, on_lost, False, limit)
 

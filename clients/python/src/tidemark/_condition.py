@@ -79,9 +79,11 @@ class Witness:
             return f"is of {self._start.topic}, not of {target.topic}"
         if query.keys() & {"to", "search", "filters"} or query["isolation_level"] != "read_committed":
             return "must be committed, and have no end, search or filters"
+        if self._start.is_backward and not self._start.caught_up:
+            return "goes back from a cursor, so it has not seen the newest records. Give the first read"
         if self.has_lost:
             return "has lost records"
-        if not (self.has_ended or ("order" in query and self.has_given_a_record)):
+        if not (self.has_ended or (self._start.is_backward and self.has_given_a_record)):
             return "has not reached its end. Only one that is newest first may stop after a record"
         if not self._has_key:
             return None

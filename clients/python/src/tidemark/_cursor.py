@@ -11,6 +11,8 @@ from ._json import to_json
 from ._log import warn
 
 KEYS = ("key", "exact_key")
+# The token of a read backwards that has nothing left.
+ENDED = "ended"
 _SELECTION = ("filters", "partition", "search")
 
 
@@ -20,12 +22,40 @@ class Cursor(NamedTuple):
     token: str | None
     """Names the page to fetch; None for the first one."""
     seen: dict[int, int]
-    """The last offset that was returned from each partition. A page that is fetched again has these records too."""
+    """The last offset that was returned from each partition. A page that is fetched again has these records too.
+
+    Backwards, each partition begins at its end in the first page. A partition that is missing was added later.
+    """
     caught_up: bool
     """Whether the page of the token begins with a look at the present end. Others go on to an end that was fixed before."""
+    topic_id: str | None = None
+    """Only backwards, where a cursor inside the first page may have no token that names the topic."""
+
+    @property
+    def is_backward(self) -> bool:
+        return "order" in self.query
+
+    def unseen(self, partition: int, start: int, end: int) -> tuple[int, int]:
+        """Returns the start and the end of those offsets that are still to come."""
+        if not self.is_backward:
+            return max(start, self.seen.get(partition, -1) + 1), end
+        return start, min(end, self.seen.get(partition, 0)) if self.seen else end
+
+    def is_new(self, partition: int, offset: int) -> bool:
+        if "order" not in self.query:
+            return offset > self.seen.get(partition, -1)
+        return not self.seen or offset < self.seen.get(partition, 0)
 
     def text(self) -> str:
-        return urlsafe_b64encode(to_json(self._asdict()).encode()).decode().rstrip("=")
+        fields = self._asdict()
+        if not self.is_backward:
+            del fields["topic_id"]
+        elif self.seen or self.caught_up:
+            # Earlier clients refuse this form. They would skip the wrong records.
+            fields = {"back": fields}
+        else:
+            raise TidemarkError("The cursor of a read that is newest first needs a server of release 0.7.0 or later.")
+        return urlsafe_b64encode(to_json(fields).encode()).decode().rstrip("=")
 
 
 def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Cursor:
@@ -33,12 +63,20 @@ def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Curso
     try:
         text = given.decode() if isinstance(given, bytes) else given
         saved = json.loads(urlsafe_b64decode(text.strip() + "=="))
+        saved = saved.get("back", saved)
         seen = {int(partition): int(offset) for partition, offset in saved["seen"].items()}
-        cursor = Cursor(saved["topic"], dict(saved["query"]), saved["token"], seen, saved.get("caught_up", False))
+        caught_up, topic_id = saved.get("caught_up", False), saved.get("topic_id")
+        cursor = Cursor(saved["topic"], dict(saved["query"]), saved["token"], seen, caught_up, topic_id)
     except (ValueError, LookupError, TypeError, AttributeError):
         raise TidemarkError("The cursor is damaged. Pass it exactly as a record gave it.") from None
     if cursor.topic != topic:
         raise TidemarkError(f"The cursor is for the topic {cursor.topic}, not for {topic}.")
+    if cursor.is_backward != ("order" in asked):
+        raise ValueError(
+            "The cursor goes backwards. Give it only to a read that is newest first."
+            if cursor.is_backward
+            else "The cursor goes forwards, so its read is not newest first. Leave out one of them."
+        )
     if any(name in asked and asked[name] != cursor.query.get(name) for name in KEYS):
         raise TidemarkError("The cursor is not for this key. Give the key as the first read did, or no cursor.")
     plain = json.loads(to_json(asked))
@@ -47,13 +85,25 @@ def parse_cursor(topic: str, given: str | bytes, asked: dict[str, Any]) -> Curso
     return cursor
 
 
+def _with_ends(start: Cursor, page: dict[str, Any]) -> Cursor:
+    """Keeps the ends of the first page of a read backwards. If that page is fetched again, it can have newer records."""
+    if start.topic_id and start.topic_id != page.get("topic_id", start.topic_id):
+        raise TidemarkError("The topic was deleted and created again. Leave out the cursor to start again.")
+    if not start.caught_up:
+        return start
+    ends = {each["partition_id"]: each["offset"] for each in page.get("end_offsets", ())}
+    return start._replace(seen=ends, caught_up=False, topic_id=page.get("topic_id"))
+
+
 class PageCursors:
     """Makes the cursors of one page when they are asked for. It keeps no content, because each record refers to it."""
 
     def __init__(self, start: Cursor, page: dict[str, Any]) -> None:
+        start = _with_ends(start, page) if start.is_backward else start
+        next_token = page.get("next_page_token", ENDED if start.is_backward else None)
         # With its own token, a first page can be fetched again, and then reports what was deleted meanwhile.
         self._start = start._replace(token=page["page_token"], caught_up=False) if "page_token" in page else start
-        self._end = start._replace(token=page.get("next_page_token"), caught_up=page.get("caught_up", False))
+        self._end = start._replace(token=next_token, caught_up=page.get("caught_up", False))
         self._places = [(fields["partition_id"], fields["offset"]) for fields in page["data"]]
         # The last result. In the order of the page, each cursor takes one step from there.
         self._last = (0, start.seen)
@@ -62,9 +112,10 @@ class PageCursors:
         """Returns the cursor after so many records of the page."""
         done, known = self._last if self._last[0] <= count else (0, self._start.seen)
         seen = dict(known)
-        # Newest first, the offsets below those of this page are still to come.
-        for partition, offset in () if "order" in self._start.query else self._places[done:count]:
-            if offset > seen.get(partition, -1):
+        is_backward = self._start.is_backward
+        for partition, offset in self._places[done:count]:
+            last = seen.get(partition, -1)
+            if offset < last if is_backward else offset > last:
                 seen[partition] = offset
         self._last = (count, seen)
         return (self._end if count == len(self._places) else self._start)._replace(seen=seen)

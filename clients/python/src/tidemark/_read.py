@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from ._condition import Witness
-from ._cursor import Cursor, PageCursors
+from ._cursor import ENDED, Cursor, PageCursors
 from ._errors import RecordsLost, TidemarkError
 from ._pages import Page, Pages
 from ._records import NO_CURSOR, Form, TopicRecord
@@ -26,15 +26,16 @@ class Records(Iterator[TopicRecord]):
         self._form = form
         self._on_lost = on_lost
         self._follows = follows
-        # Only the API's own following gives a token at the end.
-        self._can_resume = "to" not in start.query and "order" not in start.query
+        # Forwards, only the API's own following gives a token at the end.
+        self._can_resume = start.is_backward or "to" not in start.query
         self._left = limit
-        self._is_ended = False
+        self._is_ended = start.token == ENDED
         self._start = start
         self._page: Page = {"data": []}
         self._is_reported = True
         self._knows_the_end = start.caught_up
-        self._asks_for_limit = True
+        # How many records were not new. Backwards, only those since the last new one count.
+        self._skipped = 0
         self._pages_with_records = 0
         self._witness = Witness(start)
         # The cursors of the page, and how many of its records are done. Other threads get both in one step.
@@ -44,7 +45,7 @@ class Records(Iterator[TopicRecord]):
     def cursor(self) -> str:
         """A text with which `read` or `follow` goes on after the last record that this has given.
 
-        It also moves while no record matches.
+        It also moves while no record matches. If this read is newest first, only another such read takes it.
         """
         if not self._can_resume:
             raise TidemarkError(NO_CURSOR)
@@ -89,11 +90,11 @@ class Records(Iterator[TopicRecord]):
             return None
         if not self._is_reported:
             self._begin_page()
-        data, seen = self._page["data"], self._start.seen
+        data = self._page["data"]
         cursors, done = self._place
         while done < len(data):
             record = TopicRecord(self._start.topic, data[done], self._form)
-            is_new = record.offset > seen.get(record.partition, -1)
+            is_new = self._start.is_new(record.partition, record.offset)
             is_whole = "too_large" not in data[done]
             if is_new and not is_whole:
                 reason = "are too large for HTTP, and only a Kafka client can read them"
@@ -104,16 +105,17 @@ class Records(Iterator[TopicRecord]):
                 record._place_in_read = (cursors, done) if cursors and self._can_resume else None
                 self._left = self._left and self._left - 1
                 self._witness.has_given_a_record = True
+                if self._skipped and self._start.is_backward:
+                    self._skipped = 0
                 return record
-            # Small pages would take long to pass what an earlier run has seen.
-            self._asks_for_limit &= is_new
+            self._skipped += not is_new
         return None
 
     def _begin_page(self) -> None:
         """The cursor moves into a page only when the program knows what was lost before it."""
         for lost in self._page.get("lost", ()):
-            start = max(lost["from_offset"], self._start.seen.get(lost["partition_id"], -1) + 1)
-            self._lose(lost["partition_id"], start, lost["to_offset"], "were deleted before the read reached them")
+            start, end = self._start.unseen(lost["partition_id"], lost["from_offset"], lost["to_offset"])
+            self._lose(lost["partition_id"], start, end, "were deleted before the read reached them")
         self._witness.see(self._page)
         self._place = (PageCursors(self._start, self._page), 0)
         self._is_reported = True
@@ -151,9 +153,14 @@ class Records(Iterator[TopicRecord]):
             self._pages.fetch_ahead(self._request(self._start._replace(token=page["next_page_token"]), left))
 
     def _request(self, start: Cursor, left: int | None) -> dict[str, Any]:
+        # Small pages would take long to pass what an earlier run has seen. Backwards they only double, because
+        # each later step of a scroll would fetch a full page again.
+        if left is not None and self._skipped:
+            left = max(left, self._skipped) if start.is_backward else None
         # Only a token names a page for good. Earlier releases give none for the first page, so it gets one record.
-        limit = 1 if self._follows and start.token is None else left if self._asks_for_limit else None
-        return {**start.query, "follow": self._can_resume, "page_token": start.token, "limit": limit}
+        limit = 1 if self._follows and start.token is None else left
+        follow = self._can_resume and not start.is_backward
+        return {**start.query, "follow": follow, "page_token": start.token, "limit": limit}
 
     def _lose(self, partition: int, start: int, end: int, reason: str) -> None:
         if start < end:

@@ -17,14 +17,25 @@ import java.util.stream.Stream;
  *
  * @param token names the page to fetch; absent for the first one
  * @param seen the last offset that was returned from each partition. A page that is fetched again has these records too.
+ *     Backwards, each partition begins at its end in the first page. A partition that is missing was added later.
  * @param isCaughtUp whether the page of the token begins with a look at the present end. Others go on to an end that was
  *     fixed before.
+ * @param topicId set when a read backwards knows its ends. Inside the first page, it may have no token that names the topic.
  */
-record Cursor(String topic, ObjectNode query, Optional<String> token, Map<Integer, Long> seen, boolean isCaughtUp) {
+record Cursor(
+        String topic,
+        ObjectNode query,
+        Optional<String> token,
+        Map<Integer, Long> seen,
+        boolean isCaughtUp,
+        Optional<String> topicId) {
     private static final Optional<String> LATEST = Optional.of("latest");
 
+    /** The token of a read backwards that has nothing left. */
+    private static final Optional<String> ENDED = Optional.of("ended");
+
     static Cursor first(String topic, ObjectNode query, boolean atLatest) {
-        return new Cursor(topic, query, atLatest ? LATEST : Optional.empty(), Map.of(), true);
+        return new Cursor(topic, query, atLatest ? LATEST : Optional.empty(), Map.of(), true, Optional.empty());
     }
 
     static Cursor parse(String topic, String text) {
@@ -32,6 +43,7 @@ record Cursor(String topic, ObjectNode query, Optional<String> token, Map<Intege
         Map<Integer, Long> seen = new HashMap<>();
         try {
             saved = Json.MAPPER.readTree(Base64.getUrlDecoder().decode(text.strip()));
+            saved = saved.has("back") ? saved.path("back") : saved;
             saved.path("seen")
                     .forEachEntry((partition, offset) -> seen.put(Integer.valueOf(partition), offset.asLong()));
         } catch (IOException | IllegalArgumentException e) {
@@ -49,22 +61,30 @@ record Cursor(String topic, ObjectNode query, Optional<String> token, Map<Intege
                 query,
                 Optional.ofNullable(saved.path("token").textValue()),
                 seen,
-                saved.path("caught_up").asBoolean());
+                saved.path("caught_up").asBoolean(),
+                Optional.ofNullable(saved.path("topic_id").textValue()));
     }
 
     static String textOf(Optional<Supplier<Cursor>> cursor) {
         return cursor.orElseThrow(() -> new TidemarkException(
-                        "Only follow has a cursor, and a read that has no end and is not newest first."))
+                        "Only follow has a cursor, and a read that has no end or is newest first."))
                 .get()
                 .text();
     }
 
     private String text() {
+        if (isBackward() && !isCaughtUp && topicId.isEmpty()) {
+            throw new TidemarkException(
+                    "The cursor of a read that is newest first needs a server of release 0.7.0 or later.");
+        }
         ObjectNode json = Json.object()
                 .put("topic", topic)
                 .put("token", token.orElse(null))
                 .put("caught_up", isCaughtUp);
-        String text = Json.text(json.putPOJO("query", query).putPOJO("seen", seen));
+        json.putPOJO("query", query).putPOJO("seen", seen);
+        topicId.ifPresent(id -> json.put("topic_id", id));
+        // Earlier clients refuse the form with "back". They would skip the wrong records.
+        String text = Json.text(isBackward() ? Json.object().putPOJO("back", json) : json);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -83,24 +103,57 @@ record Cursor(String topic, ObjectNode query, Optional<String> token, Map<Intege
                 .toList();
     }
 
-    /** Only the API's own following gives a token at the end. */
+    /** Forwards, only the API's own following gives a token at the end. */
     boolean canResume() {
-        return !query.has("to") && !query.has("order");
+        return isBackward() || !query.has("to");
+    }
+
+    boolean isBackward() {
+        return query.has("order");
+    }
+
+    boolean hasEnded() {
+        return token.equals(ENDED);
     }
 
     boolean isLatest() {
         return token.equals(LATEST);
     }
 
-    long lastSeen(int partition) {
-        return seen.getOrDefault(partition, -1L);
+    /** Returns the lowest offset that may still come. */
+    long unseenFrom(int partition) {
+        return isBackward() ? 0 : seen.getOrDefault(partition, -1L) + 1;
+    }
+
+    /** Returns the offset after the highest one that may still come. */
+    long unseenTo(int partition) {
+        return topicId.isPresent() ? seen.getOrDefault(partition, 0L) : Long.MAX_VALUE;
+    }
+
+    /** Keeps the ends of the first page of a read backwards. If that page is fetched again, it can have newer records. */
+    Cursor withEndsOf(Page page) {
+        Optional<String> id =
+                Optional.ofNullable(page.progress().path("topic_id").textValue());
+        if (topicId.isPresent() && id.isPresent() && !id.equals(topicId)) {
+            throw new TidemarkException(
+                    "The topic was deleted and created again. Leave out the cursor to start again.");
+        }
+        Map<Integer, Long> ends = new HashMap<>();
+        for (JsonNode end : page.progress().path("end_offsets")) {
+            ends.put(end.path("partition_id").asInt(), end.path("offset").asLong());
+        }
+        return isCaughtUp ? new Cursor(topic, query, token, ends, false, id) : this;
+    }
+
+    Cursor after(Page page) {
+        return at(isBackward() && page.nextToken().isEmpty() ? ENDED : page.nextToken(), page.isCaughtUp());
     }
 
     Cursor having(Map<Integer, Long> otherSeen) {
-        return new Cursor(topic, query, token, otherSeen, isCaughtUp);
+        return new Cursor(topic, query, token, otherSeen, isCaughtUp, topicId);
     }
 
     Cursor at(Optional<String> otherToken, boolean hasCaughtUp) {
-        return new Cursor(topic, query, otherToken, seen, hasCaughtUp);
+        return new Cursor(topic, query, otherToken, seen, hasCaughtUp, topicId);
     }
 }

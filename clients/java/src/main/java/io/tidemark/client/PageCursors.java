@@ -15,10 +15,11 @@ final class PageCursors {
 
     private int seenCount;
 
-    PageCursors(Cursor asked, Page page) {
+    PageCursors(Cursor before, Page page) {
+        Cursor asked = before.isBackward() ? before.withEndsOf(page) : before;
         // With its own token, a first page can be fetched again, and then reports what was deleted meanwhile.
         this.start = page.token().isPresent() ? asked.at(page.token(), false) : asked;
-        this.end = asked.at(page.nextToken(), page.isCaughtUp());
+        this.end = asked.after(page);
         this.partitions = page.records().stream().mapToInt(Fields::partition).toArray();
         this.offsets = page.records().stream().mapToLong(Fields::offset).toArray();
         this.seen = new HashMap<>(asked.seen());
@@ -30,9 +31,10 @@ final class PageCursors {
             seen = new HashMap<>(start.seen());
             seenCount = 0;
         }
-        // Newest first, the offsets below those of this page are still to come.
-        for (; seenCount < count && !start.query().has("order"); seenCount++) {
-            seen.merge(partitions[seenCount], offsets[seenCount], Math::max);
+        for (; seenCount < count; seenCount++) {
+            long last = seen.getOrDefault(partitions[seenCount], 0L);
+            long offset = offsets[seenCount];
+            seen.put(partitions[seenCount], start.isBackward() ? Math.min(last, offset) : Math.max(last, offset));
         }
         return (count == offsets.length ? end : start).having(Map.copyOf(seen));
     }

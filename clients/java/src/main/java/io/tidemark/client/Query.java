@@ -97,7 +97,7 @@ public final class Query {
         return with(copy -> copy.selection.put("partition", partition));
     }
 
-    /** Only for {@code read}. */
+    /** Only for {@code read}. With the {@link #cursor} of such a read, it goes on with the older records. */
     public Query newestFirst() {
         return with(copy -> copy.selection.put("order", "newest"));
     }
@@ -147,17 +147,23 @@ public final class Query {
         if (startsAtLatest) {
             throw new IllegalArgumentException("Only follow takes the start \"latest\".");
         }
-        if (cursor.isPresent() && (selection.has("to") || selection.has("order"))) {
-            throw new IllegalArgumentException("A read with a cursor has no end, and is not newest first.");
+        if (cursor.isPresent() && selection.has("to") && !selection.has("order")) {
+            throw new IllegalArgumentException("A read with a cursor has no end, unless it is newest first.");
         }
     }
 
     /** Returns where a read of this topic begins. */
-    Cursor firstCursor(String topic) {
+    Cursor firstCursor(String topic, boolean follows) {
         if (cursor.isEmpty()) {
             return Cursor.first(topic, selection, startsAtLatest);
         }
         Cursor saved = Cursor.parse(topic, cursor.get());
+        if (saved.isBackward() != (!follows && selection.has("order"))) {
+            throw new IllegalArgumentException(
+                    saved.isBackward()
+                            ? "The cursor goes backwards. Give it only to a read that is newest first."
+                            : "The cursor goes forwards, so its read is not newest first. Leave out one of them.");
+        }
         if (saved.lacksKeyOf(selection)) {
             throw new TidemarkException(
                     "The cursor is not for this key. Give the key as the first read did, or no cursor.");

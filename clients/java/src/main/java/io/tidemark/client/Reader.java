@@ -25,7 +25,9 @@ final class Reader implements Iterator<TopicRecord> {
 
     private long left;
     private boolean knowsTheEnd;
-    private boolean asksForLimit = true;
+    /** How many records were not new. Backwards, only those since the last new one count. */
+    private long skipped;
+
     private int pagesWithRecords;
 
     private record Current(Cursor start, Page page, PageCursors cursors) {}
@@ -38,7 +40,7 @@ final class Reader implements Iterator<TopicRecord> {
         this.canResume = follows || start.canResume();
         this.witness = new Witness(start);
         this.position = () -> start;
-        this.left = query.maxRecords();
+        this.left = start.hasEnded() ? 0 : query.maxRecords();
     }
 
     /** Gives the cursor after the last record that {@link #next} has given. */
@@ -88,6 +90,9 @@ final class Reader implements Iterator<TopicRecord> {
         Fields fields = current.page().records().get(done);
         moveTo(current.cursors(), done + 1);
         left--;
+        if (current.start().isBackward()) {
+            skipped = 0;
+        }
         witness.hasGivenARecord = true;
         return new TopicRecord(current.start().topic(), fields, form, resumable());
     }
@@ -103,9 +108,9 @@ final class Reader implements Iterator<TopicRecord> {
             Fields fields = current.page().records().get(done);
             int partition = fields.partition();
             long offset = fields.offset();
-            if (offset <= current.start().lastSeen(partition)) {
-                // Small pages would take long to pass what an earlier run has seen.
-                asksForLimit = false;
+            if (offset < current.start().unseenFrom(partition)
+                    || offset >= current.start().unseenTo(partition)) {
+                skipped++;
             } else if (fields.isTooLarge()) {
                 lose(
                         current.start(),
@@ -124,7 +129,7 @@ final class Reader implements Iterator<TopicRecord> {
     private boolean turnPage() {
         Cursor start = position.get();
         if (page.isPresent()) {
-            if (start.token().isEmpty() || (start.isCaughtUp() && knowsTheEnd && !follows)) {
+            if (start.token().isEmpty() || start.hasEnded() || (start.isCaughtUp() && knowsTheEnd && !follows)) {
                 witness.hasEnded = true;
                 return false;
             }
@@ -143,8 +148,9 @@ final class Reader implements Iterator<TopicRecord> {
     private void begin(Cursor start, Page fetched) {
         for (JsonNode lost : fetched.progress().path("lost")) {
             int partition = lost.path("partition_id").asInt();
-            long from = Math.max(lost.path("from_offset").asLong(), start.lastSeen(partition) + 1);
-            lose(start, partition, from, lost.path("to_offset").asLong(), "were deleted before the read reached them");
+            long from = Math.max(lost.path("from_offset").asLong(), start.unseenFrom(partition));
+            long to = Math.min(lost.path("to_offset").asLong(), start.unseenTo(partition));
+            lose(start, partition, from, to, "were deleted before the read reached them");
         }
         witness.see(fetched);
         PageCursors cursors = new PageCursors(start, fetched);
@@ -160,13 +166,16 @@ final class Reader implements Iterator<TopicRecord> {
     }
 
     private ObjectNode request(Cursor start, long wanted) {
-        ObjectNode request = start.query().deepCopy().put("follow", canResume);
+        ObjectNode request = start.query().deepCopy().put("follow", follows || (canResume && !start.isBackward()));
         start.token().ifPresent(token -> request.put("page_token", token));
         // Only a token names a page for good. Earlier releases give none for the first page, so it gets one record.
         if (follows && start.token().isEmpty()) {
             return request.put("limit", 1);
         }
-        return asksForLimit && wanted <= Integer.MAX_VALUE ? request.put("limit", wanted) : request;
+        // Small pages would take long to pass what an earlier run has seen. Backwards they only double, because
+        // each later step of a scroll would fetch a full page again.
+        boolean hasLimit = (skipped == 0 || start.isBackward()) && wanted <= Integer.MAX_VALUE;
+        return hasLimit ? request.put("limit", Math.max(wanted, skipped)) : request;
     }
 
     private void lose(Cursor start, int partition, long from, long to, String reason) {

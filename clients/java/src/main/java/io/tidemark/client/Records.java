@@ -40,7 +40,7 @@ public final class Records implements Iterable<TopicRecord>, AutoCloseable {
     /**
      * Returns a text with which {@code read} or {@code follow} goes on after the last record of the latest loop. It also
      * moves while no record matches. A parallel stream, {@code takeWhile} and {@code sorted} take records that they may not
-     * pass on; with them, use {@link TopicRecord#cursor}.
+     * pass on; with them, use {@link TopicRecord#cursor}. If this read is newest first, only another such read takes it.
      */
     public String cursor() {
         return Cursor.textOf(latest.resumable());

@@ -214,21 +214,21 @@ public final class Topic {
     /** Returns each record of the query once, up to the present end. Fetches pages as they are needed. */
     public Records read(Query query) {
         query.requireRead();
-        Cursor start = firstCursor(query);
+        Cursor start = firstCursor(query, false);
         return new Records(() -> newReader(start, query, false));
     }
 
     /** Works like {@link #read}, and goes on with new records until the thread is interrupted, or the records are closed. */
     public Records follow(Query query) {
-        Cursor start = newReader(firstCursor(query), query, true).fixedStart();
+        Cursor start = newReader(firstCursor(query, true), query, true).fixedStart();
         return new Records(() -> newReader(start, query, true));
     }
 
-    private Cursor firstCursor(Query query) {
+    private Cursor firstCursor(Query query, boolean follows) {
         if (query.has("exact_key") && (query.has("key") || encoding.keySubject().isPresent())) {
             throw new IllegalArgumentException("exactKey goes neither with key, nor with a key that has a schema.");
         }
-        return query.firstCursor(name);
+        return query.firstCursor(name, follows);
     }
 
     private Reader newReader(Cursor start, Query query, boolean follows) {

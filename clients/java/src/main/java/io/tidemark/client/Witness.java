@@ -85,9 +85,12 @@ final class Witness implements Condition.Basis {
                 Stream.of("to", "search", "filters").noneMatch(query::hasNonNull)
                         && query.path("isolation_level").asText().equals("read_committed"),
                 "must be committed, and have no end, search or filters");
+        require(
+                !start.isBackward() || start.isCaughtUp(),
+                "goes back from a cursor, so it has not seen the newest records. Give the first read");
         require(!hasLost, "has lost records");
         require(
-                hasEnded || (query.has("order") && hasGivenARecord),
+                hasEnded || (start.isBackward() && hasGivenARecord),
                 "has not reached its end. Only one that is newest first may stop after a record");
         if (hasKey) {
             String text = query.path("key").asText();

@@ -34,10 +34,10 @@ final class CursorTest {
         Query first = Query.all().start("-1h").partition(0).filters("[{\"key\":[1.50]}]");
         Cursor cursor = Cursor.parse("t", api.topic.read(first).cursor());
 
-        assertThat(cursor.ignoredOf(first.start("now").firstCursor("t").query()))
+        assertThat(cursor.ignoredOf(first.start("now").firstCursor("t", false).query()))
                 .isEmpty();
         assertThat(cursor.ignoredOf(
-                        first.partition(1).search("k").firstCursor("t").query()))
+                        first.partition(1).search("k").firstCursor("t", false).query()))
                 .containsExactly("partition", "search");
     }
 
