@@ -33,10 +33,10 @@ class MigrateCommandTest {
         assertThat(first.status()).isZero();
         assertThat(first.out())
                 .contains("Copied the item files to " + data.resolve("before-upgrade"))
-                .contains("Migrated from layout " + layout + " to layout 4");
+                .contains("Migrated from layout " + layout + " to layout 5");
         assertThat(first.err().contains("items so far")).isEqualTo(layout == 1);
         assertThat(run("migrate", data).out())
-                .isEqualTo("The data has layout 4, the newest. There is nothing to do.\n");
+                .isEqualTo("The data has layout 5, the newest. There is nothing to do.\n");
         // The samples age, and an old sweep would be a finding of its own.
         assertThat(CommandResult.of("audit", "--data", data.toString(), "--deep", "--topic", "payments")
                         .status())
@@ -48,7 +48,7 @@ class MigrateCommandTest {
         Path data = ReleasedSample.killed(3, directory).data();
 
         assertThat(run("migrate", data))
-                .isEqualTo(new CommandResult(0, "Migrated from layout 3 to layout 4, and converted 0 items.\n", ""));
+                .isEqualTo(new CommandResult(0, "Migrated from layout 3 to layout 5, and converted 0 items.\n", ""));
         assertThat(data.resolve("before-upgrade")).doesNotExist();
         assertThat(CommandResult.of("audit", "--data", data.toString(), "--deep", "--topic", "visits")
                         .status())
@@ -64,7 +64,7 @@ class MigrateCommandTest {
 
         assertThat(CommandResult.of("migrate", "--data", data.toString(), "--dry-run")
                         .out())
-                .startsWith("Would migrate from layout 3 to layout 4");
+                .startsWith("Would migrate from layout 3 to layout 5");
     }
 
     @ParameterizedTest
@@ -77,7 +77,7 @@ class MigrateCommandTest {
         CommandResult audit = CommandResult.of("audit", "--data", data.toString(), "--deep", "--topic", "payments");
 
         assertThat(dryRun.status()).isZero();
-        assertThat(dryRun.out()).startsWith("Would migrate from layout " + layout + " to layout 4");
+        assertThat(dryRun.out()).startsWith("Would migrate from layout " + layout + " to layout 5");
         assertThat(audit.status()).isEqualTo(layout == 1 ? 2 : 0);
         assertThat(audit.err().contains("run `tidemark migrate`")).isEqualTo(layout == 1);
         assertThat(DirectoryContent.of(data)).isEqualTo(before);

@@ -2,6 +2,7 @@ package io.tidemark.audit;
 
 import io.tidemark.layout.AccessVersion;
 import io.tidemark.layout.AclItem;
+import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.GroupItem;
 import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
@@ -13,6 +14,7 @@ import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.layout.QuotaItem;
 import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TableItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
@@ -171,6 +173,7 @@ public final class DataIntegrityAudit {
         for (int tries = 1; ; tries++) {
             AuditReportBuilder found = new AuditReportBuilder();
             Optional<Item> head = items.get(PartitionHead.key(partition));
+            Optional<Item> swaps = items.get(CompactionCursor.key(partition));
             if (head.isPresent()) {
                 try {
                     checkPartition(topic, partition, head.get(), deep, found);
@@ -184,7 +187,9 @@ public final class DataIntegrityAudit {
             } else if (exists(topic)) {
                 found.add(AuditRule.HEAD_EXISTS, topic.name() + "-" + partition.partition(), "the head is missing");
             }
-            if (found.isEmpty() || tries == MAX_TRIES || !hasChanged(partition, head)) {
+            if (found.isEmpty()
+                    || tries == MAX_TRIES
+                    || !(hasChanged(partition, head) || mayHaveSwapped(partition, swaps))) {
                 findings.addAll(found);
                 return;
             }
@@ -205,6 +210,12 @@ public final class DataIntegrityAudit {
     private boolean hasChanged(PartitionId partition, Optional<Item> earlierHead) {
         Optional<Item> now = items.get(PartitionHead.key(partition));
         return !now.map(DataIntegrityAudit::movedOffsets).equals(earlierHead.map(DataIntegrityAudit::movedOffsets));
+    }
+
+    /** A swap that was committed before the check goes on without a change of its item. */
+    private boolean mayHaveSwapped(PartitionId partition, Optional<Item> before) {
+        return !items.get(CompactionCursor.key(partition)).equals(before)
+                || before.filter(SwapItem::hasSwap).isPresent();
     }
 
     private static List<Optional<ItemValue>> movedOffsets(Item head) {

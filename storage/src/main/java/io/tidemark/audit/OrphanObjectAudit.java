@@ -6,6 +6,7 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.store.ItemIterator;
@@ -76,6 +77,9 @@ final class OrphanObjectAudit {
         new ItemIterator(items, BatchReferencePage.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY))
                 .forEachRemaining(entry -> addObjectsOfBatches(
                         BatchReferencePage.decode(entry.key(), entry.item()).references()));
+        SwapItem.read(items, partition)
+                .swap()
+                .ifPresent(swap -> referenced.add(swap.result().object()));
         new ItemIterator(items, LogSegment.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY))
                 .forEachRemaining(entry -> referenced.add(
                         LogSegment.decode(entry.key(), entry.item()).object()));

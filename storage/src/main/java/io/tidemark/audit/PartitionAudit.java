@@ -5,7 +5,10 @@ import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SwapItem;
+import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.EarlyDownloads;
+import io.tidemark.partition.SegmentFinder;
 import io.tidemark.producer.ProducerState;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
@@ -77,20 +80,35 @@ record PartitionAudit(
         if (next >= end) {
             return;
         }
-        long first = offsetOfFirst(LogSegment.atOrBelow(partition.id(), next)).orElse(next);
+        long first = beginOfSegment(next);
+        Optional<LogSegment> last = Optional.empty();
         Iterator<Optional<LogSegment>> entries = readAhead(
                 LogSegment.between(partition.id(), first, end, ITEMS_PER_QUERY),
                 this::decodeSegment,
                 segments::rangesOf);
         while (entries.hasNext()) {
             Optional<LogSegment> segment = entries.next();
-            if (segment.isPresent()) {
-                next = checkNext(
-                        next, segment.get().beginOffset(), segment.get().lastOffset(), "segment");
+            if (segment.isPresent()
+                    && !segment.get().isReservation()
+                    && last.filter(before -> before.covers(segment.get())).isEmpty()) {
+                last = segment;
+                next = checkNext(next, segment.get().fromOffset(), segment.get().lastOffset(), "segment");
                 segments.check(segment.get());
             }
         }
         checkEnd(next, end, "segments");
+    }
+
+    private long beginOfSegment(long offset) {
+        Optional<Long> begin;
+        try {
+            begin = SegmentFinder.containing(items, partition.id(), offset).map(LogSegment::beginOffset);
+        } catch (UnreadableItemException e) {
+            // The walk through the segments reports it.
+            begin = Optional.empty();
+        }
+        return begin.or(() -> offsetOfFirst(LogSegment.atOrBelow(partition.id(), offset)))
+                .orElse(offset);
     }
 
     private void checkPages(BatchAudit batches, TimeIndexAudit index) {
@@ -223,7 +241,7 @@ record PartitionAudit(
      */
     private void checkCompactionCursor() {
         ItemKey key = CompactionCursor.key(partition.id());
-        items.get(key).ifPresent(item -> findings.decode(where(key), () -> CompactionCursor.decode(key, item)));
+        items.get(key).ifPresent(item -> findings.decode(where(key), () -> SwapItem.decode(partition.id(), item)));
     }
 
     private Optional<LogSegment> decodeSegment(ItemQueryResult.ItemWithKey entry) {

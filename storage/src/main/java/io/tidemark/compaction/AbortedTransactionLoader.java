@@ -5,8 +5,11 @@ import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Loads the aborted transactions of a partition, so that compaction can remove their records. Used by one thread. */
@@ -21,6 +24,11 @@ final class AbortedTransactionLoader {
     private final List<AbortedTransaction> loaded = new ArrayList<>();
     private final boolean isEmpty;
     private final long end;
+
+    /** One walk serves all segments of a pass, so that a segment needs no query of its own. */
+    private Optional<ItemIterator> unchecked = Optional.empty();
+
+    private final Deque<ItemQueryResult.ItemWithKey> putBack = new ArrayDeque<>();
 
     /**
      * Loads the aborted transactions, so that compaction can remove their records. Loading begins at the first offset
@@ -87,11 +95,16 @@ final class AbortedTransactionLoader {
         if (isEmpty) {
             return;
         }
-        ItemIterator entries = new ItemIterator(
-                items, AbortedTransaction.between(partition, firstOffset, lastOffset + 1, ITEMS_PER_QUERY));
-        while (entries.hasNext()) {
-            ItemQueryResult.ItemWithKey entry = entries.next();
+        ItemIterator entries = unchecked.orElseGet(
+                () -> new ItemIterator(items, AbortedTransaction.from(partition, firstOffset, ITEMS_PER_QUERY)));
+        unchecked = Optional.of(entries);
+        while (!putBack.isEmpty() || entries.hasNext()) {
+            ItemQueryResult.ItemWithKey entry = putBack.isEmpty() ? entries.next() : putBack.remove();
             AbortedTransaction aborted = AbortedTransaction.decode(entry.key(), entry.item());
+            if (aborted.markerOffset() > lastOffset) {
+                putBack.add(entry);
+                return;
+            }
             if (!filter.hasKeptMarker(aborted.markerOffset())) {
                 items.delete(entry.key(), List.of());
             }

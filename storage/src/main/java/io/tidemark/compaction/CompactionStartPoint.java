@@ -31,7 +31,7 @@ record CompactionStartPoint(long scanEnd, long next, Set<Long> openProducers, bo
         PartitionHead.Offsets offsets = task.head().offsets();
         boolean isContinued = cursor.filter(found -> found.cleaned() == offsets.cleaned())
                 // ignore the saved progress if all offsets that it covers were deleted since, such as by retention
-                .filter(found -> found.scanEnd() > range.from())
+                .filter(found -> found.scanEnd() > offsets.low())
                 .isPresent();
         if (!isContinued) {
             return new CompactionStartPoint(range.to(), offsets.low(), Set.of(), false);

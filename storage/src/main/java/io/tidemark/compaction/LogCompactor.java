@@ -3,9 +3,12 @@ package io.tidemark.compaction;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.SwapItem;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.SegmentsJoinedException;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ItemStore;
@@ -35,6 +38,7 @@ public final class LogCompactor {
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
     private final int mapSizeBytes;
+    private final StoreLayout layout;
 
     /**
      * Creates a log compaction with a memory limit.
@@ -48,6 +52,7 @@ public final class LogCompactor {
         this.heads = new PartitionHeadStore(items);
         this.environment = environment;
         this.mapSizeBytes = mapSizeBytes;
+        this.layout = new StoreLayout(items, environment.clock());
     }
 
     /**
@@ -56,17 +61,57 @@ public final class LogCompactor {
      * @throws StoreUnavailableException if the store does not answer, or if a segment or its object is missing
      */
     public CompactionOutcome run(CompactionInput task) {
-        if (!task.config().isCompacted() || task.dirtyFrom() >= task.compactableTo()) {
+        if (!task.config().isCompacted()) {
             return new CompactionOutcome.NotDue(Optional.empty());
         }
         try {
-            return new TableHold(items, task.topic(), task.partition(), task.now())
-                    .compactionEnd(task.head())
-                    .map(end -> runUpToHold(task, end))
-                    .orElseGet(() -> runIfDue(task, task.compactableTo()));
+            CompactionOutcome outcome = runForNewRecords(task);
+            boolean hasWaited =
+                    outcome instanceof CompactionOutcome.NotDue || outcome instanceof CompactionOutcome.Held;
+            return hasWaited && hasExpiredTombstones(task) ? runForTombstones(task) : outcome;
+        } catch (SegmentsJoinedException e) {
+            return new CompactionOutcome.Overtaken("segments were joined meanwhile");
         } catch (StalePartitionHeadException e) {
             return overtakenOrDamaged(task, e);
         }
+    }
+
+    private CompactionOutcome runForNewRecords(CompactionInput task) {
+        if (task.dirtyFrom() >= task.compactableTo()) {
+            return new CompactionOutcome.NotDue(Optional.empty());
+        }
+        return new TableHold(items, task.topic(), task.partition(), task.now())
+                .compactionEnd(task.head())
+                .map(end -> runUpToHold(task, end))
+                .orElseGet(() -> runIfDue(task, task.compactableTo()));
+    }
+
+    private boolean hasExpiredTombstones(CompactionInput task) {
+        PartitionHead.Offsets offsets = task.head().offsets();
+        return offsets.low() < offsets.cleaned()
+                && layout.allowsSwaps()
+                && SwapItem.read(items, task.partition())
+                        .passes()
+                        .due(offsets, task.config())
+                        .filter(due -> !due.isAfter(task.now()))
+                        .isPresent();
+    }
+
+    /** Passes only the compacted segments. The step must then run again, to learn when the others are due. */
+    private CompactionOutcome runForTombstones(CompactionInput task) {
+        CompactionOutcome outcome =
+                pass(task, new UncompactedRange(task.dirtyFrom(), task.dirtyFrom(), 0, 0, Optional.empty()));
+        return outcome instanceof CompactionOutcome.Completed completed
+                ? new CompactionOutcome.Completed(completed.head(), true)
+                : outcome;
+    }
+
+    private CompactionOutcome pass(CompactionInput task, UncompactedRange range) {
+        SegmentSwapper swapper = SegmentSwapper.open(items, objects, environment, task.partition());
+        if (!swapper.state().isStored() && layout.allowsSwaps() && !swapper.prepare()) {
+            return new CompactionOutcome.Overtaken("another run has begun a pass");
+        }
+        return new PartitionCompactionRun(items, objects, environment, task, swapper).run(range, mapSizeBytes);
     }
 
     /** Never reports that all is done, so that the partition stays in the queue until the hold ends. */
@@ -98,7 +143,7 @@ public final class LogCompactor {
         if (!range.isDue(task.config(), oldestMs, task.now())) {
             return new CompactionOutcome.NotDue(range.nextCheck(task.config(), oldestMs));
         }
-        return new PartitionCompactionRun(items, objects, environment, task).run(range, mapSizeBytes);
+        return pass(task, range);
     }
 
     /**

@@ -23,6 +23,7 @@ final class OutdatedRecordRemover {
     private final Instant now;
     private final long horizonMs;
     private final Set<Long> keptMarkers = new HashSet<>();
+    private long earliestHorizonMs = Long.MAX_VALUE;
 
     /**
      * Prepares to remove records during one compaction.
@@ -64,7 +65,19 @@ final class OutdatedRecordRemover {
         if (transactions.isAborted(batch)) {
             return Optional.empty();
         }
-        return BatchCompactor.compact(batch, NewestPerKeyFilter.of(keys, scanEnd, batch, now), horizonMs);
+        NewestPerKeyFilter filter = NewestPerKeyFilter.of(keys, scanEnd, batch, now);
+        Optional<StoredBatch> kept = BatchCompactor.compact(batch, filter, horizonMs);
+        if (!filter.horizonHasPassed()) {
+            earliestHorizonMs = Math.min(
+                    earliestHorizonMs,
+                    kept.flatMap(StoredBatch::deleteHorizonMs).orElse(Long.MAX_VALUE));
+        }
+        return kept;
+    }
+
+    /** Returns when the first of the tombstones that were kept expires; the largest number if there is none. */
+    long earliestHorizonMs() {
+        return earliestHorizonMs;
     }
 
     private Optional<StoredBatch> applyToMarker(StoredBatch marker) {

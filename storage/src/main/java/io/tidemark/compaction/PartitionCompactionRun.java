@@ -3,15 +3,14 @@ package io.tidemark.compaction;
 import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
-import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.SwapItem;
 import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.store.ConditionalWriteResult;
-import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
@@ -27,7 +26,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,12 +40,23 @@ final class PartitionCompactionRun {
     private final PartitionHeadStore heads;
     private final RuntimeEnvironment environment;
     private final CompactionInput task;
+    private final SegmentSwapper swapper;
+
+    /** Before layout 5, a pass writes the items of segments directly. */
+    private final boolean swaps;
+
+    private long horizonMs = Long.MAX_VALUE;
     private int segmentsRead;
     private int segmentsRewritten;
     private long sizeBytesBefore;
     private long sizeBytesAfter;
 
-    PartitionCompactionRun(ItemStore items, ObjectStore objects, RuntimeEnvironment environment, CompactionInput task) {
+    PartitionCompactionRun(
+            ItemStore items,
+            ObjectStore objects,
+            RuntimeEnvironment environment,
+            CompactionInput task,
+            SegmentSwapper swapper) {
         this.items = items;
         this.objects = objects;
         this.downloads = new EarlyDownloads(objects);
@@ -55,6 +64,8 @@ final class PartitionCompactionRun {
         this.heads = new PartitionHeadStore(items);
         this.environment = environment;
         this.task = task;
+        this.swapper = swapper;
+        this.swaps = swapper.state().isStored();
     }
 
     /** Stops a compaction early. Caught in {@link PartitionCompactionRun#run}. */
@@ -68,8 +79,11 @@ final class PartitionCompactionRun {
     }
 
     CompactionOutcome run(UncompactedRange range, int mapSizeBytes) {
-        Optional<CompactionCursor> cursor = readCursor();
+        Optional<CompactionCursor> cursor = swapper.state().passes().unfinished();
         CompactionStartPoint startPoint = CompactionStartPoint.of(task, range, cursor);
+        if (startPoint.isContinued()) {
+            horizonMs = swapper.state().passes().horizonMs();
+        }
         Instant scanDeadline = startPoint.scanDeadline(environment.clock().instant(), task.end());
         AbortedTransactionLoader aborted = new AbortedTransactionLoader(items, task, startPoint.scanEnd());
         KeyOffsetTableBuilder keys = new KeyOffsetTableBuilder(range.from(), aborted.end(), mapSizeBytes);
@@ -81,11 +95,6 @@ final class PartitionCompactionRun {
         } catch (EndedEarly ended) {
             return ended.outcome;
         }
-    }
-
-    private Optional<CompactionCursor> readCursor() {
-        ItemKey key = CompactionCursor.key(task.partition());
-        return items.get(key).map(item -> CompactionCursor.decode(key, item));
     }
 
     /**
@@ -127,6 +136,7 @@ final class PartitionCompactionRun {
             } catch (StalePartitionHeadException e) {
                 throw overtakenOrDamaged(segment, e);
             }
+            horizonMs = Math.min(horizonMs, filter.earliestHorizonMs());
             aborted.deleteWithoutMarker(filter, segment.beginOffset(), segment.lastOffset());
             if (segments.hasNext() && isOver(task.end())) {
                 saveCursor(keys, segment.lastOffset() + 1, transactions);
@@ -144,9 +154,10 @@ final class PartitionCompactionRun {
     }
 
     private Optional<LogSegment> rewrite(LogSegment segment, OutdatedRecordRemover filter) {
+        long layout = swaps ? ItemFormatVersion.SWAPS : Math.max(task.head().layout(), segment.layout());
         // The time of the table is a request, which an unchanged segment does not need.
-        Supplier<ObjectId> object = () -> ObjectId.create(items.now(environment.clock()), environment.random());
-        try (SegmentRewriter rewrite = new SegmentRewriter(objects, batches, task, segment, object)) {
+        try (SegmentRewriter rewrite = new SegmentRewriter(
+                objects, batches, task.partition(), List.of(segment), layout, swapper::newObjectId)) {
             Optional<LogSegment> rewritten = rewrite.run(filter);
             segmentsRead++;
             segmentsRewritten += rewritten.isPresent() ? 1 : 0;
@@ -157,9 +168,13 @@ final class PartitionCompactionRun {
     }
 
     private void replace(LogSegment segment, LogSegment rewritten) {
-        ConditionalWriteResult<Item> outcome =
-                items.put(key(segment), rewritten.encode(), List.of(segment.unchangedCondition()));
-        if (!(outcome instanceof ConditionalWriteResult.Applied)) {
+        LogSegment.Swapped history =
+                segment.swapped().orElse(new LogSegment.Swapped(segment.beginOffset(), Long.MAX_VALUE));
+        boolean isReplaced = swaps
+                ? swapper.swap(List.of(segment), rewritten.with(history), swapper.state())
+                : items.put(key(segment), rewritten.encode(), List.of(segment.unchangedCondition()))
+                        instanceof ConditionalWriteResult.Applied;
+        if (!isReplaced) {
             throw overtaken(segment);
         }
     }
@@ -194,7 +209,14 @@ final class PartitionCompactionRun {
     private void saveCursor(KeyOffsetTableBuilder keys, long next, CompactionTransactionTracker transactions) {
         CompactionCursor cursor =
                 new CompactionCursor(task.head().offsets().cleaned(), keys.end(), next, transactions.openProducers());
-        items.put(CompactionCursor.key(task.partition()), cursor.encode(), List.of());
+        if (swaps) {
+            swapper.save(swapper.state().with(new SwapItem.Passes(Optional.of(cursor), horizonMs, 0)));
+        } else {
+            items.put(
+                    CompactionCursor.key(task.partition()),
+                    cursor.encode(),
+                    List.of(SwapItem.NONE.unchangedCondition()));
+        }
         LOG.warn(
                 "compaction ran out of time and continues in the next run, topic={} partition={} next={}"
                         + " scanEnd={} segments={} rewritten={}",
@@ -218,9 +240,16 @@ final class PartitionCompactionRun {
                 instanceof ConditionalWriteResult.Applied<PartitionHead> applied)) {
             return new CompactionOutcome.Overtaken("another run has compacted the partition");
         }
-        // compaction is complete, so its saved progress is no longer needed
-        cursor.ifPresent(
-                found -> items.delete(CompactionCursor.key(task.partition()), List.of(found.samePassCondition())));
+        if (swaps) {
+            // Segments have shrunk, so the search for joins begins again. If this write is lost, another pass is due.
+            swapper.save(swapper.state()
+                    .with(new SwapItem.Passes(Optional.empty(), horizonMs, keys.end()))
+                    .with(SwapItem.Search.NONE));
+        } else {
+            // compaction is complete, so its saved progress is no longer needed
+            cursor.ifPresent(
+                    found -> items.delete(CompactionCursor.key(task.partition()), List.of(found.samePassCondition())));
+        }
         LOG.info(
                 "compacted, topic={} partition={} cleaned={} keys={} segments={} rewritten={} bytesBefore={}"
                         + " bytesAfter={} elapsedMs={}",

@@ -5,16 +5,19 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
+import io.tidemark.record.BatchCompactor;
+import io.tidemark.record.CompactionDecision;
+import io.tidemark.record.CompactionRecordFilter;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Writes a new version of a segment, without the records that a filter removes. Writes nothing if the filter changes
- * nothing. Streams the segment to save memory. Used by one thread.
+ * Writes consecutive segments again as one, without some records. Streams them to save memory. Used by one thread.
  *
  * <p>If the rewrite is closed before it is complete, no new object remains in the store.
  */
@@ -22,28 +25,27 @@ final class SegmentRewriter implements AutoCloseable {
     private final ObjectStore objects;
     private final BatchLoader batches;
     private final PartitionId partition;
-    private final LogSegment segment;
+    private final List<LogSegment> segments;
+    private final long beginOffset;
     private final Supplier<ObjectId> object;
     private final long layout;
     private Optional<SegmentWriter> writer = Optional.empty();
 
-    /**
-     * Prepares the compaction of one segment.
-     *
-     * @param object gives the id under which the compacted segment is stored; not called if compaction changes nothing
-     */
+    /** @param object gives the id of the new object; not called if nothing changes */
     SegmentRewriter(
             ObjectStore objects,
             BatchLoader batches,
-            CompactionInput task,
-            LogSegment segment,
+            PartitionId partition,
+            List<LogSegment> segments,
+            long layout,
             Supplier<ObjectId> object) {
         this.objects = objects;
         this.batches = batches;
-        this.partition = task.partition();
-        this.segment = segment;
+        this.partition = partition;
+        this.segments = segments;
+        this.beginOffset = segments.get(0).beginOffset();
         this.object = object;
-        this.layout = Math.max(task.head().layout(), segment.layout());
+        this.layout = layout;
     }
 
     /**
@@ -51,7 +53,7 @@ final class SegmentRewriter implements AutoCloseable {
      * changed.
      */
     Optional<LogSegment> run(OutdatedRecordRemover filter) {
-        List<List<BatchByteRange>> pieces = BatchLoader.chunks(partition, List.of(segment), segment.beginOffset());
+        List<List<BatchByteRange>> pieces = BatchLoader.chunks(partition, segments, beginOffset);
         boolean changed = false;
         for (int i = 0; i < pieces.size(); i++) {
             List<StoredBatch> read = batches.load(pieces.get(i));
@@ -71,11 +73,26 @@ final class SegmentRewriter implements AutoCloseable {
         return changed ? Optional.of(finish()) : Optional.empty();
     }
 
+    /** Returns a segment with the records from this offset on. The batch that contains it is cut as by a compaction. */
+    LogSegment copyFrom(long from) {
+        CompactionRecordFilter cut =
+                (offset, key, hasValue) -> offset < from ? CompactionDecision.DROP : CompactionDecision.KEEP;
+        for (List<BatchByteRange> piece : BatchLoader.chunks(partition, segments, from)) {
+            write(batches.load(piece).stream()
+                    .filter(batch -> batch.lastOffset() >= from)
+                    .flatMap(batch -> batch.baseOffset() >= from
+                            ? Stream.of(batch)
+                            : BatchCompactor.compact(batch, cut, 0).stream())
+                    .toList());
+        }
+        return finish();
+    }
+
     private void write(List<StoredBatch> kept) {
         for (StoredBatch batch : kept) {
             if (writer.isEmpty()) {
                 writer = Optional.of(
-                        new SegmentWriter(objects, partition, segment.beginOffset(), batch.baseOffset(), object.get()));
+                        new SegmentWriter(objects, partition, beginOffset, batch.baseOffset(), object.get()));
             }
             writer.get()
                     .add(
@@ -85,12 +102,14 @@ final class SegmentRewriter implements AutoCloseable {
     }
 
     private LogSegment finish() {
+        long lastOffset = segments.get(segments.size() - 1).lastOffset();
+        long newestObjectMs =
+                segments.stream().mapToLong(LogSegment::newestObjectMs).max().orElseThrow();
         if (writer.isPresent()) {
-            return writer.get().commit(segment.lastOffset(), segment.newestObjectMs(), layout);
+            return writer.get().commit(lastOffset, newestObjectMs, layout);
         }
         // No batch remains, so no object is written. The segment still covers its offsets, so readers find no gap.
-        return new LogSegment(
-                segment.beginOffset(), segment.lastOffset(), object.get(), 0, segment.newestObjectMs(), List.of());
+        return new LogSegment(beginOffset, lastOffset, object.get(), 0, newestObjectMs, List.of());
     }
 
     @Override

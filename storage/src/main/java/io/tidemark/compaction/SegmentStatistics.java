@@ -10,7 +10,7 @@ import io.tidemark.layout.LogSegment;
  */
 record SegmentStatistics(long beginOffset, long lastOffset, long sizeBytes, long timeMs) {
     static SegmentStatistics of(LogSegment segment) {
-        long timeMs = segment.maxTimestampMs() < 0 ? segment.newestObjectMs() : segment.maxTimestampMs();
-        return new SegmentStatistics(segment.beginOffset(), segment.lastOffset(), segment.sizeBytes(), timeMs);
+        return new SegmentStatistics(
+                segment.beginOffset(), segment.lastOffset(), segment.sizeBytes(), segment.retentionTimeMs());
     }
 }

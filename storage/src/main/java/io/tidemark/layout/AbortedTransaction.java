@@ -36,16 +36,8 @@ public record AbortedTransaction(long markerOffset, long producerId, long firstO
 
     /** Returns the query for the aborted transactions whose markers are below {@code offset}, which must be above 0. */
     public static ItemRangeQuery below(PartitionId partition, long offset, int limit) {
-        return between(partition, 0, offset, limit);
-    }
-
-    /**
-     * Returns the query for the aborted transactions whose markers are at or above {@code from}, and below
-     * {@code before}.
-     */
-    public static ItemRangeQuery between(PartitionId partition, long from, long before, int limit) {
         return ItemRangeQuery.ascending(
-                PartitionItemKeys.partitionKey(partition), sortKey(from), sortKey(before - 1), limit);
+                PartitionItemKeys.partitionKey(partition), sortKey(0), sortKey(offset - 1), limit);
     }
 
     /** Works like {@link #below}, in descending order. */

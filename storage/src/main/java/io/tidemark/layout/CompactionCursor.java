@@ -14,7 +14,7 @@ import java.util.TreeSet;
 
 /**
  * Checkpoint of an unfinished compaction, from which the next maintenance run continues. It is stored as an item with
- * the sort key {@code C}.
+ * the sort key {@code C}; in layout 5, inside the {@link SwapItem}.
  *
  * <p>A compaction has two phases. First it scans a range of offsets, to find the newest record of each key. Then it
  * rewrites the segments without the older records of these keys, and without aborted records. Appends do not change the
@@ -25,7 +25,7 @@ import java.util.TreeSet;
  *
  * @param cleaned the first offset that was not compacted when this compaction started. The scanned range starts there,
  *     or at the log start if that is higher.
- * @param scanEnd the exclusive end of the scanned range
+ * @param scanEnd the exclusive end of the scanned range; equal to {@code cleaned} if the pass only removes tombstones
  * @param next the offset at which the compaction continues. This compaction has finished all segments below it.
  * @param producers the ids of the producers with an open transaction at offset {@code next}; at most 1,000. The next
  *     run must keep the markers of these transactions.
@@ -39,7 +39,7 @@ public record CompactionCursor(long cleaned, long scanEnd, long next, Set<Long> 
 
     public CompactionCursor {
         producers = Set.copyOf(producers);
-        if (cleaned < 0 || scanEnd <= cleaned || next < 0) {
+        if (cleaned < 0 || scanEnd < cleaned || next < 0) {
             throw new IllegalArgumentException(
                     "invalid offsets: cleaned " + cleaned + ", scanEnd " + scanEnd + ", next " + next);
         }

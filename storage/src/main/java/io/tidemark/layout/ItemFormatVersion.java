@@ -3,6 +3,10 @@ package io.tidemark.layout;
 import io.tidemark.store.AttributePath;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemValue;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The format version of stored items, also called layout version. Each item has it in the attribute {@code v}. It is
@@ -13,10 +17,13 @@ public final class ItemFormatVersion {
     public static final long CURRENT = 2;
 
     /**
-     * The newest version of heads, pages and segments. A {@link Subscription} can have a higher one, and so can the
+     * The newest version of heads, pages and merges. A {@link Subscription} can have a higher one, and so can the
      * layout of the store; see {@link StoreLayout}.
      */
     public static final long NEWEST = 3;
+
+    /** The version of what only a release with swaps may use; see {@link SwapItem}. */
+    public static final long SWAPS = 5;
 
     static final String ATTRIBUTE = "v";
 
@@ -30,6 +37,17 @@ public final class ItemFormatVersion {
      */
     public static ItemCondition currentCondition() {
         return ItemCondition.atMost(PATH, NEWEST);
+    }
+
+    /** Returns the item with a version that releases without swaps refuse. */
+    public static Item forSwaps(Item item) {
+        Map<String, ItemValue> attributes = new HashMap<>(item.attributes());
+        attributes.put(ATTRIBUTE, ItemValue.of(SWAPS));
+        return new Item(attributes);
+    }
+
+    public static boolean isForSwaps(Item item) {
+        return item.attribute(ATTRIBUTE).equals(Optional.of(ItemValue.of(SWAPS)));
     }
 
     /** Returns the condition that the item does not exist yet. */

@@ -20,7 +20,7 @@ import java.util.Optional;
  * <p>The object key is {@code segments/<topic id>/<partition>/<ulid>/<base offset>.log}. The metadata is in an item
  * with the sort key {@code S#<begin offset>}.
  *
- * <p>Compaction writes a new object, and then points the item to it with a conditional write.
+ * <p>Compaction, joins and trims write a new object, and then point the item to it; see {@link SwapItem}.
  *
  * @param beginOffset the first offset of the segment. After a compaction, the first batch may begin at a higher offset.
  * @param lastOffset the last offset of the segment. After a compaction, the last batch may end at a lower offset.
@@ -28,9 +28,16 @@ import java.util.Optional;
  * @param sizeBytes the size of the object
  * @param newestObjectMs when the newest batch was stored, in epoch milliseconds
  * @param blocks the blocks of the object, in offset order; empty if compaction has deleted all batches
+ * @param swapped present in an item of layout 5
  */
 public record LogSegment(
-        long beginOffset, long lastOffset, ObjectId object, long sizeBytes, long newestObjectMs, List<Block> blocks)
+        long beginOffset,
+        long lastOffset,
+        ObjectId object,
+        long sizeBytes,
+        long newestObjectMs,
+        List<Block> blocks,
+        Optional<Swapped> swapped)
         implements SegmentOrPage {
     /** Maximum size of a new segment, which maintenance builds by merging batches. */
     public static final int MAX_SIZE_BYTES = 128 << 20;
@@ -53,6 +60,8 @@ public record LogSegment(
     private static final String NEWEST_OBJECT = "newest";
     private static final String SIZE = "bytes";
     private static final String BLOCKS = "blocks";
+    private static final String FROM = "from";
+    private static final String OLDEST = "oldest";
     private static final int BLOCK_PACKED_SIZE_BYTES = 6 * Varints.MAX_SIZE_BYTES;
 
     /**
@@ -77,9 +86,28 @@ public record LogSegment(
         }
     }
 
+    /**
+     * What swaps have done to a segment.
+     *
+     * @param fromOffset the records below it were erased
+     * @param oldestMs the smallest {@link #retentionTimeMs} of the segments that were joined; without a join, the largest number
+     */
+    public record Swapped(long fromOffset, long oldestMs) {}
+
+    /** Creates a segment as a merge writes it. */
+    public LogSegment(
+            long beginOffset,
+            long lastOffset,
+            ObjectId object,
+            long sizeBytes,
+            long newestObjectMs,
+            List<Block> blocks) {
+        this(beginOffset, lastOffset, object, sizeBytes, newestObjectMs, blocks, Optional.empty());
+    }
+
     public LogSegment {
         blocks = List.copyOf(blocks);
-        if (lastOffset < beginOffset) {
+        if (lastOffset < beginOffset - (swapped.isPresent() && blocks.isEmpty() ? 1 : 0)) {
             throw new IllegalArgumentException(
                     "a segment cannot begin at " + beginOffset + " and end at " + lastOffset);
         }
@@ -90,6 +118,46 @@ public record LogSegment(
         if (blocks.stream().map(block -> block.records().isPresent()).distinct().count() > 1) {
             throw new IllegalArgumentException("the blocks of a segment must have the same layout");
         }
+    }
+
+    /** Returns an item without any offset, which a merge stores before its segment. Readers pass over it. */
+    public static LogSegment reservation(long beginOffset, ObjectId id) {
+        return new LogSegment(
+                beginOffset,
+                beginOffset - 1,
+                id,
+                0,
+                0,
+                List.of(),
+                Optional.of(new Swapped(beginOffset, Long.MAX_VALUE)));
+    }
+
+    public boolean isReservation() {
+        return lastOffset < beginOffset;
+    }
+
+    public LogSegment with(Swapped newer) {
+        return new LogSegment(beginOffset, lastOffset, object, sizeBytes, newestObjectMs, blocks, Optional.of(newer));
+    }
+
+    /** Returns the lowest offset that a reader can get from this segment. */
+    public long fromOffset() {
+        return swapped.map(Swapped::fromOffset).orElse(beginOffset);
+    }
+
+    /** Returns the time by which retention would judge the oldest part of this segment. */
+    public long oldestMs() {
+        return Math.min(retentionTimeMs(), swapped.map(Swapped::oldestMs).orElse(Long.MAX_VALUE));
+    }
+
+    /** Returns whether the object may have records below this offset. */
+    public boolean hasRecordsBelow(long offset) {
+        return !blocks.isEmpty() && Math.max(fromOffset(), firstOffset()) < offset;
+    }
+
+    /** Returns whether the other item lies inside this joined segment, and so is no part of the log. */
+    public boolean covers(LogSegment other) {
+        return swapped.isPresent() && beginOffset < other.beginOffset && other.beginOffset <= lastOffset;
     }
 
     public static ItemKey key(PartitionId partition, long beginOffset) {
@@ -121,6 +189,10 @@ public record LogSegment(
      * if a compaction has written a new object.
      */
     public ItemCondition unchangedCondition() {
+        return objectCondition(object);
+    }
+
+    public static ItemCondition objectCondition(ObjectId object) {
         return ItemCondition.equal(OBJECT, ItemValue.of(object.bytes()));
     }
 
@@ -171,6 +243,9 @@ public record LogSegment(
 
     /** Returns the format version of the segment's item. */
     public long layout() {
+        if (swapped.isPresent()) {
+            return ItemFormatVersion.SWAPS;
+        }
         boolean hasSummaries = !blocks.isEmpty() && blocks.get(0).records().isPresent();
         return hasSummaries ? ItemFormatVersion.NEWEST : ItemFormatVersion.CURRENT;
     }
@@ -184,8 +259,10 @@ public record LogSegment(
     }
 
     public Item encode() {
-        return new ItemBuilder()
-                .version(layout())
+        ItemBuilder item = new ItemBuilder();
+        swapped.ifPresent(
+                known -> item.set(FROM, ItemValue.of(known.fromOffset())).set(OLDEST, ItemValue.of(known.oldestMs())));
+        return item.version(layout())
                 .set(LAST_OFFSET, ItemValue.of(lastOffset))
                 .set(MAX_TIMESTAMP, ItemValue.of(maxTimestampMs()))
                 .set(OBJECT, ItemValue.of(object.bytes()))
@@ -197,7 +274,7 @@ public record LogSegment(
 
     public static LogSegment decode(ItemKey key, Item item) {
         AttributeReader attributes = ItemFormatVersion.read(
-                "segment " + key.sortKey() + " of " + key.partitionKey(), item, ItemFormatVersion.NEWEST);
+                "segment " + key.sortKey() + " of " + key.partitionKey(), item, ItemFormatVersion.SWAPS);
         long beginOffset = Long.parseLong(key.sortKey().substring(PREFIX.length()));
         try {
             return new LogSegment(
@@ -206,7 +283,10 @@ public record LogSegment(
                     new ObjectId(attributes.bytes(OBJECT.attribute())),
                     attributes.number(SIZE),
                     attributes.number(NEWEST_OBJECT),
-                    unpackBlocks(attributes, beginOffset));
+                    unpackBlocks(attributes, beginOffset),
+                    attributes.version() > ItemFormatVersion.NEWEST
+                            ? Optional.of(new Swapped(attributes.number(FROM), attributes.number(OLDEST)))
+                            : Optional.empty());
         } catch (IllegalArgumentException e) {
             throw attributes.damaged(BLOCKS, "valid: " + e.getMessage());
         }

@@ -82,7 +82,7 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
      */
     public List<ItemCondition> unchangedConditions() {
         return List.of(
-                ItemFormatVersion.currentCondition(),
+                ItemCondition.atMost(ItemFormatVersion.PATH, ItemFormatVersion.SWAPS),
                 ItemCondition.equal(BEGUN, ItemValue.of(begunAt.toEpochMilli())),
                 ItemCondition.equal(FROM, ItemValue.of(fromPrefix)),
                 ItemCondition.equal(AFTER, ItemValue.of(after)),
@@ -100,7 +100,7 @@ public record OrphanSweepCursor(Instant begunAt, int fromPrefix, int toPrefix, S
     }
 
     public static OrphanSweepCursor decode(Item item) {
-        AttributeReader attributes = ItemFormatVersion.read("sweep cursor", item);
+        AttributeReader attributes = ItemFormatVersion.read("sweep cursor", item, ItemFormatVersion.SWAPS);
         try {
             return new OrphanSweepCursor(
                     Instant.ofEpochMilli(attributes.number(BEGUN)),

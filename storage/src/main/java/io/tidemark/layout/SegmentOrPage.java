@@ -25,6 +25,11 @@ public sealed interface SegmentOrPage permits LogSegment, BatchReferencePage {
     /** Returns when the newest batch was appended, in epoch milliseconds. Merges and compaction preserve this time. */
     long newestObjectMs();
 
+    /** Returns the largest record timestamp. If no record has one, returns when the newest batch was stored. */
+    default long retentionTimeMs() {
+        return maxTimestampMs() == NO_TIMESTAMP ? newestObjectMs() : maxTimestampMs();
+    }
+
     /**
      * Returns the base offset of the first batch or segment block that has a timestamp above {@code timestampMs}.
      * Returns empty if there is no such timestamp.

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The layout in which all processes of a store append, like Kafka's {@code metadata.version}. It only rises.
@@ -21,10 +22,11 @@ import java.util.Optional;
  * layout 2, so that they can run beside processes that read nothing newer. Readers never need the item.
  *
  * <p>Layout 4 changes no item. It says that no process of an earlier release is left, so topics may have newer configs.
+ * Layout 5 says the same of releases without swaps; see {@link SwapItem}.
  */
 public final class StoreLayout {
     /** The newest layout of a store that this release knows. */
-    public static final long NEWEST = 4;
+    public static final long NEWEST = 5;
 
     private static final long FIRST_WITH_RUNS = 3;
 
@@ -36,7 +38,7 @@ public final class StoreLayout {
 
     private final ItemStore items;
     private final Clock clock;
-    private volatile boolean hasRuns;
+    private final AtomicLong highestSeen = new AtomicLong();
     private volatile Instant nextRead = Instant.MIN;
 
     public StoreLayout(ItemStore items, Clock clock) {
@@ -49,10 +51,19 @@ public final class StoreLayout {
      * never again after it has named layout 3 or higher. Throws like {@link #read}.
      */
     public boolean allowsRuns() {
-        if (!hasRuns && !clock.instant().isBefore(nextRead)) {
+        return allows(FIRST_WITH_RUNS);
+    }
+
+    /** Works like {@link #allowsRuns} for layout 5. */
+    public boolean allowsSwaps() {
+        return allows(ItemFormatVersion.SWAPS);
+    }
+
+    private boolean allows(long layout) {
+        if (highestSeen.get() < layout && !clock.instant().isBefore(nextRead)) {
             read();
         }
-        return hasRuns;
+        return highestSeen.get() >= layout;
     }
 
     /**
@@ -64,9 +75,7 @@ public final class StoreLayout {
     public long read() {
         Instant now = clock.instant();
         long layout = items.get(KEY).map(StoreLayout::decode).orElse(ItemFormatVersion.CURRENT);
-        if (layout >= FIRST_WITH_RUNS) {
-            hasRuns = true;
-        }
+        highestSeen.accumulateAndGet(layout, Math::max);
         nextRead = now.plus(MAX_AGE);
         return layout;
     }
@@ -80,7 +89,7 @@ public final class StoreLayout {
     public boolean raise() {
         boolean raised = putIf(ItemFormatVersion.absentCondition())
                 || (read() < NEWEST && putIf(ItemCondition.atMost(LAYOUT, NEWEST - 1)));
-        hasRuns = true;
+        highestSeen.set(NEWEST);
         return raised;
     }
 

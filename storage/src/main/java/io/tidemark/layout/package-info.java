@@ -14,6 +14,7 @@
  * <tr><td>same</td><td>{@code sweep}</td><td>{@link io.tidemark.layout.OrphanSweepCursor}</td></tr>
  * <tr><td>same</td><td>{@code run}</td><td>{@link io.tidemark.layout.LastMaintenanceRun}</td></tr>
  * <tr><td>same</td><td>{@code layout}</td><td>{@link io.tidemark.layout.StoreLayout}</td></tr>
+ * <tr><td>same</td><td>{@code sweeping}</td><td>{@link io.tidemark.layout.SweepClaim}</td></tr>
  * <tr><td>same</td><td>{@code producer-ids}</td><td>{@link io.tidemark.layout.ProducerIdBlock}</td></tr>
  * <tr><td>same</td><td>{@code server#<node id>}</td><td>{@link io.tidemark.layout.ServerRegistrationItem}</td></tr>
  * <tr><td>{@code N#<0..15>}</td><td>{@code due#<time>#<topic id>#<partition>}</td>
@@ -28,7 +29,7 @@
  * <tr><td>same</td><td>{@code I<version>#<timestamp>}</td><td>{@link io.tidemark.layout.TimeIndexEntry}</td></tr>
  * <tr><td>same</td><td>{@code A#<marker offset>}</td><td>{@link io.tidemark.layout.AbortedTransaction}</td></tr>
  * <tr><td>same</td><td>{@code Y#<producer id>}</td><td>{@link io.tidemark.layout.IdleProducerItem}</td></tr>
- * <tr><td>same</td><td>{@code C}</td><td>{@link io.tidemark.layout.CompactionCursor}</td></tr>
+ * <tr><td>same</td><td>{@code C}</td><td>{@link io.tidemark.layout.SwapItem}, before layout 5 {@link io.tidemark.layout.CompactionCursor}</td></tr>
  * <tr><td>same</td><td>{@code J}</td><td>{@link io.tidemark.layout.PlacesCursor}</td></tr>
  * <tr><td>same</td><td>{@code V#<subscription>}</td><td>{@link io.tidemark.layout.SubscriptionCursor}</td></tr>
  * <tr><td>same</td><td>{@code Q#<group id>}</td><td>{@link io.tidemark.layout.ShareItem}</td></tr>

@@ -91,6 +91,13 @@ final class AddPlacesStep implements MaintenanceStep {
         if (!entries.lacksPlaces()) {
             return 0;
         }
+        addPlaces(job, segment, entries, loader);
+        return segment.sizeBytes();
+    }
+
+    /** Reads the object of the segment, and replaces its entries. */
+    static void addPlaces(
+            MaintenanceStepInput job, LogSegment segment, TimeIndexEntryMerger entries, BatchLoader loader) {
         try {
             SpanCollector spans = new SpanCollector();
             for (List<BatchByteRange> chunk : BatchLoader.chunks(job.partition(), List.of(segment), 0)) {
@@ -105,6 +112,5 @@ final class AddPlacesStep implements MaintenanceStep {
                     job.partition().partition(),
                     e);
         }
-        return segment.sizeBytes();
     }
 }

@@ -41,7 +41,7 @@ final class DeleteObsoletePagesAndSegmentsStep implements MaintenanceStep {
         Removed removed = removePages(partition, offsets, removeSegments(partition, offsets));
         if (removed.count() > 0) {
             removeIndexEntries(partition, job.head(), removed);
-            removeAbortedTransactions(partition, Math.min(offsets.low(), firstRemainingOffset(partition, offsets)));
+            removeAbortedTransactions(partition, offsets);
         }
         if (removed.conflict()) {
             return new MaintenanceStepResult.Skipped("a segment to delete was rewritten meanwhile");
@@ -140,7 +140,8 @@ final class DeleteObsoletePagesAndSegmentsStep implements MaintenanceStep {
     private long firstRemainingOffset(PartitionId partition, PartitionHead.Offsets offsets) {
         long end = Math.max(1, offsets.sealed());
         Optional<Long> page = firstOffset(BatchReferencePage.between(partition, 0, end, 1));
-        Optional<Long> segment = firstOffset(LogSegment.between(partition, 0, end, 1));
+        Optional<Long> segment = ItemIterator.first(items, LogSegment.between(partition, 0, end, 1))
+                .map(found -> LogSegment.decode(found.key(), found.item()).fromOffset());
         return Math.min(page.orElse(offsets.sealed()), segment.orElse(offsets.sealed()));
     }
 
@@ -152,10 +153,11 @@ final class DeleteObsoletePagesAndSegmentsStep implements MaintenanceStep {
     }
 
     /**
-     * Deletes the {@link AbortedTransaction} items whose abort marker is below offset {@code end}. Call this only after
-     * the aborted records are deleted. Without these items, READ_COMMITTED readers would return the aborted records.
+     * Deletes the {@link AbortedTransaction} items whose abort marker is below all remaining data.
+     * Without these items, READ_COMMITTED readers would return the aborted records.
      */
-    private void removeAbortedTransactions(PartitionId partition, long end) {
+    void removeAbortedTransactions(PartitionId partition, PartitionHead.Offsets offsets) {
+        long end = Math.min(offsets.low(), firstRemainingOffset(partition, offsets));
         if (end == 0) {
             return;
         }

@@ -227,7 +227,7 @@ public final class MaintenanceRunner {
                         List.of(
                                 new SealTailStep(
                                         new TailSealer(new PartitionHeadStore(limited), environment.executor())),
-                                new RetentionStep(limited),
+                                new RetentionStep(limited, stores.objects()),
                                 new RebuildTimeIndexStep(limited, environment.clock(), isRebuildRequested),
                                 new DeleteObsoletePagesAndSegmentsStep(limited)),
                         Optional.of(new MergePagesStep(
@@ -235,6 +235,11 @@ public final class MaintenanceRunner {
                         List.of(
                                 new CompactLogStep(
                                         new LogCompactor(limited, stores.objects(), environment, mapSizeBytes)),
+                                new JoinSegmentsStep(
+                                        limited,
+                                        stores.objects(),
+                                        environment,
+                                        request.steps().contains(MaintenanceStepName.JOIN)),
                                 new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded),
                                 new AddPlacesStep(
                                         limited,

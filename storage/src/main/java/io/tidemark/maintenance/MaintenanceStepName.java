@@ -12,6 +12,7 @@ public enum MaintenanceStepName {
     REMOVE("remove"),
     MERGE("merge"),
     COMPACT("compact"),
+    JOIN("join"),
     OFFLOAD_PRODUCERS("offload-producers"),
     ADD_PLACES("add-places"),
     PURGE("purge"),
@@ -29,7 +30,7 @@ public enum MaintenanceStepName {
 
     /** Returns whether this step deletes segments or pages that a rebuild of the time index may still have to read. */
     boolean waitsForIndex() {
-        return this == REMOVE || this == MERGE;
+        return this == REMOVE || this == MERGE || this == JOIN;
     }
 
     public static Optional<MaintenanceStepName> parse(String text) {

@@ -6,6 +6,7 @@ import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Span;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
@@ -35,6 +36,8 @@ import java.util.function.Predicate;
  */
 final class MergePagesStep {
     private static final int DELETES_AT_ONCE = 8;
+    private static final MaintenanceStepResult OVERTAKEN =
+            new MaintenanceStepResult.Skipped("another run merged the same pages");
 
     private final ItemStore items;
     private final ObjectStore objects;
@@ -44,6 +47,7 @@ final class MergePagesStep {
     private final MergeLimits limits;
     private final Lanes lanes;
     private final Lanes deleting;
+    private final StoreLayout layout;
 
     /** @param maxAge pages of this age are merged even if they are too small to fill a segment */
     MergePagesStep(
@@ -54,6 +58,7 @@ final class MergePagesStep {
         this.environment = environment;
         this.maxAge = maxAge;
         this.limits = limits;
+        this.layout = new StoreLayout(items, environment.clock());
         this.lanes = new Lanes(environment.executor(), limits.parallel());
         this.deleting = objects.isLocal() ? Lanes.ONE : new Lanes(environment.executor(), DELETES_AT_ONCE);
     }
@@ -150,9 +155,11 @@ final class MergePagesStep {
                 end(job, new MaintenanceStepResult.Skipped("another run is merging the partition or its neighbours"));
                 return Optional.empty();
             }
-            Optional<Item> uncommitted = items.get(segmentKey(job));
+            Optional<LogSegment> uncommitted = items.get(segmentKey(job))
+                    .map(item -> LogSegment.decode(segmentKey(job), item))
+                    .filter(segment -> !segment.isReservation());
             if (uncommitted.isPresent()) {
-                end(job, commit(plan, LogSegment.decode(segmentKey(job), uncommitted.get()), Optional.empty()));
+                end(job, commit(plan, uncommitted.get(), Optional.empty()));
                 return Optional.empty();
             }
             Instant now = items.now(environment.clock());
@@ -178,8 +185,9 @@ final class MergePagesStep {
             end(
                     plan.job(),
                     draft.complete()
-                            .map(written -> store(plan.job(), written))
-                            .map(segment -> commit(plan, segment, draft.spansOf(segment)))
+                            .map(written -> store(plan.job(), written)
+                                    .map(segment -> commit(plan, segment, draft.spansOf(segment)))
+                                    .orElse(OVERTAKEN))
                             .orElse(MaintenanceStepResult.Unfinished.INSTANCE));
         }
 
@@ -204,14 +212,38 @@ final class MergePagesStep {
         return LogSegment.key(job.partition(), job.head().offsets().merged());
     }
 
-    /** Stores the item of the segment. If another merge has stored a segment at this offset, returns that one. */
-    private LogSegment store(MaintenanceStepInput job, LogSegment written) {
-        ItemKey key = segmentKey(job);
-        if (items.put(key, written.encode(), List.of(ItemFormatVersion.absentCondition()))
-                instanceof ConditionalWriteResult.ConditionFailed<Item> failed) {
-            return LogSegment.decode(key, failed.current().orElseThrow());
+    /**
+     * Stores the item of the segment. If another merge has stored a segment at this offset, returns that one.
+     *
+     * <p>A join frees the keys of segments, so a late write could bring back records that compaction has removed. In layout 5,
+     * only a reservation takes a free key. The segment replaces it if the head, read afterwards, still waits for this merge.
+     */
+    private Optional<LogSegment> store(MaintenanceStepInput job, LogSegment written) {
+        LogSegment first = layout.allowsSwaps()
+                ? LogSegment.reservation(
+                        written.beginOffset(),
+                        ObjectId.create(Instant.ofEpochMilli(written.object().timeMs()), environment.random()))
+                : written;
+        LogSegment stored = put(job, first, ItemFormatVersion.absentCondition()).orElseThrow();
+        if (!stored.isReservation()) {
+            return Optional.of(stored);
         }
-        return written;
+        if (heads.read(job.partition())
+                .filter(head -> head.offsets().merged() == written.beginOffset())
+                .isEmpty()) {
+            items.delete(segmentKey(job), List.of(stored.unchangedCondition()));
+            return Optional.empty();
+        }
+        return put(job, written, stored.unchangedCondition()).filter(segment -> !segment.isReservation());
+    }
+
+    /** Returns what the key has afterwards. */
+    private Optional<LogSegment> put(MaintenanceStepInput job, LogSegment segment, ItemCondition condition) {
+        ItemKey key = segmentKey(job);
+        return items.put(key, segment.encode(), List.of(condition))
+                        instanceof ConditionalWriteResult.ConditionFailed<Item> failed
+                ? failed.current().map(item -> LogSegment.decode(key, item))
+                : Optional.of(segment);
     }
 
     private MaintenanceStepResult commit(MergePlan plan, LogSegment segment, Optional<List<Span>> spans) {
@@ -223,7 +255,7 @@ final class MergePagesStep {
                 .set(PartitionHead.MERGED, ItemValue.of(segment.lastOffset() + 1))
                 .build();
         if (!(heads.update(job.partition(), update) instanceof ConditionalWriteResult.Applied<PartitionHead> applied)) {
-            return new MaintenanceStepResult.Skipped("another run merged the same pages");
+            return OVERTAKEN;
         }
         List<BatchReferencePage> merged = plan.pages().stream()
                 .filter(page -> page.lastOffset() <= segment.lastOffset())

@@ -4,6 +4,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.maintenance.DeadlineEnforcingItemStore.RunTooOldException;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.SegmentsJoinedException;
 import io.tidemark.store.StoreUnavailableException;
 import java.time.Instant;
 import java.util.List;
@@ -20,6 +21,7 @@ final class PartitionVisit {
     private boolean isFinished = true;
     private boolean isIndexCurrent = true;
     private boolean isThrottled;
+    private boolean isPassOvertaken;
 
     PartitionVisit(
             QueuedPartition queued,
@@ -48,10 +50,12 @@ final class PartitionVisit {
 
     /**
      * Returns whether this step may run now. After throttling, no step runs. Removing and merging wait for a rebuild of
-     * the time index, because they delete what it still has to read.
+     * the time index, because they delete what it still has to read. A join must not stop the pass of another run.
      */
     boolean allows(MaintenanceStepName step) {
-        return !isThrottled && (isIndexCurrent || !step.waitsForIndex());
+        return !isThrottled
+                && !(isPassOvertaken && step == MaintenanceStepName.JOIN)
+                && (isIndexCurrent || !step.waitsForIndex());
     }
 
     /** Records and reports the result of a step. Returns whether the step must run again. */
@@ -73,6 +77,7 @@ final class PartitionVisit {
         }
         if (result instanceof MaintenanceStepResult.Skipped skipped) {
             report.failures().skipped(job, step, skipped.reason());
+            isPassOvertaken |= step == MaintenanceStepName.COMPACT;
         } else if (result instanceof MaintenanceStepResult.Failed failed) {
             report(step, failed.cause());
         }
@@ -90,7 +95,7 @@ final class PartitionVisit {
         if (failure instanceof RunTooOldException tooOld) {
             report.failures().missedDeadline(job, step, tooOld);
             report.leftDue();
-        } else if (!isThrottled && hasMoved()) {
+        } else if (failure instanceof SegmentsJoinedException || (!isThrottled && hasMoved())) {
             report.failures().skipped(job, step, "another run moved the data: " + failure.getMessage());
         } else {
             report.failures().failed(job, step, failure);

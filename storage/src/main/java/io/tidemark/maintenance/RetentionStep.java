@@ -2,6 +2,7 @@ package io.tidemark.maintenance;
 
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.BatchLoader;
 import io.tidemark.partition.LogStartUpdateBuilder;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.RetentionPlanner;
@@ -10,6 +11,7 @@ import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.ObjectStore;
 import io.tidemark.table.TableHold;
 import io.tidemark.topic.TopicConfig;
 import java.util.Optional;
@@ -22,8 +24,10 @@ import java.util.Optional;
 final class RetentionStep implements MaintenanceStep {
     private final ItemStore items;
     private final PartitionHeadStore heads;
+    private final BatchLoader loader;
 
-    RetentionStep(ItemStore items) {
+    RetentionStep(ItemStore items, ObjectStore objects) {
+        this.loader = new BatchLoader(objects);
         this.items = items;
         this.heads = new PartitionHeadStore(items);
     }
@@ -40,9 +44,9 @@ final class RetentionStep implements MaintenanceStep {
         if (head.offsets().low() == head.offsets().high()) {
             return MaintenanceStepResult.idle();
         }
-        RetentionPlanner planner = new RetentionPlanner(
-                items, job.partition(), head, config, new TableHold(items, job.topic(), job.partition(), job.now()));
-        RetentionPlanner.TimePlan byTime = planner.byTime(job.now());
+        TableHold hold = new TableHold(items, job.topic(), job.partition(), job.now());
+        RetentionPlanner planner = new RetentionPlanner(items, job.partition(), head, config, hold);
+        RetentionPlanner.TimePlan byTime = new JoinedSegmentExpiry(loader, job, hold).refine(planner.byTime(job.now()));
         if (byTime.low() > head.offsets().low()) {
             return commit(job, LogStartUpdateBuilder.move(head, byTime.low()));
         }

@@ -12,6 +12,7 @@ import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -55,7 +56,11 @@ final class TimeIndexEntryMerger {
         this.partition = partition;
         this.head = head;
         this.segment = segment;
-        this.entries = readEntries(Math.min(expectedEntries + 1, ENTRIES_PER_QUERY));
+        boolean hasLostRecords = segment.swapped().isPresent()
+                && segment.beginOffset()
+                        < Math.max(segment.fromOffset(), head.offsets().cleaned());
+        this.entries =
+                hasLostRecords ? readEntriesByOffset() : readEntries(Math.min(expectedEntries + 1, ENTRIES_PER_QUERY));
     }
 
     /** Returns whether lookups in the segment would gain from {@link #mergeWithPlaces}. */
@@ -75,7 +80,8 @@ final class TimeIndexEntryMerger {
         List<TimeIndexEntry> placed;
         if (isFirstSegment()) {
             // Nothing lies before it. Its own entry may be gone: earlier releases delete the entry at the log start.
-            placed = TimeIndexEntry.ofSpans(segment, spans, SegmentOrPage.NO_TIMESTAMP, segment.firstOffset());
+            placed = TimeIndexEntry.ofSpans(
+                    segment, spans, SegmentOrPage.NO_TIMESTAMP, Math.max(segment.firstOffset(), segment.fromOffset()));
         } else if (entries.isEmpty()) {
             return;
         } else {
@@ -122,7 +128,10 @@ final class TimeIndexEntryMerger {
 
     private boolean isFirstSegment() {
         return head.timeIndex().indexVersion() != 0
-                && segment.firstOffset() <= head.offsets().low();
+                && segment.firstOffset()
+                        <= Math.max(
+                                head.offsets().low(),
+                                segment.fromOffset() > segment.beginOffset() ? segment.fromOffset() : 0);
     }
 
     /**
@@ -148,6 +157,24 @@ final class TimeIndexEntryMerger {
             }
         }
         return List.copyOf(found);
+    }
+
+    /** Searches from the start of the index, because the segment no longer knows the timestamps of its entries. */
+    private List<TimeIndexEntry> readEntriesByOffset() {
+        List<TimeIndexEntry> found = new ArrayList<>();
+        ItemIterator stored = new ItemIterator(
+                items, TimeIndexEntry.all(partition, head.timeIndex().indexVersion(), ENTRIES_PER_QUERY));
+        while (stored.hasNext()) {
+            ItemQueryResult.ItemWithKey item = stored.next();
+            TimeIndexEntry entry = TimeIndexEntry.decode(item.key(), item.item());
+            if (entry.offset() > segment.lastOffset()) {
+                break;
+            }
+            if (entry.offset() >= segment.beginOffset()) {
+                found.add(entry);
+            }
+        }
+        return found;
     }
 
     private void delete(TimeIndexEntry entry) {

@@ -1,5 +1,7 @@
 package io.tidemark.migration;
 
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
@@ -7,6 +9,7 @@ import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.Backoff;
+import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
@@ -132,9 +135,26 @@ public final class Migration {
             run.convertAll();
         }
         if (mode != Mode.DRY_RUN && from < NEWEST_LAYOUT) {
+            retry(this::restartSweep);
             retry(new StoreLayout(items, environment.clock())::raise);
         }
         return new Result(from, run.converted, run.damaged);
+    }
+
+    /**
+     * Gives the sweep a cursor that earlier releases refuse, because they would delete the object of a swap. The sweep begins
+     * again, and queues the partitions that have segments to join.
+     */
+    private ConditionalWriteResult<Item> restartSweep() {
+        Optional<Instant> begun;
+        try {
+            begun = items.get(OrphanSweepCursor.key())
+                    .map(item -> OrphanSweepCursor.decode(item).begunAt());
+        } catch (UnreadableItemException e) {
+            begun = Optional.empty();
+        }
+        Item cursor = OrphanSweepCursor.begin(begun.orElse(Instant.EPOCH)).encode();
+        return items.put(OrphanSweepCursor.key(), ItemFormatVersion.forSwaps(cursor), List.of());
     }
 
     private <T> T retry(Supplier<T> call) {

@@ -32,6 +32,10 @@ final class BackwardLogIterator implements QueryingIterator<SegmentOrPage> {
     /** The caller will probably read down to this offset. */
     private final long expectedFrom;
 
+    /** The lowest offset of the batches that the caller has got; the largest number before the first. */
+    private long givenFrom = Long.MAX_VALUE;
+
+    private final long firstEnd;
     private int lastLimit;
     private int nextLimit;
 
@@ -44,6 +48,7 @@ final class BackwardLogIterator implements QueryingIterator<SegmentOrPage> {
         this.tail = new ArrayDeque<>(head.tailWithOffsets());
         this.from = from;
         this.end = end;
+        this.firstEnd = end;
         this.expectedFrom = Math.max(from, end - expectedRecords);
         this.nextLimit = end > offsets.merged() && expectedFrom <= offsets.merged() ? FEW_ITEMS : 1;
         tail.removeIf(batch -> batch.baseOffset() >= end);
@@ -62,6 +67,13 @@ final class BackwardLogIterator implements QueryingIterator<SegmentOrPage> {
         SegmentOrPage part = end > offsets.sealed() ? lastOfTail() : readItem();
         if (part.lastOffset() < end - 1) {
             throw missing();
+        }
+        if (part.lastOffset() >= givenFrom) {
+            // A block of it may have batches that the caller already has.
+            throw new SegmentsJoinedException(partition, end);
+        }
+        if (!(part instanceof LogSegment segment) || segment.hasRecordsBelow(firstEnd)) {
+            givenFrom = part.beginOffset();
         }
         end = part.beginOffset();
         return part;
@@ -88,7 +100,7 @@ final class BackwardLogIterator implements QueryingIterator<SegmentOrPage> {
         }
         ItemQueryResult.ItemWithKey entry = entries.next().orElseThrow(this::missing);
         SegmentOrPage part = isSegment
-                ? LogSegment.decode(entry.key(), entry.item())
+                ? checked(LogSegment.decode(entry.key(), entry.item()))
                 : BatchReferencePage.decode(entry.key(), entry.item());
         long expectedItems = (part.beginOffset() - expectedFrom) / (part.lastOffset() + 1 - part.beginOffset()) + 2;
         int grown = QUERY_GROWTH * lastLimit;
@@ -96,6 +108,21 @@ final class BackwardLogIterator implements QueryingIterator<SegmentOrPage> {
                 ? Math.min(FEW_ITEMS, grown)
                 : (int) Math.max(Math.min(FEW_ITEMS, expectedItems), Math.min(QueriedItems.MAX_ITEMS, grown));
         return part;
+    }
+
+    /** Returns the segment of the next offset, if it fits to the head. */
+    private LogSegment checked(LogSegment item) {
+        LogSegment segment = item;
+        if (item.lastOffset() < end - 1) {
+            entries.discard();
+            segment = SegmentFinder.containing(entries.store(), partition, end - 1)
+                    .orElseThrow(this::missing);
+        }
+        boolean lacksRecords = segment.fromOffset() > Math.max(from, segment.beginOffset());
+        if (lacksRecords || (segment.swapped().isPresent() && segment.lastOffset() >= offsets.merged())) {
+            throw missing();
+        }
+        return segment;
     }
 
     private StalePartitionHeadException missing() {

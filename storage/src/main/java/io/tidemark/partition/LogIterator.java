@@ -12,6 +12,7 @@ import io.tidemark.topic.PartitionId;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 
 /**
  * Iterates over the log of a partition: first the segments, then the pages, then the tail. Reads the stored items only
@@ -130,18 +131,38 @@ public final class LogIterator<T extends SegmentOrPage> implements QueryingItera
         grownLimit = QueriedItems.MAX_ITEMS;
     }
 
-    private SegmentOrPage readItem() {
-        boolean isSegment = next < bounds.merged();
+    private Optional<ItemQueryResult.ItemWithKey> nextEntry() {
         if (next >= entriesEnd || entries.isUsedUp()) {
-            entries.begin(isSegment ? segments() : pages());
+            entries.begin(next < bounds.merged() ? segments() : pages());
         }
         grownLimit = Math.min(QueriedItems.MAX_ITEMS, grownLimit + QUERY_GROWTH);
-        ItemQueryResult.ItemWithKey entry = entries.next().orElseThrow(this::missing);
-        if (isSegment) {
-            LogSegment segment = LogSegment.decode(entry.key(), entry.item());
-            lastSegmentBytes = segment.sizeBytes();
-            return segment;
+        return entries.next();
+    }
+
+    private LogSegment readSegment() {
+        Optional<LogSegment> found;
+        do {
+            // The segment before may cover items that its join has not deleted yet.
+            found = nextEntry().map(entry -> LogSegment.decode(entry.key(), entry.item()));
+        } while (!isFirst() && found.isPresent() && found.get().beginOffset() < next);
+        LogSegment segment = found.filter(item -> item.beginOffset() <= next && next <= item.lastOffset())
+                .or(() -> SegmentFinder.containing(entries.store(), partition, next))
+                .filter(item -> item.fromOffset() <= next)
+                .orElseThrow(this::missing);
+        boolean isNewerThanHead =
+                type != LogSegment.class && segment.swapped().isPresent() && segment.lastOffset() >= bounds.merged();
+        if (isNewerThanHead || (!isFirst() && segment.beginOffset() < next)) {
+            throw new SegmentsJoinedException(partition, next);
         }
+        lastSegmentBytes = segment.sizeBytes();
+        return segment;
+    }
+
+    private SegmentOrPage readItem() {
+        if (next < bounds.merged()) {
+            return readSegment();
+        }
+        ItemQueryResult.ItemWithKey entry = nextEntry().orElseThrow(this::missing);
         BatchReferencePage page = BatchReferencePage.decode(entry.key(), entry.item());
         lastPageBytes = page.sizeBytes();
         return page;

@@ -25,6 +25,15 @@ final class QueriedItems {
         left = query.limit();
     }
 
+    ItemStore store() {
+        return items;
+    }
+
+    /** Makes the iterator send a new query. */
+    void discard() {
+        left = 0;
+    }
+
     boolean isUsedUp() {
         return left == 0;
     }

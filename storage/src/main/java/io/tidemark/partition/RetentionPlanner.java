@@ -36,8 +36,9 @@ public final class RetentionPlanner {
      * @param low the new log start offset
      * @param next when the oldest remaining data expires
      * @param isHeld whether the log start would be higher without the hold
+     * @param oldest the data that expires next
      */
-    public record TimePlan(long low, Optional<Instant> next, boolean isHeld) {}
+    public record TimePlan(long low, Optional<Instant> next, boolean isHeld, Optional<SegmentOrPage> oldest) {}
 
     /** @param remainingBytes the exact size of the log from the new log start on */
     public record SizePlan(long low, long remainingBytes, boolean isHeld) {}
@@ -61,30 +62,25 @@ public final class RetentionPlanner {
             SegmentOrPage part = parts.next();
             long limitMs = limit.get().toMillis();
             // Compare the age with retention.ms. Adding retention.ms to the timestamp instead could overflow.
-            if (now.toEpochMilli() - timeMs(part) <= limitMs) {
-                return new TimePlan(low, expiry(part, limitMs), false);
+            if (now.toEpochMilli() - part.retentionTimeMs() <= limitMs) {
+                return new TimePlan(low, expiry(part, limitMs), false, Optional.of(part));
             }
             // Records can be older than the retention when they arrive.
-            if (hold.keeps(part.lastOffset(), Math.max(timeMs(part) + limitMs, part.newestObjectMs()))) {
-                return new TimePlan(low, Optional.empty(), true);
+            if (hold.keeps(part.lastOffset(), Math.max(part.retentionTimeMs() + limitMs, part.newestObjectMs()))) {
+                return new TimePlan(low, Optional.empty(), true, Optional.empty());
             }
             low = part.lastOffset() + 1;
         }
-        return new TimePlan(low, Optional.empty(), false);
+        return new TimePlan(low, Optional.empty(), false, Optional.empty());
     }
 
     /** Returns empty if the time overflows a {@code long}. */
     private static Optional<Instant> expiry(SegmentOrPage part, long limitMs) {
         try {
-            return Optional.of(Instant.ofEpochMilli(Math.addExact(timeMs(part), limitMs)));
+            return Optional.of(Instant.ofEpochMilli(Math.addExact(part.retentionTimeMs(), limitMs)));
         } catch (ArithmeticException e) {
             return Optional.empty();
         }
-    }
-
-    /** Returns the largest record timestamp. If no record has one, returns when the newest batch was stored. */
-    private static long timeMs(SegmentOrPage part) {
-        return part.maxTimestampMs() == SegmentOrPage.NO_TIMESTAMP ? part.newestObjectMs() : part.maxTimestampMs();
     }
 
     /**

@@ -3,7 +3,7 @@ package io.tidemark.partition;
 import io.tidemark.record.CorruptBatchException;
 
 /** The data that a head refers to has moved, or was deleted. The caller must read the head again and retry. */
-public final class StalePartitionHeadException extends RuntimeException {
+public sealed class StalePartitionHeadException extends RuntimeException permits SegmentsJoinedException {
     private static final long serialVersionUID = 1L;
 
     public StalePartitionHeadException(String message) {

@@ -18,11 +18,9 @@ import io.tidemark.topic.TopicConfig;
 import io.tidemark.transaction.ExpiredTransactionCleaner;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BinaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +51,7 @@ final class MaintenanceQueueRepair {
 
     private final ItemStore items;
     private final Instant now;
-    private final Set<PartitionId> queuedPartitions = new HashSet<>();
+    private final Map<PartitionId, Instant> queuedPartitions = new HashMap<>();
     private final Map<TransactionalId, Instant> queuedTransactions = new HashMap<>();
     private int restored;
 
@@ -89,7 +87,7 @@ final class MaintenanceQueueRepair {
             return;
         }
         if (entry instanceof PartitionMaintenanceTask partition) {
-            queuedPartitions.add(partition.partition());
+            queuedPartitions.merge(partition.partition(), partition.at(), BinaryOperator.minBy(Instant::compareTo));
         } else if (entry instanceof TransactionMaintenanceTask transaction) {
             queuedTransactions.merge(transaction.id(), transaction.at(), BinaryOperator.minBy(Instant::compareTo));
         }
@@ -97,16 +95,21 @@ final class MaintenanceQueueRepair {
 
     /** Adds the partition to the maintenance queue, if it needs maintenance and is not in the queue. */
     void restorePartition(ReferencedObjectFinder.CheckedPartition checked) {
-        if (restored == MAX_RESTORED
-                || checked.topic().deleting()
-                || queuedPartitions.contains(checked.partition())
-                || !needsMaintenance(checked)) {
+        if (restored == MAX_RESTORED || checked.topic().deleting() || !lacksEntry(checked)) {
             return;
         }
         PartitionMaintenanceTask entry =
                 PartitionMaintenanceTask.notBefore(checked.topic().name(), checked.partition(), now);
         items.put(entry.key(), entry.encode(), List.of());
         restored++;
+    }
+
+    /** An entry from before a migration may wait for a retention of years. Swaps do not wait for that. */
+    private boolean lacksEntry(ReferencedObjectFinder.CheckedPartition checked) {
+        Instant queued = queuedPartitions.get(checked.partition());
+        return queued == null
+                ? checked.needsSwaps() || needsMaintenance(checked)
+                : checked.needsSwaps() && queued.isAfter(now.plus(OrphanObjectSweep.EVERY));
     }
 
     private boolean needsMaintenance(ReferencedObjectFinder.CheckedPartition checked) {

@@ -4,20 +4,29 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanSweepCursor;
+import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.SweepClaim;
+import io.tidemark.layout.UnreadableItemException;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;
+import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * deletes an object that is still needed.
  *
  * <p>A sweep starts once a day. If a maintenance run reaches its deadline, the next run continues the sweep. Two runs
- * may sweep at the same time. Thread-safe.
+ * may sweep at the same time, but a {@link SweepClaim} usually prevents that. Thread-safe.
  */
 public final class OrphanObjectSweep {
     /**
@@ -55,10 +64,14 @@ public final class OrphanObjectSweep {
     /** Maximum number of objects that the sweep lists, and then deletes, with one request. */
     static final int MAX_LISTED = 1_000;
 
+    private static final int PARTITIONS_AT_ONCE = 16;
+
     private static final Logger LOG = LoggerFactory.getLogger(OrphanObjectSweep.class);
 
     private final ObjectStore objects;
     private final ItemStore items;
+    private final RuntimeEnvironment environment;
+    private final StoreLayout layout;
     private final ReferencedObjectFinder finder;
     private final Duration grace;
     private final Duration segmentGrace;
@@ -77,7 +90,9 @@ public final class OrphanObjectSweep {
         }
         this.objects = objects;
         this.items = items;
-        this.finder = new ReferencedObjectFinder(items, environment.executor());
+        this.environment = environment;
+        this.layout = new StoreLayout(items, environment.clock());
+        this.finder = new ReferencedObjectFinder(items, environment.executor(), layout);
         this.grace = grace;
         this.segmentGrace = SEGMENT_GRACE;
         this.maxIds = maxIds;
@@ -86,7 +101,9 @@ public final class OrphanObjectSweep {
     private OrphanObjectSweep(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
         this.objects = objects;
         this.items = items;
-        this.finder = new ReferencedObjectFinder(items, environment.executor());
+        this.environment = environment;
+        this.layout = new StoreLayout(items, environment.clock());
+        this.finder = new ReferencedObjectFinder(items, environment.executor(), layout);
         this.grace = GRACE_OF_ONLY_PROCESS;
         this.segmentGrace = Duration.ZERO;
         this.maxIds = ReferencedObjectIds.MAX_IDS;
@@ -107,21 +124,32 @@ public final class OrphanObjectSweep {
     /**
      * Continues an unfinished sweep, or starts a new sweep if the last one began at least a day ago.
      *
-     * @param atOnce if true, starts a new sweep even if the last one is recent
+     * @param atOnce if true, starts a new sweep even if the last one is recent, or another run has claimed it
      * @param isOver returns whether the maintenance run has reached its deadline
      * @return empty if there was nothing to do
      */
     public Optional<OrphanSweepResult> run(Instant now, boolean atOnce, BooleanSupplier isOver) {
-        Optional<OrphanSweepCursor> stored = items.get(OrphanSweepCursor.key()).map(OrphanSweepCursor::decode);
-        SweepRun run = new SweepRun(now, stored, isOver);
-        if (stored.isPresent() && !stored.get().done()) {
-            return Optional.of(run.sweep(stored.get()));
+        SweepRun run = new SweepRun(now, isOver);
+        if (atOnce || segmentGrace.isZero() || run.begin(false).isEmpty()) {
+            return run.begin(atOnce).map(run::sweep);
         }
-        boolean isDue = stored.isEmpty() || isDue(stored.get().begunAt(), now);
-        if (!isDue && !atOnce) {
-            return Optional.empty();
+        return SweepClaim.take(items, now).flatMap(claim -> {
+            try {
+                // The run that had the claim before may have moved the cursor meanwhile.
+                SweepRun claimed = new SweepRun(now, isOver);
+                return claimed.begin(false).map(claimed::sweep);
+            } finally {
+                release(claim);
+            }
+        });
+    }
+
+    private void release(SweepClaim claim) {
+        try {
+            claim.release(items);
+        } catch (StoreUnavailableException e) {
+            LOG.warn("the sweep stays claimed, until={} reason={}", claim.until(), e.getMessage());
         }
-        return Optional.of(run.sweep(OrphanSweepCursor.begin(now.truncatedTo(ChronoUnit.MILLIS))));
     }
 
     /**
@@ -137,18 +165,32 @@ public final class OrphanObjectSweep {
         private final Instant now;
         private final long objectCutoffMs;
         private final BooleanSupplier isOver;
+        private final boolean isStoredForSwaps;
         private Optional<OrphanSweepCursor> stored;
+        private volatile Optional<UnreadableItemException> damage = Optional.empty();
         private long partitionsRead;
         private long listed;
         private long deleted;
         private long bytesDeleted;
         private long restored;
 
-        SweepRun(Instant now, Optional<OrphanSweepCursor> stored, BooleanSupplier isOver) {
+        SweepRun(Instant now, BooleanSupplier isOver) {
             this.now = now;
             this.objectCutoffMs = now.minus(grace).toEpochMilli();
-            this.stored = stored;
+            Optional<Item> item = items.get(OrphanSweepCursor.key());
+            this.stored = item.map(OrphanSweepCursor::decode);
+            this.isStoredForSwaps = item.filter(ItemFormatVersion::isForSwaps).isPresent();
             this.isOver = isOver;
+        }
+
+        /** Returns where this run begins; empty if no sweep is due. */
+        Optional<OrphanSweepCursor> begin(boolean atOnce) {
+            if (stored.isPresent() && !stored.get().done()) {
+                return stored;
+            }
+            return atOnce || stored.isEmpty() || isDue(stored.get().begunAt(), now)
+                    ? Optional.of(OrphanSweepCursor.begin(now.truncatedTo(ChronoUnit.MILLIS)))
+                    : Optional.empty();
         }
 
         /**
@@ -165,6 +207,9 @@ public final class OrphanObjectSweep {
                 }
                 LOG.warn("the sweep is throttled, and the next run continues it, reason={}", e.getMessage());
             }
+            if (damage.isPresent()) {
+                throw damage.get();
+            }
             return new OrphanSweepResult(
                     cursor.done(), partitionsRead, listed, deleted, bytesDeleted, restored, stored.orElse(cursor));
         }
@@ -174,7 +219,7 @@ public final class OrphanObjectSweep {
             while (!cursor.done() && !isOver.getAsBoolean()) {
                 ReferencedObjectIds referenced =
                         new ReferencedObjectIds(maxIds, cursor.fromPrefix(), cursor.toPrefix());
-                if (!finder.findAll(objectCutoffMs, referenced, onChecked(cursor), isOver)) {
+                if (!isInSegments(cursor) && !finder.findAll(objectCutoffMs, referenced, onChecked(cursor), isOver)) {
                     // Time ran out before all partitions were read, so it is unknown which objects are unused. The next
                     // maintenance run reads all partitions again.
                     LOG.warn(
@@ -224,6 +269,7 @@ public final class OrphanObjectSweep {
                 delete(found.stream()
                         .filter(object -> isOrphan(object.key(), referenced))
                         .toList());
+                delete(orphanSegments(found));
                 listed += found.size();
                 cursor = found.isEmpty()
                         ? cursor.nextRange()
@@ -241,13 +287,54 @@ public final class OrphanObjectSweep {
         /** Lists the next objects to check: first those under {@code data/}, then those under {@code segments/}. */
         private List<StoredObject> list(OrphanSweepCursor cursor) {
             String after = cursor.after().isEmpty() ? ObjectId.keyPrefix(cursor.fromPrefix()) : cursor.after();
-            if (!after.startsWith(ObjectId.KEY_PREFIX)) {
-                return objects.list(LogSegment.KEY_PREFIX, after, MAX_LISTED);
+            if (isInSegments(cursor)) {
+                return listSegments(cursor, after);
             }
             List<StoredObject> batches = objects.list(ObjectId.KEY_PREFIX, after, MAX_LISTED).stream()
                     .filter(object -> isBefore(object.key(), cursor.toPrefix()))
                     .toList();
-            return batches.isEmpty() ? objects.list(LogSegment.KEY_PREFIX, "", MAX_LISTED) : batches;
+            return batches.isEmpty() ? listSegments(cursor, "") : batches;
+        }
+
+        /** Segments are listed once, after the last range of key prefixes. */
+        private List<StoredObject> listSegments(OrphanSweepCursor cursor, String after) {
+            return cursor.toPrefix() == ObjectId.PREFIX_COUNT
+                    ? objects.list(LogSegment.KEY_PREFIX, after, MAX_LISTED)
+                    : List.of();
+        }
+
+        private static boolean isInSegments(OrphanSweepCursor cursor) {
+            return cursor.after().startsWith(LogSegment.KEY_PREFIX);
+        }
+
+        private List<StoredObject> orphanSegments(List<StoredObject> found) {
+            long cutoffMs = objectCutoffMs - segmentGrace.toMillis();
+            Map<PartitionId, List<SegmentOrphanFinder.Listed>> old = found.stream()
+                    .flatMap(object -> SegmentOrphanFinder.Listed.of(object).stream())
+                    .filter(object -> object.id().timeMs() < cutoffMs)
+                    .collect(Collectors.groupingBy(
+                            SegmentOrphanFinder.Listed::partition, LinkedHashMap::new, Collectors.toList()));
+            return ParallelTaskRunner.map(
+                            environment.executor(),
+                            PARTITIONS_AT_ONCE,
+                            List.copyOf(old.values()),
+                            own -> orphansOfPartition(own, cutoffMs))
+                    .stream()
+                    .flatMap(List::stream)
+                    .map(SegmentOrphanFinder.Listed::object)
+                    .toList();
+        }
+
+        /** A partition with a damaged item keeps its objects, and fails the run at its end. */
+        private List<SegmentOrphanFinder.Listed> orphansOfPartition(
+                List<SegmentOrphanFinder.Listed> own, long cutoffMs) {
+            try {
+                return new SegmentOrphanFinder(items, own.get(0).partition(), cutoffMs)
+                        .orphansAmong(own, environment.random());
+            } catch (UnreadableItemException e) {
+                damage = Optional.of(e);
+                return List.of();
+            }
         }
 
         private static boolean isBefore(String key, int toPrefix) {
@@ -255,14 +342,12 @@ public final class OrphanObjectSweep {
         }
 
         /**
-         * Returns whether the object may be deleted: no item refers to it, and its grace period is over. Returns false
+         * Returns whether a batch object may be deleted: no item refers to it, and its grace period is over. Returns false
          * if the key is not in Tidemark's format.
          */
         private boolean isOrphan(String key, ReferencedObjectIds referenced) {
-            Optional<ObjectId> segment = LogSegment.objectOfKey(key);
-            long olderThanMs = segment.isPresent() ? objectCutoffMs - segmentGrace.toMillis() : objectCutoffMs;
-            return segment.or(() -> ObjectId.ofKey(key))
-                    .filter(id -> id.timeMs() < olderThanMs && referenced.covers(id) && !referenced.contains(id))
+            return ObjectId.ofKey(key)
+                    .filter(id -> id.timeMs() < objectCutoffMs && referenced.covers(id) && !referenced.contains(id))
                     .isPresent();
         }
 
@@ -282,8 +367,10 @@ public final class OrphanObjectSweep {
         private boolean save(OrphanSweepCursor cursor) {
             List<ItemCondition> asRead = stored.map(OrphanSweepCursor::unchangedConditions)
                     .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
-            if (items.put(OrphanSweepCursor.key(), cursor.encode(), asRead)
-                    instanceof ConditionalWriteResult.ConditionFailed) {
+            Item item = isStoredForSwaps || layout.allowsSwaps()
+                    ? ItemFormatVersion.forSwaps(cursor.encode())
+                    : cursor.encode();
+            if (items.put(OrphanSweepCursor.key(), item, asRead) instanceof ConditionalWriteResult.ConditionFailed) {
                 return false;
             }
             stored = Optional.of(cursor);

@@ -5,7 +5,10 @@ import io.tidemark.layout.BatchReferencePage;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.store.ConditionalWriteResult;
@@ -17,6 +20,7 @@ import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Finds all objects that heads, pages and segments refer to, so that the sweep keeps them. Thread-safe.
+ * Finds all objects that heads and pages refer to, so that the sweep keeps them. Thread-safe.
  *
  * <p>Throws if an item is unreadable. Otherwise the sweep would delete objects that are still in use.
  */
@@ -39,8 +43,10 @@ final class ReferencedObjectFinder {
     private final ItemStore items;
     private final PartitionHeadStore heads;
     private final Executor executor;
+    private final StoreLayout layout;
 
-    ReferencedObjectFinder(ItemStore items, Executor executor) {
+    ReferencedObjectFinder(ItemStore items, Executor executor, StoreLayout layout) {
+        this.layout = layout;
         this.items = items;
         this.heads = new PartitionHeadStore(items);
         this.executor = executor;
@@ -52,8 +58,10 @@ final class ReferencedObjectFinder {
      * A partition that was scanned for references to objects.
      *
      * @param hasObsoleteItems whether the partition has segments or pages that maintenance must delete
+     * @param needsSwaps whether it has segments to join or trim, expired tombstones, or an unfinished swap
      */
-    record CheckedPartition(Topic topic, PartitionId partition, PartitionHead head, boolean hasObsoleteItems) {}
+    record CheckedPartition(
+            Topic topic, PartitionId partition, PartitionHead head, boolean hasObsoleteItems, boolean needsSwaps) {}
 
     /**
      * Collects the ids of all objects that are in use, so that the sweep keeps them.
@@ -117,8 +125,19 @@ final class ReferencedObjectFinder {
         }
         addObjectsOfBatches(head.get().tail(), referenced);
         boolean hasObsoletePages = addObjectsOfPages(partition, head.get().offsets(), referenced);
-        boolean hasObsoleteSegments = addObjectsOfSegments(partition, head.get().offsets(), referenced);
-        return Optional.of(new CheckedPartition(topic, partition, head.get(), hasObsoletePages || hasObsoleteSegments));
+        long low = head.get().offsets().low();
+        Optional<LogSegment> first = low == 0
+                ? Optional.empty()
+                : ItemIterator.first(items, LogSegment.between(partition, 0, low, 1))
+                        .map(entry -> LogSegment.decode(entry.key(), entry.item()));
+        boolean hasObsoleteSegments =
+                first.filter(segment -> segment.lastOffset() < low).isPresent();
+        boolean needsSwaps = head.get().offsets().merged() > 0
+                && layout.allowsSwaps()
+                && (first.filter(segment -> segment.hasRecordsBelow(low)).isPresent()
+                        || hasSwapWork(unchecked, head.get(), objectCutoffMs));
+        return Optional.of(new CheckedPartition(
+                topic, partition, head.get(), hasObsoletePages || hasObsoleteSegments, needsSwaps));
     }
 
     /**
@@ -139,19 +158,14 @@ final class ReferencedObjectFinder {
         return hasObsolete;
     }
 
-    /** Adds the object id of each segment to {@code referenced}. Returns true if any segment is below the log start. */
-    private boolean addObjectsOfSegments(
-            PartitionId partition, PartitionHead.Offsets offsets, ReferencedObjectIds referenced) {
-        boolean hasObsolete = false;
-        ItemIterator segments =
-                new ItemIterator(items, LogSegment.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY));
-        while (segments.hasNext()) {
-            ItemQueryResult.ItemWithKey stored = segments.next();
-            LogSegment segment = LogSegment.decode(stored.key(), stored.item());
-            referenced.add(segment.object());
-            hasObsolete |= segment.lastOffset() < offsets.low();
+    private boolean hasSwapWork(UncheckedPartition partition, PartitionHead head, long timeMs) {
+        try {
+            return SwapItem.read(items, partition.id())
+                    .hasWork(head, partition.topic().config(), Instant.ofEpochMilli(timeMs));
+        } catch (UnreadableItemException e) {
+            // The visit reports it. The item names no batch object, so the sweep can go on.
+            return true;
         }
-        return hasObsolete;
     }
 
     private static void addObjectsOfBatches(List<BatchReference> references, ReferencedObjectIds referenced) {

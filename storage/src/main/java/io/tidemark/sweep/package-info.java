@@ -8,9 +8,11 @@
  *   <li>Write a cutoff time ({@code objectCutoffMs}) into each partition head. The partition then rejects batches
  *       uploaded before the cutoff. If other processes can write too, as on AWS, the cutoff is at least one hour ago.
  *       This gives their in-flight appends time to commit.
- *   <li>Mark all referenced objects. Read each partition's head first, then its pages, then its segments. If any read
- *       fails, delete nothing.
+ *   <li>Mark all referenced batch objects. Read each partition's head first, then its pages. If any read fails, delete
+ *       nothing.
  *   <li>Delete the objects that are older than the cutoff and were not marked.
+ *   <li>List the objects of segments. For each page of the list, read the items that could refer to them, delete the
+ *       others, and save the position.
  * </ol>
  *
  * <p>Changes during the sweep are safe:

@@ -71,7 +71,7 @@ final class CompactionCursorTest {
                     .isInstanceOf(UnreadableItemException.class)
                     .hasMessageContaining("attribute " + attribute);
         }
-        assertThatThrownBy(() -> CompactionCursor.decode(GOLDEN.key(), GOLDEN.with("mapped", ItemValue.of(1_040))))
+        assertThatThrownBy(() -> CompactionCursor.decode(GOLDEN.key(), GOLDEN.with("mapped", ItemValue.of(1_039))))
                 .isInstanceOf(UnreadableItemException.class)
                 .hasMessageContaining("attribute mapped");
         assertThatThrownBy(() -> CompactionCursor.decode(

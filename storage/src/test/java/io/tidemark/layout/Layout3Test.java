@@ -84,8 +84,8 @@ final class Layout3Test {
                 .isEqualTo(golden);
         assertThat(LogSegment.decode(golden.key(), golden.item())).isEqualTo(segment);
         assertThat(segment.records()).contains(new RecordSummary(696, -1, 1_700_000_005_000L));
-        assertThatThrownBy(() -> LogSegment.decode(golden.key(), golden.with("v", ItemValue.of(4))))
-                .hasMessageContaining("has layout version 4; this release reads version 3");
+        assertThatThrownBy(() -> LogSegment.decode(golden.key(), golden.with("v", ItemValue.of(6))))
+                .hasMessageContaining("has layout version 6; this release reads version 5");
     }
 
     @Test

@@ -47,10 +47,9 @@ final class OrphanSweepCursorTest {
     void decodeRejectsNewerFormatOrInvalidPrefixRange() {
         StoredItemExample golden = StoredItemExample.read("sweep-cursor.txt");
 
-        assertThatThrownBy(
-                        () -> OrphanSweepCursor.decode(golden.with("v", ItemValue.of(ItemFormatVersion.CURRENT + 1))))
+        assertThatThrownBy(() -> OrphanSweepCursor.decode(golden.with("v", ItemValue.of(ItemFormatVersion.SWAPS + 1))))
                 .isInstanceOf(UnreadableItemException.class)
-                .hasMessageContaining("has layout version 3");
+                .hasMessageContaining("has layout version 6");
         for (long from : new long[] {-1, 128, 1L << 40}) {
             assertThatThrownBy(() -> OrphanSweepCursor.decode(golden.with("from", ItemValue.of(from))))
                     .isInstanceOf(UnreadableItemException.class)

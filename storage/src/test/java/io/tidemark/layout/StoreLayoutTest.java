@@ -33,12 +33,12 @@ final class StoreLayoutTest {
     }
 
     @Test
-    void layout3AllowsRunsAndIsRaisedTo4() {
+    void layout3AllowsRunsAndIsRaisedTo5() {
         env.items().put(StoreLayout.key(), StoreLayout.encode(3), List.of());
 
         assertThat(layout.allowsRuns()).isTrue();
         assertThat(layout.raise()).isTrue();
-        assertThat(layout.read()).isEqualTo(4);
+        assertThat(layout.read()).isEqualTo(5);
     }
 
     @Test
@@ -48,17 +48,17 @@ final class StoreLayoutTest {
 
         assertThatThrownBy(layout::raise).isInstanceOf(StoreUnavailableException.class);
         assertThat(layout.raise()).isFalse();
-        assertThat(layout.read()).isEqualTo(4);
+        assertThat(layout.read()).isEqualTo(5);
     }
 
     @Test
     void newerLayoutIsRefusedAndNeverLowered() {
-        env.items().put(StoreLayout.key(), StoreLayout.encode(5), List.of());
+        env.items().put(StoreLayout.key(), StoreLayout.encode(6), List.of());
 
-        assertThatThrownBy(layout::raise).hasMessageContaining("the store has layout version 5");
+        assertThatThrownBy(layout::raise).hasMessageContaining("the store has layout version 6");
         assertThatThrownBy(layout::allowsRuns).isInstanceOf(UnreadableItemException.class);
         layout.startIfNoTopicExists();
-        assertThat(env.items().get(StoreLayout.key())).contains(StoreLayout.encode(5));
+        assertThat(env.items().get(StoreLayout.key())).contains(StoreLayout.encode(6));
         assertThat(env.audit().findings()).extracting(AuditFinding::rule).containsExactly(AuditRule.ITEM_IS_READABLE);
     }
 
@@ -66,7 +66,7 @@ final class StoreLayoutTest {
     void firstTopicOfAStoreRaisesTheLayout() {
         env.create("first", 1, Map.of());
 
-        assertThat(layout.read()).isEqualTo(4);
+        assertThat(layout.read()).isEqualTo(5);
     }
 
     @Test

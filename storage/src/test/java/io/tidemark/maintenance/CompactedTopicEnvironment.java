@@ -16,11 +16,17 @@ import io.tidemark.produce.BatchProduceService;
 import io.tidemark.produce.PartitionBatch;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.range.PageLimits;
+import io.tidemark.range.RangePage;
+import io.tidemark.range.RangeQuery;
+import io.tidemark.range.RangeRecord;
+import io.tidemark.range.RangeSelection;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
@@ -35,6 +41,7 @@ import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.TransactionMarkerWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,7 +59,7 @@ import java.util.stream.LongStream;
 final class CompactedTopicEnvironment extends SweepEnvironment {
     static final Duration DAY = Duration.ofDays(1);
 
-    private static final TopicPartition ORDERS = new TopicPartition(new TopicName("orders"), 0);
+    static final TopicPartition ORDERS = new TopicPartition(new TopicName("orders"), 0);
     private static final Duration BUDGET = Duration.ofMinutes(10);
     private static final long MAX_TIMESTAMP = -3;
 
@@ -162,7 +169,11 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
     }
 
     void setPolicy(String policy) {
-        value(process().topics().alterConfigs(topic.name(), List.of(TopicConfigChange.set("cleanup.policy", policy))));
+        configure("cleanup.policy", policy);
+    }
+
+    void configure(String name, String setting) {
+        value(process().topics().alterConfigs(topic.name(), List.of(TopicConfigChange.set(name, setting))));
     }
 
     /** Moves all batches into segments, without compacting these segments. */
@@ -180,6 +191,69 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
                 maintain(StoreInterceptor.NONE, new MaintenanceRequest(BUDGET, steps, Set.of(topic.name())));
         assertThat(report.failed()).isEmpty();
         return report;
+    }
+
+    MaintenanceReport run(StoreInterceptor faults, MaintenanceStepName... steps) {
+        return maintain(faults, new MaintenanceRequest(BUDGET, Set.of(steps), Set.of(topic.name())));
+    }
+
+    /** Runs the scheduled maintenance each hour. */
+    void live(Duration time) {
+        for (long hour = 0; hour < time.toHours(); hour++) {
+            passes(Duration.ofHours(1));
+            assertThat(runDue(StoreInterceptor.NONE).failed()).isEmpty();
+        }
+    }
+
+    /** Returns all pages of a read of the committed records. */
+    List<RangePage> readPages(Tidemark reader, RangeQuery.Order order, int pageRecords) {
+        RangeQuery query = new RangeQuery(
+                new RangeSelection(
+                        topic.name(), Set.of(), Optional.empty(), Optional.empty(), IsolationLevel.READ_COMMITTED),
+                Optional.empty(),
+                order,
+                false);
+        List<RangePage> pages = new ArrayList<>();
+        Optional<String> token = Optional.empty();
+        do {
+            RangePage page = value(reader.readRange(
+                    query, token, new PageLimits(pageRecords, 1 << 20, record -> 100, RequestDeadline.NONE)));
+            pages.add(page);
+            token = page.nextToken();
+        } while (token.isPresent());
+        return pages;
+    }
+
+    static List<StoredRecord> recordsOf(List<RangePage> pages) {
+        return pages.stream()
+                .flatMap(page -> page.records().stream())
+                .map(RangeRecord::record)
+                .toList();
+    }
+
+    /** Returns the stored records that a committed read must give. */
+    List<StoredRecord> visibleRecords() {
+        long stable = head(partition).lastStableOffset();
+        return fetchAll(offsets().low(), 1 << 20).stream()
+                .filter(record -> record.offset() < stable && !markers.contains(record.offset()) && isCommitted(record))
+                .toList();
+    }
+
+    /** Returns all records from the log start on that were ever appended. */
+    List<StoredRecord> sentRecords() {
+        long low = offsets().low();
+        return sent.stream().filter(record -> record.offset() >= low).toList();
+    }
+
+    void assertRangesEqualAScan(String where) {
+        List<StoredRecord> expected = new ArrayList<>(visibleRecords());
+        assertThat(recordsOf(readPages(process(), RangeQuery.Order.TIME, 7)))
+                .as(where)
+                .isEqualTo(expected);
+        Collections.reverse(expected);
+        assertThat(recordsOf(readPages(process(), RangeQuery.Order.NEWEST, 7)))
+                .as(where)
+                .isEqualTo(expected);
     }
 
     void deleteBefore(long offset) {

@@ -48,7 +48,9 @@ final class CompactionCostTest {
         assertThat(cost.objectReads().gets()).isLessThanOrEqualTo(2L * after.size() + 2);
         assertThat(cost.objectWrites().bytes()).isEqualTo(after.get(0).sizeBytes());
         assertThat(cost.objectWrites().puts()).isEqualTo(1);
-        assertThat(cost.itemWrites().puts()).isEqualTo(1);
+        assertThat(cost.itemWrites().puts())
+                .as("the swap, the segment, and the end of the pass")
+                .isEqualTo(3);
         assertThat(cost.itemWrites().updates()).isEqualTo(1);
         assertThat(cost.itemWrites().deletes()).isZero();
         // Compaction makes 5 single-item reads: the topic (twice), the head, the time and its progress. It also runs 6
@@ -59,7 +61,9 @@ final class CompactionCostTest {
 
     private void assertIdleStepReadsNoSegments() {
         StoreUsage idle = metered();
-        assertThat(idle.itemReads().gets()).as("topic, twice, and head").isEqualTo(3);
+        assertThat(idle.itemReads().gets())
+                .as("topic, twice, head, layout, and when tombstones expire")
+                .isEqualTo(5);
         assertThat(idle.itemReads().queries()).isZero();
         assertThat(idle.objectReads().gets()).isZero();
         assertThat(idle.itemWrites().requests()).isZero();

@@ -182,7 +182,13 @@ final class CompactionCrashTest {
         for (LogSegment old : compacted.segments()) {
             ObjectId object = ObjectId.create(compacted.now(), new Random(54));
             LogSegment rewritten = new LogSegment(
-                    old.beginOffset(), old.lastOffset(), object, old.sizeBytes(), old.newestObjectMs(), old.blocks());
+                    old.beginOffset(),
+                    old.lastOffset(),
+                    object,
+                    old.sizeBytes(),
+                    old.newestObjectMs(),
+                    old.blocks(),
+                    old.swapped());
             compacted
                     .objects()
                     .get(old.objectKey(compacted.partition), 0, Integer.MAX_VALUE)

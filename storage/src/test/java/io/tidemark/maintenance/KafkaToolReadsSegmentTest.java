@@ -70,18 +70,32 @@ final class KafkaToolReadsSegmentTest {
                         topic.name(),
                         List.of(new DeleteRecordsRequest.PartitionDeletion(1, Optional.of((long) LOG_START)))));
         env.mergeAll();
+        // The sweep leaves only the trimmed form of the segment.
+        env.passes(Duration.ofDays(2));
+        env.swept();
 
         for (int partition = 0; partition < 2; partition++) {
             assertThat(env.head(topic.partition(partition)).offsets().merged())
                     .isEqualTo(env.head(topic.partition(partition)).offsets().high());
             List<String> lines = dump(onlySegment(partition));
 
-            List<DumpedBatch> expected = sent.get(partition);
+            long low = env.head(topic.partition(partition)).offsets().low();
+            List<DumpedBatch> expected = sent.get(partition).stream()
+                    .filter(batch -> batch.lastOffset() >= low)
+                    .map(batch -> new DumpedBatch(
+                            batch.baseOffset(),
+                            batch.lastOffset(),
+                            batch.count() - (int) Math.max(0, low - batch.baseOffset())))
+                    .toList();
             assertThat(lines)
                     .as("errors of the tool")
-                    .noneMatch(line ->
-                            line.contains("mismatch") || line.contains("onsecutive") || line.contains("xception"))
+                    .noneMatch(line -> line.contains("mismatch") || line.contains("xception"))
                     .noneMatch(line -> line.contains("isvalid: false"));
+            assertThat(lines)
+                    .as("the only gap is before the log start, in the cut batch")
+                    .filteredOn(line -> line.contains("is followed by"))
+                    .map(String::strip)
+                    .isEqualTo(low == 0 ? List.of() : List.of("-1 is followed by " + low));
             assertThat(batches(lines)).containsExactlyElementsOf(expected);
             assertThat(markers(lines)).hasSize(2).containsExactlyElementsOf(markers.get(partition));
             assertThat(recordOffsets(lines))

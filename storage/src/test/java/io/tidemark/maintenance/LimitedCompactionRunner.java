@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.compaction.LogCompactor;
 import io.tidemark.layout.CompactionCursor;
+import io.tidemark.layout.SwapItem;
 import io.tidemark.log.FetchedBatches;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.simulation.FaultInjector;
-import io.tidemark.store.ItemKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,12 +61,16 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     int runUntilIdle(int calls) {
         for (int runs = 0; ; runs++) {
             CompactionPosition before = progress();
+            SwapItem.Passes passesBefore = passes();
             MaintenanceStepResult outcome = run(calls);
             if (outcome instanceof MaintenanceStepResult.Idle) {
                 return runs;
             }
             assertThat(outcome).as("run %d", runs).isNotInstanceOf(MaintenanceStepResult.Skipped.class);
-            assertThat(progress()).as("run %d, %s", runs, outcome).isGreaterThan(before);
+            // A pass for tombstones moves no offset.
+            if (!(outcome instanceof MaintenanceStepResult.Done) || passes().equals(passesBefore)) {
+                assertThat(progress()).as("run %d, %s", runs, outcome).isGreaterThan(before);
+            }
         }
     }
 
@@ -93,8 +97,11 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     }
 
     Optional<CompactionCursor> cursor() {
-        ItemKey key = CompactionCursor.key(compacted.partition);
-        return compacted.items().get(key).map(item -> CompactionCursor.decode(key, item));
+        return passes().unfinished();
+    }
+
+    private SwapItem.Passes passes() {
+        return SwapItem.read(compacted.items(), compacted.partition).passes();
     }
 
     /**

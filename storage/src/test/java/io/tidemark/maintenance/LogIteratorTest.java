@@ -48,11 +48,11 @@ final class LogIteratorTest {
         MaintenanceStepInput seen = appendThreeParts();
         anotherRunMerges(seen);
 
-        assertThatThrownBy(() -> new RetentionStep(env.items()).run(seen))
+        assertThatThrownBy(() -> new RetentionStep(env.items(), env.objects()).run(seen))
                 .isInstanceOf(StalePartitionHeadException.class);
         assertThat(env.head().offsets().low()).isZero();
 
-        new RetentionStep(env.items()).run(env.job());
+        new RetentionStep(env.items(), env.objects()).run(env.job());
         assertThat(env.head().offsets().low())
                 .as("the merged segment has new records")
                 .isZero();

@@ -116,7 +116,12 @@ sealed interface LookupOrFetch {
 
         private void checkRecords(LogWithPendingMaintenance log, List<StoredBatch> batches, String where) {
             assertThat(batches).as("%s, %s", this, where).isNotEmpty();
-            long next = offset - offset % LogWithPendingMaintenance.RECORDS_A_BATCH;
+            long base = offset - offset % LogWithPendingMaintenance.RECORDS_A_BATCH;
+            long next = batches.get(0).records().get(0).offset();
+            assertThat(next)
+                    .as("%s, %s: only a trim cuts a batch", this, where)
+                    .isIn(base, Math.max(base, log.offsets().low()))
+                    .isLessThanOrEqualTo(offset);
             for (StoredBatch batch : batches) {
                 for (StoredRecord record : batch.verified().records()) {
                     assertThat(record.offset()).as("%s, %s", this, where).isEqualTo(next);

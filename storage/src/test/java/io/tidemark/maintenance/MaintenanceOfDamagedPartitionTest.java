@@ -72,7 +72,11 @@ final class MaintenanceOfDamagedPartitionTest {
         }
         List<String> needed = referencedObjects(env);
         damage.action.accept(env);
-        needed = needed.stream().filter(env::exists).toList();
+        // A damaged segment does not stop the merge of the page, which frees its objects.
+        needed = needed.stream()
+                .filter(env::exists)
+                .filter(key -> damage != PartitionDamage.NEWER_SEGMENT || key.startsWith(LogSegment.KEY_PREFIX))
+                .toList();
         env.passes(Duration.ofHours(25));
 
         for (int run = 0; run < 2; run++) {

@@ -4,6 +4,7 @@ import static io.tidemark.maintenance.SharedObjectEnvironment.PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.layout.SweepClaim;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.StoreCall.CallType;
@@ -178,7 +179,8 @@ final class MaintenanceOfYoungTableTest {
                 () -> throttled.table.exhaustFor(Duration.ofMinutes(4)));
 
         OrphanSweepResult first = throttled.run().swept().orElseThrow();
-        throttled.env.passes(Duration.ofMinutes(3));
+        // The run could not give up its claim either.
+        throttled.env.passes(SweepClaim.TIME);
         OrphanSweepResult second = throttled.run().swept().orElseThrow();
 
         assertThat(first.finished()).isFalse();

@@ -47,7 +47,7 @@ final class RetentionStepTest {
     }
 
     private MaintenanceStepResult run() {
-        return new RetentionStep(env.items()).run(job());
+        return new RetentionStep(env.items(), env.objects()).run(job());
     }
 
     /**
@@ -103,9 +103,9 @@ final class RetentionStepTest {
         append(KEPT);
         increaseSizeInHead(10_000);
         MaintenanceStepInput seen = job();
-        new RetentionStep(env.items()).run(seen);
+        new RetentionStep(env.items(), env.objects()).run(seen);
 
-        assertThat(new RetentionStep(env.items()).run(seen))
+        assertThat(new RetentionStep(env.items(), env.objects()).run(seen))
                 .isEqualTo(MaintenanceStepResult.idleUntil(env.now().plus(LIMIT)));
 
         assertThat(head().sizeBytes()).isEqualTo((long) KEPT * BATCH_SIZE_BYTES);
@@ -121,7 +121,7 @@ final class RetentionStepTest {
         append(1);
         FaultInjector faults = new FaultInjector();
 
-        new RetentionStep(env.items(faults)).run(job());
+        new RetentionStep(env.items(faults), env.objects()).run(job());
 
         assertThat(faults.calls()).hasSizeLessThanOrEqualTo(4);
     }

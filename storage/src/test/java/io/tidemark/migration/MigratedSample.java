@@ -5,24 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Tidemark;
 import io.tidemark.audit.AuditScope;
 import io.tidemark.audit.DataIntegrityAudit;
-import io.tidemark.layout.CompactionCursor;
+import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.SwapItem;
 import io.tidemark.migration.release.Answers;
 import io.tidemark.migration.release.JavaApi;
 import io.tidemark.migration.release.ReleaseApi;
 import io.tidemark.migration.release.SampleWriter;
+import io.tidemark.partition.SegmentFinder;
 import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
 import io.tidemark.record.StoredBatch;
+import io.tidemark.record.StoredRecord;
 import io.tidemark.record.TransactionResult;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.RawBatchBuilder;
 import io.tidemark.simulation.StoredPlaces;
-import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicName;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -141,25 +146,75 @@ final class MigratedSample {
 
     /** Completes the compaction, and merges old and new batches into segments. */
     void assertMaintenanceGoesOn() {
-        ItemKey cursor =
-                CompactionCursor.key(JavaApi.value(api.log().topics().describe(new TopicName(SampleWriter.PRICES)))
-                        .partition(0));
-        assertThat(items.get(cursor)).isPresent();
-        List<byte[]> events = api.fetch(SampleWriter.EVENTS, 0, 3, false).batches();
+        PartitionId prices = firstPartition(SampleWriter.PRICES);
+        assertThat(SwapItem.read(items, prices).passes().unfinished()).isPresent();
+        List<StoredRecord> events = events();
 
         for (int day = 0; day < 2; day++) {
             clock.advance(Duration.ofHours(25));
             api.maintain(List.of(), List.of());
         }
 
-        assertThat(items.get(cursor)).isEmpty();
+        assertThat(SwapItem.read(items, prices).passes().unfinished()).isEmpty();
         assertThat(api.fetch(SampleWriter.PRICES, 0, 0, false).batches().stream()
                         .flatMap(bytes -> StoredBatch.at(0, Bytes.wrap(bytes)).records().stream())
                         .map(record -> record.key().orElseThrow()))
                 .doesNotHaveDuplicates()
                 .hasSize(5 + 12);
-        assertThat(api.fetch(SampleWriter.EVENTS, 0, 3, false).batches()).containsExactlyElementsOf(events);
+        assertThat(events()).isEqualTo(events);
         assertAudited();
+    }
+
+    /** Adds segments until those of the release are joined. Call it after {@link #assertMaintenanceGoesOn}. */
+    void assertJoinsChangeNoAnswer() {
+        migration().run(Migration.Mode.UNPACED, progress -> {});
+        List<String> topics =
+                List.of(SampleWriter.EVENTS, SampleWriter.PRICES, SampleWriter.ORDERS, SampleWriter.PAYMENTS);
+        api.maintain(List.of("join"), topics);
+        for (int day = 0; day < 4; day++) {
+            NewRecord record = new NewRecord(
+                    5, Optional.of(Bytes.utf8("day " + day)), Optional.of(Bytes.wrap(new byte[3_000])), List.of());
+            topics.forEach(topic -> api.produce(
+                    Optional.empty(),
+                    topic,
+                    0,
+                    BatchWriter.plain(List.of(record), Optional.empty()).toByteArray()));
+            clock.advance(Duration.ofHours(25));
+            api.maintain(List.of("seal", "merge", "compact"), topics);
+        }
+        List<String> before = Answers.of(api, 0);
+        List<LogSegment> unjoined = topics.stream().map(this::firstSegment).toList();
+
+        for (int run = 0; run < 2; run++) {
+            clock.advance(SwapItem.Settling.TIME);
+            api.maintain(List.of("join"), topics);
+        }
+
+        assertThat(topics)
+                .zipSatisfy(
+                        unjoined,
+                        (topic, old) ->
+                                assertThat(firstSegment(topic).lastOffset()).isGreaterThan(old.lastOffset()));
+        assertThat(Answers.of(api, 0)).isEqualTo(before);
+        api.maintain(List.of("sweep"), List.of());
+        assertAudited();
+    }
+
+    private LogSegment firstSegment(String topic) {
+        return SegmentFinder.containing(items, firstPartition(topic), 3).orElseThrow();
+    }
+
+    private PartitionId firstPartition(String topic) {
+        return JavaApi.value(api.log().topics().describe(new TopicName(topic))).partition(0);
+    }
+
+    /** Leaves out the deleted record in the first batch, which a trim erases. */
+    private List<StoredRecord> events() {
+        return api.fetch(SampleWriter.EVENTS, 0, 3, false).batches().stream()
+                .flatMap(
+                        bytes -> StoredBatch.at(ByteBuffer.wrap(bytes).getLong(), Bytes.wrap(bytes)).records().stream())
+                .filter(record -> record.offset() >= 3)
+                .toList();
     }
 
     private void assertAudited() {

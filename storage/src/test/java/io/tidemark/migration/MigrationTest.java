@@ -114,11 +114,11 @@ class MigrationTest {
         FaultInjector second = new FaultInjector();
 
         assertThat(run(items, first, Mode.UNPACED)).isEqualTo(new Migration.Result(1, old.size(), List.of()));
-        assertThat(run(items, second, Mode.UNPACED)).isEqualTo(new Migration.Result(4, 0, List.of()));
+        assertThat(run(items, second, Mode.UNPACED)).isEqualTo(new Migration.Result(5, 0, List.of()));
 
         assertThat(first.count(StoreCall.CallType.PUT))
-                .as("with the item that names the layout")
-                .isEqualTo(old.size() + 1);
+                .as("with the item that names the layout, and the cursor of the sweep")
+                .isEqualTo(old.size() + 2);
         assertThat(second.calls()).noneMatch(StoreCall::isWrite);
     }
 
@@ -138,7 +138,7 @@ class MigrationTest {
 
         run(layout1(), new FaultInjector(), Mode.PACED);
 
-        long conversions = calls.calls().stream().filter(StoreCall::isWrite).count() - 1;
+        long conversions = calls.calls().stream().filter(StoreCall::isWrite).count() - 2;
         assertThat(clock.millis()).isEqualTo(conversions * 1_000 / Migration.WRITE_UNITS_PER_SECOND);
     }
 

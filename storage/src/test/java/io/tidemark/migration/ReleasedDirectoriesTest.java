@@ -56,6 +56,7 @@ class ReleasedDirectoriesTest {
             migrated.assertSegmentsGetPlaces();
             migrated.assertWorkGoesOn();
             migrated.assertMaintenanceGoesOn();
+            migrated.assertJoinsChangeNoAnswer();
         }
     }
 
@@ -78,6 +79,7 @@ class ReleasedDirectoriesTest {
             opened.assertAnswersLikeItsRelease();
             opened.assertWorkGoesOn();
             opened.assertMaintenanceGoesOn();
+            opened.assertJoinsChangeNoAnswer();
         }
     }
 

@@ -16,8 +16,11 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.StoreCall.CallType;
+import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -56,6 +59,28 @@ final class IdempotencyKeyTest {
                 .produceRecords(request.withIdempotencyKey(Optional.of("order 10")))
                 .forEach(TopicEnvironment::value);
         assertThat(recordCount()).isEqualTo(42);
+    }
+
+    @Test
+    void repetitionOfATrimmedBatchGetsItsOffsets() {
+        TopicEnvironment.value(env.process()
+                .topics()
+                .alterConfigs(TopicEnvironment.TOPIC, List.of(TopicConfigChange.set("retention.ms", "-1"))));
+        env.process().produceRecords(requestTo("0 0 0")).forEach(TopicEnvironment::value);
+        env.deleteBefore(TopicEnvironment.partition(0), 1);
+        env.passes(Duration.ofHours(25));
+        env.runDue(StoreInterceptor.NONE);
+        assertThat(env.fetch(TopicEnvironment.partition(0), 1, 1_000)
+                        .batches()
+                        .get(0)
+                        .recordCount())
+                .isEqualTo(2);
+
+        assertThat(env.process().produceRecords(requestTo("0 0 0")))
+                .map(TopicEnvironment::value)
+                .allMatch(result -> result.repeated() && !result.differs())
+                .extracting(RecordAppendResult::offset)
+                .containsExactly(0L, 1L, 2L);
     }
 
     /** The first request has two records for partition 0. Each case lists the partitions of the second one's records. */

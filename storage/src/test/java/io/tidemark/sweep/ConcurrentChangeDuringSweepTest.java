@@ -113,7 +113,7 @@ final class ConcurrentChangeDuringSweepTest {
             env.assertAuditedAfterSweep(where + ", after another sweep");
             assertThat(env.audit().orphanObjects()).as(where).isZero();
         }
-        assertThat(deletes).as("failures after the deletion").isBetween(1, 6);
+        assertThat(deletes).as("failures after the deletion").isBetween(1, 7);
     }
 
     @Test

@@ -296,9 +296,9 @@ final class OrphanObjectSweepTest {
     @Test
     void sweepDeletesNothingIfItsSavedProgressHasANewerFormatVersion() {
         String garbage = env.garbage(DAY);
-        env.items().put(OrphanSweepCursor.key(), new Item(Map.of("v", ItemValue.of(3))), List.of());
+        env.items().put(OrphanSweepCursor.key(), new Item(Map.of("v", ItemValue.of(6))), List.of());
 
-        assertThatThrownBy(env::swept).hasMessageContaining("layout version 3");
+        assertThatThrownBy(env::swept).hasMessageContaining("layout version 6");
         assertThat(env.exists(garbage)).isTrue();
     }
 

@@ -122,7 +122,7 @@ class PreviousReleaseSideBySideIT {
         String endpoint = stores.endpoint().orElseThrow().toString();
         CommandResult result = CommandResult.of(
                 "migrate", "--endpoint", endpoint, "--table", stores.table(), "--bucket", stores.bucket());
-        assertThat(result.out()).as(result.err()).startsWith("Migrated from layout 2 to layout 4");
+        assertThat(result.out()).as(result.err()).startsWith("Migrated from layout 2 to layout 5");
     }
 
     private static void create(HttpApiClient api, String topic) throws IOException, InterruptedException {

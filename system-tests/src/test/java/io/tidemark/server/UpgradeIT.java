@@ -130,7 +130,7 @@ class UpgradeIT {
                 assertThat(server.errors()).contains("run `tidemark migrate`");
             }
 
-            assertThat(CommandResult.of("migrate", location).out()).startsWith("Migrated from layout 1 to layout 4");
+            assertThat(CommandResult.of("migrate", location).out()).startsWith("Migrated from layout 1 to layout 5");
             assertThat(CommandResult.of("migrate", location).out()).contains("nothing to do");
         }
     }

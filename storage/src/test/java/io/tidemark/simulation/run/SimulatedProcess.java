@@ -9,7 +9,7 @@ import io.tidemark.produce.IntervalWriter;
 import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.StoreCall;
-import io.tidemark.simulation.TopicEnvironment;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.transaction.EndTransactionRequest;
@@ -60,7 +60,7 @@ public final class SimulatedProcess {
      * Starts a simulated Tidemark process. Only one thread may use this object; call {@link #newClient} for each
      * further thread.
      */
-    public SimulatedProcess(TopicEnvironment env, ActorScheduler scheduler, Random random, FaultRates faults) {
+    public SimulatedProcess(TestEnvironment env, ActorScheduler scheduler, Random random, FaultRates faults) {
         this(new Host(env, scheduler, random, faults));
     }
 
@@ -193,13 +193,13 @@ public final class SimulatedProcess {
 
     /** Starts the process, and restarts it after a crash. Shared by all clients of the process. */
     private static final class Host {
-        private final TopicEnvironment env;
+        private final TestEnvironment env;
         private final ActorScheduler scheduler;
         private final Random random;
         private final FaultRates faults;
         private Running running;
 
-        Host(TopicEnvironment env, ActorScheduler scheduler, Random random, FaultRates faults) {
+        Host(TestEnvironment env, ActorScheduler scheduler, Random random, FaultRates faults) {
             this.env = env;
             this.scheduler = scheduler;
             this.random = random;

@@ -1,0 +1,136 @@
+package io.tidemark.compaction;
+
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.ObjectId;
+import io.tidemark.layout.SwapItem;
+import io.tidemark.partition.BatchLoader;
+import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.topic.PartitionId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Changes the segments of one partition, through its {@link SwapItem}. Open it before you read the segments: a change
+ * then commits only if they are still the same. Used by one thread.
+ */
+public final class SegmentSwapper {
+
+    private final ItemStore items;
+    private final ObjectStore objects;
+    private final RuntimeEnvironment environment;
+    private final PartitionId partition;
+
+    /** Its swap is finished. The next write clears it. */
+    private SwapItem stored;
+
+    private SegmentSwapper(
+            ItemStore items, ObjectStore objects, RuntimeEnvironment environment, PartitionId partition) {
+        this.items = items;
+        this.objects = objects;
+        this.environment = environment;
+        this.partition = partition;
+        this.stored = SwapItem.read(items, partition);
+    }
+
+    /** Reads the item, and finishes its swap. */
+    public static SegmentSwapper open(
+            ItemStore items, ObjectStore objects, RuntimeEnvironment environment, PartitionId partition) {
+        SegmentSwapper swapper = new SegmentSwapper(items, objects, environment, partition);
+        swapper.stored.swap().filter(swap -> swapper.canFinish(swap.result())).ifPresent(swapper::finish);
+        return swapper;
+    }
+
+    /** A restored table can have a swap whose object is gone. It must not replace segments that are sound. */
+    private boolean canFinish(LogSegment result) {
+        return result.blocks().isEmpty()
+                || items.get(LogSegment.key(partition, result.beginOffset()))
+                        .filter(item -> LogSegment.refersTo(item, result.object()))
+                        .isPresent()
+                || objects.get(result.objectKey(partition), 0, 1).isPresent();
+    }
+
+    public SwapItem state() {
+        return stored.withSwap(Optional.empty());
+    }
+
+    /** Stores a changed {@link #state}. Returns false if another run has written the item. */
+    public boolean save(SwapItem changed) {
+        SwapItem next = changed.withRevision(stored.revision());
+        if (stored.isStored() && next.equals(stored)) {
+            return true;
+        }
+        Optional<SwapItem> written = next.write(items, partition, environment.random());
+        stored = written.orElse(stored);
+        return written.isPresent();
+    }
+
+    /** Stores the item if it is new. Call this before you write an object: the sweep needs a revision to stop its late commit. */
+    public boolean prepare() {
+        return stored.isStored() || save(stored);
+    }
+
+    ObjectId newObjectId() {
+        return ObjectId.create(items.now(environment.clock()), environment.random());
+    }
+
+    /** Copies the records of consecutive segments from an offset on, and returns the result for {@link #swap}. */
+    public LogSegment copy(List<LogSegment> segments, long fromOffset) {
+        long oldestMs = segments.stream()
+                .filter(segment -> !segment.blocks().isEmpty())
+                .mapToLong(LogSegment::oldestMs)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        try (SegmentRewriter rewriter = new SegmentRewriter(
+                objects, new BatchLoader(objects), partition, segments, ItemFormatVersion.SWAPS, this::newObjectId)) {
+            return rewriter.copyFrom(fromOffset).with(new LogSegment.Swapped(fromOffset, oldestMs));
+        }
+    }
+
+    /**
+     * Replaces consecutive segments.
+     *
+     * @param next the state that commits with the swap
+     * @return false if the segments were changed or removed meanwhile
+     */
+    public boolean swap(List<LogSegment> segments, LogSegment result, SwapItem next) {
+        SwapItem.Swap swap = new SwapItem.Swap(
+                result,
+                segments.stream()
+                        .map(old -> new SwapItem.Replaced(old.beginOffset(), old.object()))
+                        .toList());
+        return save(next.withSwap(Optional.of(swap))) && finish(swap);
+    }
+
+    private boolean finish(SwapItem.Swap swap) {
+        SwapItem.Replaced first = swap.replaced().get(0);
+        if (items.put(keyOf(first), swap.result().encode(), unchanged(first))
+                        instanceof ConditionalWriteResult.ConditionFailed<Item> failed
+                && failed.current()
+                        .filter(item -> LogSegment.refersTo(item, swap.result().object()))
+                        .isEmpty()) {
+            // The log start has passed the first segment. The others still have the only copy of their records.
+            return false;
+        }
+        // Lowest first: a reader that has found one of them also finds those after it.
+        for (SwapItem.Replaced covered :
+                swap.replaced().subList(1, swap.replaced().size())) {
+            items.delete(keyOf(covered), unchanged(covered));
+        }
+        return true;
+    }
+
+    private ItemKey keyOf(SwapItem.Replaced old) {
+        return LogSegment.key(partition, old.beginOffset());
+    }
+
+    private static List<ItemCondition> unchanged(SwapItem.Replaced old) {
+        return List.of(LogSegment.objectCondition(old.object()));
+    }
+}

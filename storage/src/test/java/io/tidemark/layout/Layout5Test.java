@@ -1,0 +1,68 @@
+package io.tidemark.layout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemValue;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.TopicId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class Layout5Test {
+
+    private static final PartitionId PARTITION =
+            new PartitionId(TopicId.parse("0f8fad5b-d9cb-469f-a165-70867728950e"), 17);
+    private static final LogSegment SEGMENT = new LogSegment(
+                    40,
+                    99,
+                    id("a"),
+                    300,
+                    11,
+                    List.of(new LogSegment.Block(42, 0, 9, Optional.of(new RecordSummary(5, 7, 9)))))
+            .with(new LogSegment.Swapped(43, 8));
+
+    private static ObjectId id(String lastDigit) {
+        return new ObjectId(StoredItemExample.bytes("018bcfe5687b0102030405060708090" + lastDigit));
+    }
+
+    @Test
+    void swappedSegmentMatchesGoldenFile() {
+        StoredItemExample golden = StoredItemExample.read(5, "segment.txt");
+
+        assertThat(new StoredItemExample(LogSegment.key(PARTITION, 40), SEGMENT.encode()))
+                .isEqualTo(golden);
+        assertThat(LogSegment.decode(golden.key(), golden.item())).isEqualTo(SEGMENT);
+    }
+
+    @Test
+    void swapMatchesGoldenFile() {
+        StoredItemExample golden = StoredItemExample.read(5, "swap.txt");
+        SwapItem item = new SwapItem(
+                1,
+                Optional.of(new SwapItem.Swap(
+                        SEGMENT, List.of(new SwapItem.Replaced(40, id("b")), new SwapItem.Replaced(50, id("c"))))),
+                new SwapItem.Passes(Optional.of(new CompactionCursor(13, 14, 15, Set.of(7L))), 2, 3),
+                new SwapItem.Settling(4, 5, 6),
+                new SwapItem.Search(7, 8, 9),
+                new SwapItem.FollowUp(10, 11, 12));
+
+        assertThat(new StoredItemExample(CompactionCursor.key(PARTITION), item.encode()))
+                .isEqualTo(golden);
+        assertThat(SwapItem.decode(PARTITION, golden.item())).isEqualTo(item);
+        assertThatThrownBy(() -> SwapItem.decode(PARTITION, golden.with("replaced", ItemValue.of(Bytes.utf8("short")))))
+                .isInstanceOf(UnreadableItemException.class);
+    }
+
+    @Test
+    void claimOfTheSweepHasItsEndInMilliseconds() {
+        assertThat(new SweepClaim(Instant.ofEpochMilli(7)).encode())
+                .isEqualTo(new Item(Map.of("v", ItemValue.of(2), "until", ItemValue.of(7))));
+    }
+}

@@ -1,0 +1,170 @@
+package io.tidemark.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.layout.ObjectId;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.Bytes;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.store.ItemValue;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Searches all stored bytes for deleted records, after the times that the manual names. */
+final class ErasingTest {
+
+    private CompactedTopicEnvironment log = new CompactedTopicEnvironment(1, "cleanup.policy", "delete");
+
+    private String storedBytes() {
+        StringBuilder all = new StringBuilder();
+        Consumer<Bytes> add = bytes -> all.append(new String(bytes.toByteArray(), StandardCharsets.ISO_8859_1));
+        Stream.of("data/", "segments/")
+                .flatMap(prefix -> log.keys(prefix).stream())
+                .forEach(key -> add.accept(log.objects().get(key, 0, 1 << 24).orElseThrow()));
+        log.itemsOf(log.partition).stream()
+                .flatMap(entry -> entry.item().attributes().values().stream())
+                .filter(ItemValue.Blob.class::isInstance)
+                .forEach(blob -> add.accept(((ItemValue.Blob) blob).value()));
+        return all.toString();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 30, 100})
+    void deletedRecordsInsideABatchAreGoneAfterFourDays(int ageHours) {
+        log.append("secret=1@1");
+        log.append("a=secret@2", "b=public@3");
+        log.live(Duration.ofHours(ageHours));
+        log.deleteBefore(2);
+        assertThat(storedBytes()).contains("secret");
+
+        log.live(Duration.ofDays(4));
+
+        assertThat(storedBytes()).contains("public").doesNotContain("secret");
+        log.assertConsistent("trimmed");
+    }
+
+    @Test
+    void deletedRecordGoesAlthoughEachPassRewritesItsSegment() {
+        log.setPolicy("compact,delete");
+        log.configure("max.compaction.lag.ms", "3600000");
+        log.append(IntStream.range(0, 20)
+                .mapToObj(i -> "k" + i + (i == 0 ? "=secret@1" : "=public@1"))
+                .toArray(String[]::new));
+        log.deleteBefore(1);
+
+        for (int i = 1; i <= 16; i++) {
+            log.append("k" + i + "=newer@2");
+            log.live(Duration.ofHours(6));
+        }
+
+        assertThat(storedBytes()).contains("public").doesNotContain("secret");
+    }
+
+    @Test
+    void logStartThatMovesEachHourCausesOneCopyADay() {
+        log.append(IntStream.range(0, 60).mapToObj(i -> "k" + i + "=v@" + i).toArray(String[]::new));
+        log.merge();
+        Set<ObjectId> copies = new HashSet<>();
+
+        for (int hour = 1; hour <= 48; hour++) {
+            log.deleteBefore(hour);
+            log.live(Duration.ofHours(1));
+            copies.add(log.segments().get(0).object());
+        }
+
+        assertThat(copies).hasSize(2);
+    }
+
+    @Test
+    void keyOfATombstoneInAQuietTopicIsGoneAfterSixDays() {
+        log.setPolicy("compact");
+        log.configure("max.compaction.lag.ms", "86400000");
+        log.append(
+                "secret=value@" + log.clock().millis(),
+                "public=" + "v".repeat(999) + "@" + log.clock().millis());
+        log.live(Duration.ofDays(2));
+        log.append("secret@" + log.clock().millis());
+
+        log.live(Duration.ofDays(2));
+        assertThat(log.existingOffsets())
+                .as("consumers get the tombstone for delete.retention.ms")
+                .containsExactly(1L, 2L);
+        log.live(Duration.ofDays(4));
+
+        assertThat(storedBytes()).contains("public").doesNotContain("secret");
+        log.passes(Duration.ofDays(9));
+        assertThat(log.swept().queueEntriesRestored()).isZero();
+        assertThat(log.runDue(StoreInterceptor.NONE).partitionsVisited()).isZero();
+    }
+
+    @Test
+    void passForTombstonesGoesOnInSeveralRunsAndLeavesNewRecords() {
+        log = new CompactedTopicEnvironment(1);
+        for (int i = 0; i < 3; i++) {
+            log.append("gone" + i + "@1", "k" + i + "=" + "v".repeat(999) + "@1");
+            log.merge();
+        }
+        log.compact();
+        log.append("k0=new@2");
+        log.merge();
+        LimitedCompactionRunner passes = new LimitedCompactionRunner(log);
+
+        assertThat(Stream.generate(() -> passes.run(1).getClass().getSimpleName())
+                        .limit(4))
+                .containsExactly("Unfinished", "Unfinished", "Done", "Idle");
+
+        assertThat(log.existingOffsets()).containsExactly(1L, 3L, 5L, 6L);
+    }
+
+    @Test
+    void trimOfTheLargestTimestampRebuildsTheIndex() {
+        log.append("future=v@4102444800000", "a=v@1");
+        log.merge();
+        log.append("b=v@2");
+        log.deleteBefore(1);
+
+        log.live(Duration.ofDays(2));
+
+        assertThat(log.head(log.partition).timeIndex().maxTimestampMs()).isEqualTo(2);
+        log.assertConsistent("rebuilt");
+    }
+
+    @Test
+    void trimForgetsTheAbortedTransactionsThatItErases() {
+        ProducerEpoch producer = new ProducerEpoch(7, (short) 0);
+        log.appendIn(producer, "x=aborted@1");
+        log.end(producer, false);
+        log.append("a=v@2");
+        log.deleteBefore(2);
+
+        log.live(Duration.ofDays(2));
+
+        assertThat(new LimitedCompactionRunner(log).abortedTransactionKeys()).isEmpty();
+    }
+
+    @Test
+    void retentionThatIsLoweredAfterAJoinDeletesInsideTheSegment() {
+        for (int day = 0; day < 8; day++) {
+            log.append("k" + day + "=day " + day + "@" + log.clock().millis());
+            log.merge();
+        }
+        log.live(Duration.ofHours(4));
+        assertThat(log.segments()).hasSize(1);
+
+        log.configure("retention.ms", "" + Duration.ofDays(5).toMillis());
+
+        log.live(Duration.ofHours(1));
+        assertThat(log.offsets().low()).isEqualTo(4);
+        log.live(Duration.ofDays(3));
+        assertThat(log.offsets().low()).isEqualTo(6);
+        assertThat(storedBytes()).contains("day 7").doesNotContain("day 3");
+    }
+}

@@ -1,0 +1,226 @@
+package io.tidemark.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Exhaustive;
+import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.SwapItem;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.range.RangePage;
+import io.tidemark.range.RangeQuery;
+import io.tidemark.record.StoredRecord;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.run.ActorScheduler;
+import io.tidemark.simulation.run.SimulatedProcess;
+import io.tidemark.store.SeededTestRunner;
+import io.tidemark.store.SilencedLogger;
+import io.tidemark.store.StoreUnavailableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Three processes maintain one partition, with crashes, lost replies and late writes, while others read it. The clock jumps
+ * by hours and days, so a stalled process is one that was frozen.
+ */
+@ResourceLock(SilencedLogger.LOCK)
+@Exhaustive
+final class SwapSimulationTest {
+
+    @RegisterExtension
+    static final SilencedLogger LOG = SilencedLogger.of("io.tidemark");
+
+    @Test
+    void joinsTrimsAndPassesLoseNothingAndBringNothingBack() throws InterruptedException {
+        List<Integer> joins = new ArrayList<>();
+        SeededTestRunner.forEach(6, 60, seed -> joins.add(new Simulation(seed).run()));
+        assertThat(joins).as("joins under faults").anyMatch(count -> count > 0);
+    }
+
+    private static final class Simulation {
+
+        private static final int ROUNDS = 26;
+        private static final int TIMES = 60;
+
+        private final Random random;
+        private final boolean compacts;
+        private final CompactedTopicEnvironment log;
+        private final ActorScheduler scheduler;
+        private final Set<StoredRecord> seen = new HashSet<>();
+        private final Set<StoredRecord> gone = new HashSet<>();
+        private List<LogSegment> segments = List.of();
+        private boolean isOver;
+        private int joins;
+
+        Simulation(long seed) {
+            this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+            this.compacts = random.nextInt(3) > 0;
+            this.log = new CompactedTopicEnvironment(
+                    seed,
+                    "cleanup.policy",
+                    "delete",
+                    "min.cleanable.dirty.ratio",
+                    random.nextBoolean() ? "0" : "0.3",
+                    "segment.ms",
+                    "60000");
+            this.scheduler = new ActorScheduler(random, this::observe);
+        }
+
+        int run() throws InterruptedException {
+            int oneIn = List.of(0, 100, 50, 25).get(random.nextInt(4));
+            List<Runnable> actors = new ArrayList<>(List.of(this::write));
+            for (int i = 0; i < 3; i++) {
+                actors.add(repeat(oneIn, this::maintain));
+            }
+            actors.add(repeat(0, this::read));
+            actors.add(repeat(0, this::lookUp));
+            scheduler.run(actors);
+            observe();
+            log.assertConsistent("after the faults");
+            log.open().forEach(producer -> log.end(producer, true));
+            for (int run = 0; run < 14; run++) {
+                log.passes(Duration.ofHours(13));
+                assertThat(log.runDue(StoreInterceptor.NONE).failed()).isEmpty();
+            }
+            int joinsUnderFaults = joins;
+            observe();
+            log.assertConsistent("at rest");
+            log.assertRangesEqualAScan("at rest");
+            assertThat(log.audit().orphanObjects()).isZero();
+            assertThat(SwapItem.read(log.items(), log.partition).swap()).isEmpty();
+            assertThat(segments)
+                    .noneMatch(segment -> segment.isReservation()
+                            || segment.hasRecordsBelow(log.offsets().low())
+                            || isCovered(segment));
+            return joinsUnderFaults;
+        }
+
+        private boolean isCovered(LogSegment segment) {
+            return segments.stream().anyMatch(other -> other.covers(segment));
+        }
+
+        private Runnable repeat(int faultsOneIn, Consumer<SimulatedProcess> action) {
+            SimulatedProcess process = new SimulatedProcess(
+                    log,
+                    scheduler,
+                    random,
+                    new SimulatedProcess.FaultRates(faultsOneIn, faultsOneIn == 0 ? 15 : 60, Duration.ofMinutes(1)));
+            return () -> {
+                while (!isOver) {
+                    action.accept(process);
+                    scheduler.awaitTurn(random.nextInt(40));
+                }
+            };
+        }
+
+        private void write() {
+            int firstCompacted = compacts ? random.nextInt(ROUNDS / 2) : -1;
+            for (int round = 0; round < ROUNDS; round++) {
+                if (round == firstCompacted) {
+                    log.setPolicy("compact,delete");
+                }
+                for (ProducerEpoch producer : log.open()) {
+                    log.end(producer, random.nextBoolean());
+                }
+                log.append(record(round), record(round), record(round));
+                if (random.nextInt(3) == 0) {
+                    log.appendIn(new ProducerEpoch(round, (short) 0), record(round), record(round));
+                }
+                scheduler.awaitTurn(random.nextInt(100));
+                if (random.nextInt(7) == 0) {
+                    log.deleteBefore(Math.min(
+                            log.head(log.partition).lastStableOffset(),
+                            log.offsets().low() + random.nextInt(8)));
+                }
+                scheduler.awaitTurn(random.nextInt(200));
+                log.passes(Duration.ofHours(random.nextInt(4) == 0 ? 3 : 26));
+            }
+            isOver = true;
+        }
+
+        private String record(int round) {
+            return "k" + random.nextInt(14) + (random.nextInt(5) == 0 ? "" : "=v" + round) + "@"
+                    + (random.nextInt(8) == 0 ? random.nextInt(TIMES) : 2 * round);
+        }
+
+        private void maintain(SimulatedProcess process) {
+            MaintenanceRequest request = switch (random.nextInt(8)) {
+                case 0 -> new MaintenanceRequest(Duration.ofMinutes(10), Set.of(MaintenanceStepName.SWEEP), Set.of());
+                case 1, 2 ->
+                    new MaintenanceRequest(
+                            Duration.ofMinutes(10), Set.of(MaintenanceStepName.JOIN), Set.of(log.topic.name()));
+                default -> new MaintenanceRequest(Duration.ofMinutes(10), Set.of(), Set.of(log.topic.name()));
+            };
+            try {
+                Instant begin = log.now();
+                Optional<MaintenanceReport> report = process.ask(tidemark -> tidemark.maintain(request));
+                if (!process.wasFaulty() && log.now().equals(begin)) {
+                    assertThat(report.orElseThrow().failed()).isEmpty();
+                }
+            } catch (StoreUnavailableException e) {
+                assertThat(e).hasMessageFindingMatch("blocked|at call");
+            }
+        }
+
+        private void read(SimulatedProcess process) {
+            boolean isBackward = random.nextBoolean();
+            Set<StoredRecord> goneBefore = Set.copyOf(gone);
+            List<StoredRecord> before = log.visibleRecords();
+            List<RangePage> pages = process.ask(reader -> log.readPages(
+                            reader,
+                            isBackward ? RangeQuery.Order.NEWEST : RangeQuery.Order.TIME,
+                            10 + random.nextInt(100)))
+                    .orElseThrow();
+            assertThat(CompactedTopicEnvironment.recordsOf(pages))
+                    .doesNotHaveDuplicates()
+                    .isSortedAccordingTo(
+                            Comparator.comparingLong(record -> isBackward ? -record.offset() : record.offset()))
+                    .noneMatch(record -> log.wasAborted(record) || goneBefore.contains(record))
+                    .containsAll(log.visibleRecords().stream()
+                            .filter(before::contains)
+                            .toList());
+        }
+
+        private void lookUp(SimulatedProcess process) {
+            long timeMs = random.nextInt(TIMES);
+            long high = log.offsets().high();
+            List<StoredRecord> before = existing();
+            long found = process.ask(reader -> log.offsetAt(reader, timeMs))
+                    .orElseThrow()
+                    .orElse(high);
+            assertThat(existing()).noneMatch(record -> record.offset() < found && record.timestampMs() >= timeMs);
+            if (found < high) {
+                assertThat(before).anyMatch(record -> record.offset() == found && record.timestampMs() >= timeMs);
+            }
+        }
+
+        private List<StoredRecord> existing() {
+            return log.fetchAll(log.offsets().low(), 1 << 20);
+        }
+
+        /** Scans the log after each change of a segment. */
+        private void observe() {
+            List<LogSegment> before = segments;
+            segments = log.segments();
+            if (segments.equals(before)) {
+                return;
+            }
+            joins += before.size() == segments.size() && segments.stream().anyMatch(this::isCovered) ? 1 : 0;
+            Set<StoredRecord> existing = Set.copyOf(existing());
+            assertThat(existing).noneMatch(gone::contains);
+            assertThat(compacts ? log.requiredRecords() : log.sentRecords()).allMatch(existing::contains);
+            seen.addAll(existing);
+            seen.stream().filter(record -> !existing.contains(record)).forEach(gone::add);
+        }
+    }
+}
