@@ -44,6 +44,7 @@ import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.RecentObjectCache;
 import io.tidemark.partition.SharedWindows;
 import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.partition.TailKeyReader;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicAndPartitionFinder;
 import io.tidemark.partition.TopicCache;
@@ -165,7 +166,12 @@ public final class Tidemark {
         ObjectStore cached = objects.isLocal() ? readable : new RecentObjectCache(readable, settings.cacheBytes());
         PartitionReader partitionReader = new PartitionReader(heads, cached);
         this.topics = new TopicAdmin(items, environment, topicCache, settings.topicDefaults());
-        this.tails = new TailWriter(directHeads, environment, settings.sealsInBackground(), topicCache::lastSeen);
+        this.tails = new TailWriter(
+                directHeads,
+                environment,
+                settings.sealsInBackground(),
+                topicCache::lastSeen,
+                Optional.of(new TailKeyReader(cached, environment.clock(), /* usesBucket= */ false)));
         this.transactions = new TransactionCoordinator(
                 items,
                 new TransactionMarkerWriter(topicCache, tails, environment),
@@ -184,7 +190,7 @@ public final class Tidemark {
         this.conditionalWrites = new ConditionalProduceService(
                 appendRecords,
                 partitions,
-                ConflictSearch.factory(partitionReader, environment.clock()),
+                ConflictSearch.factory(partitionReader, environment),
                 partition -> appendListener.accept(partition));
         this.userKeys = new UserIdempotencyKeys(partitions, partitionReader, idleProducers, environment.executor());
         Executor lookups = objects.isLocal() ? ParallelTaskRunner.CALLER : environment.executor();

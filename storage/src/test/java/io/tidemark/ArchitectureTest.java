@@ -42,6 +42,7 @@ class ArchitectureTest {
                     "store",
                     "layout",
                     "partition",
+                    "keyindex",
                     "transaction",
                     "pacing",
                     "produce",

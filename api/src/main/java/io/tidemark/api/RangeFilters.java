@@ -9,6 +9,7 @@ import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,6 +52,15 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
             together = verdict == Verdict.UNKNOWN ? verdict : together;
         }
         return together;
+    }
+
+    @Override
+    public Set<Long> keyHashes() {
+        return all.stream()
+                .map(RecordFilter::keyHashes)
+                .filter(hashes -> !hashes.isEmpty())
+                .findFirst()
+                .orElse(Set.of());
     }
 
     @Override

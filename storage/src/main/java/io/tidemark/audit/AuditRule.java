@@ -65,6 +65,11 @@ public enum AuditRule {
     INDEX_IS_CORRECT(
             "A time-index entry lets lookups skip a batch that may match: they may return wrong offsets.",
             "Delete the item of the entry, and report the problem. Without it, lookups are correct, only slower."),
+    KEY_INDEX_IS_CORRECT(
+            "The key index is damaged or lacks a record. Reads by key scan the offsets of a damaged file, but can miss such a record.",
+            "For a damaged file, run the maintenance step index-keys for the topic. Otherwise set tidemark.key.index to false,"
+                    + " report the problem, and set it to true again after two days."),
+
     /**
      * The leases of a share item lie below its {@code next} and do not overlap, and its counters agree with them. Its
      * {@code next} is not above the high watermark.

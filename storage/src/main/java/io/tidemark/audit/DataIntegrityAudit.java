@@ -202,7 +202,12 @@ public final class DataIntegrityAudit {
         try (EarlyDownloads downloads = new EarlyDownloads(objects)) {
             findings.decode(where, () -> PartitionHead.decode(PartitionHead.key(partition), head))
                     .map(decoded -> new PartitionUnderAudit(topic, partition, decoded, deep))
-                    .ifPresent(audited -> new PartitionAudit(downloads, items, audited, findings).check());
+                    .ifPresent(audited -> {
+                        new PartitionAudit(downloads, items, audited, findings).check();
+                        if (deep && topic.config().hasKeyIndex()) {
+                            new KeyIndexAudit(items, objects, audited, findings).check();
+                        }
+                    });
         }
     }
 

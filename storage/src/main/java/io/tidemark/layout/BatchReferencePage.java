@@ -1,12 +1,15 @@
 package io.tidemark.layout;
 
+import io.tidemark.record.Bytes;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemSize;
 import io.tidemark.store.ItemValue;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A page: a list of references to consecutive batches. New references are first added to the tail, a list in the
@@ -15,8 +18,10 @@ import java.util.Optional;
  *
  * @param baseOffset the base offset of the first batch
  * @param references 1 to {@link #MAX_REFERENCES} references, in offset order
+ * @param keys the packed {@link PageKeyFilter}s; empty without a key index
  */
-public record BatchReferencePage(long baseOffset, List<BatchReference> references) implements SegmentOrPage {
+public record BatchReferencePage(long baseOffset, List<BatchReference> references, Bytes keys)
+        implements SegmentOrPage {
     public static final int MAX_REFERENCES = 128;
 
     private static final String PREFIX = "B#";
@@ -26,12 +31,31 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
     private static final String SIZE = "bytes";
     private static final String REFERENCES = "refs";
 
+    private static final String KEYS = "keys";
+    private static final int WRITE_UNIT_BYTES = 1_024;
+
+    public BatchReferencePage(long baseOffset, List<BatchReference> references) {
+        this(baseOffset, references, Bytes.EMPTY);
+    }
+
     public BatchReferencePage {
         references = List.copyOf(references);
         if (references.isEmpty() || references.size() > MAX_REFERENCES) {
             throw new IllegalArgumentException(
                     "a page needs 1 to " + MAX_REFERENCES + " references, not " + references.size());
         }
+    }
+
+    /** Returns the page with a filter for the hashes of each reference. They use what is left of its last write unit. */
+    public BatchReferencePage withKeys(PartitionId partition, List<Set<Long>> hashes) {
+        int roomBytes =
+                Math.floorMod(-ItemSize.bytes(key(partition, baseOffset), encode()), WRITE_UNIT_BYTES) - KEYS.length();
+        return new BatchReferencePage(baseOffset, references, PageKeyFilter.pack(hashes, roomBytes));
+    }
+
+    /** Returns one filter for each reference. */
+    public List<PageKeyFilter> keyFilters() {
+        return PageKeyFilter.unpack(keys, references.size());
     }
 
     public static ItemKey key(PartitionId partition, long baseOffset) {
@@ -108,8 +132,11 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
     }
 
     public Item encode() {
-        return new ItemBuilder()
-                .version(BatchReference.layoutOf(references))
+        ItemBuilder item = new ItemBuilder();
+        if (!keys.isEmpty()) {
+            item.set(KEYS, ItemValue.of(keys));
+        }
+        return item.version(BatchReference.layoutOf(references))
                 .set(LAST_OFFSET, ItemValue.of(lastOffset()))
                 .set(MAX_TIMESTAMP, ItemValue.of(maxTimestampMs()))
                 .set(NEWEST_OBJECT, ItemValue.of(newestObjectMs()))
@@ -127,7 +154,10 @@ public record BatchReferencePage(long baseOffset, List<BatchReference> reference
             throw attributes.damaged(REFERENCES, "1 to " + MAX_REFERENCES + " references, but " + references.size());
         }
         attributes.requireVersionFor(REFERENCES, references);
-        BatchReferencePage page = new BatchReferencePage(baseOffset, references);
+        BatchReferencePage page = new BatchReferencePage(
+                baseOffset,
+                references,
+                item.attribute(KEYS).orElse(null) instanceof ItemValue.Blob keys ? keys.value() : Bytes.EMPTY);
         if (page.lastOffset() != attributes.number(LAST_OFFSET)) {
             throw attributes.damaged(LAST_OFFSET, "the last offset of its references, " + page.lastOffset());
         }

@@ -7,6 +7,7 @@ import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.TailKeyReader;
 import io.tidemark.partition.TailSealer;
 import io.tidemark.partition.TailWriter;
 import io.tidemark.partition.TopicCache;
@@ -226,7 +227,9 @@ public final class MaintenanceRunner {
         return new PartitionSteps(
                         List.of(
                                 new SealTailStep(
-                                        new TailSealer(new PartitionHeadStore(limited), environment.executor())),
+                                        new TailSealer(new PartitionHeadStore(limited), environment.executor()),
+                                        new TailKeyReader(
+                                                stores.objects(), environment.clock(), /* usesBucket= */ true)),
                                 new RetentionStep(limited, stores.objects()),
                                 new RebuildTimeIndexStep(limited, environment.clock(), isRebuildRequested),
                                 new DeleteObsoletePagesAndSegmentsStep(limited)),
@@ -240,6 +243,12 @@ public final class MaintenanceRunner {
                                         stores.objects(),
                                         environment,
                                         request.steps().contains(MaintenanceStepName.JOIN)),
+                                new IndexKeysStep(
+                                        limited,
+                                        stores.objects(),
+                                        environment,
+                                        mapSizeBytes,
+                                        request.steps().contains(MaintenanceStepName.INDEX_KEYS)),
                                 new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded),
                                 new AddPlacesStep(
                                         limited,

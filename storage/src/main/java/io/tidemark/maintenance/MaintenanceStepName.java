@@ -13,6 +13,7 @@ public enum MaintenanceStepName {
     MERGE("merge"),
     COMPACT("compact"),
     JOIN("join"),
+    INDEX_KEYS("index-keys"),
     OFFLOAD_PRODUCERS("offload-producers"),
     ADD_PLACES("add-places"),
     PURGE("purge"),

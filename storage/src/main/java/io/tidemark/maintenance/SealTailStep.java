@@ -2,10 +2,12 @@ package io.tidemark.maintenance;
 
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.partition.TailKeyReader;
 import io.tidemark.partition.TailSealer;
 import io.tidemark.store.ConditionalWriteResult;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * Maintenance step that seals the tail of a low-traffic partition. Otherwise its batches would not be merged, because
@@ -17,7 +19,10 @@ final class SealTailStep implements MaintenanceStep {
 
     private final TailSealer sealer;
 
-    SealTailStep(TailSealer sealer) {
+    private final TailKeyReader keys;
+
+    SealTailStep(TailSealer sealer, TailKeyReader keys) {
+        this.keys = keys;
         this.sealer = sealer;
     }
 
@@ -36,7 +41,12 @@ final class SealTailStep implements MaintenanceStep {
         if (due.isAfter(job.now())) {
             return MaintenanceStepResult.idleUntil(due);
         }
-        return sealer.seal(job.partition(), job.head()) instanceof ConditionalWriteResult.Applied<PartitionHead> applied
+        return sealer.seal(
+                                job.partition(),
+                                job.head(),
+                                Optional.of(keys)
+                                        .filter(any -> job.topic().config().hasKeyIndex()))
+                        instanceof ConditionalWriteResult.Applied<PartitionHead> applied
                 ? new MaintenanceStepResult.Done(applied.item(), true)
                 : new MaintenanceStepResult.Skipped("the tail was sealed or deleted meanwhile");
     }

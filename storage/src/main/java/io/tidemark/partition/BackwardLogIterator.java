@@ -54,6 +54,11 @@ final class BackwardLogIterator implements QueryingIterator<SegmentOrPage> {
         tail.removeIf(batch -> batch.baseOffset() >= end);
     }
 
+    /** Lets the first query load as many pages as it can. */
+    void expectManyPages() {
+        nextLimit = QueriedItems.MAX_ITEMS;
+    }
+
     @Override
     public boolean hasNext() {
         return from < end;

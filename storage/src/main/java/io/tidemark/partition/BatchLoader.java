@@ -92,6 +92,10 @@ public final class BatchLoader {
         return chunks;
     }
 
+    ObjectStore objects() {
+        return objects;
+    }
+
     /** Returns whether reads need no round trip. Then it is faster to read little, and to read again if that is needed. */
     boolean isLocal() {
         return objects.isLocal();

@@ -1,6 +1,8 @@
 package io.tidemark.partition;
 
 import io.tidemark.concurrent.WorkMemory;
+import io.tidemark.layout.KeyFileList;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SegmentOrPage;
 import io.tidemark.layout.TimeIndexEntry;
@@ -8,6 +10,7 @@ import io.tidemark.record.OffsetAndTimestamp;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -192,6 +195,40 @@ public final class PartitionSnapshot {
                 return unread.remove();
             }
         };
+    }
+
+    /** Returns the segment of an offset below {@link #mergedOffset}. Several threads may call this at once. */
+    public LogSegment segmentAt(long offset) {
+        return (LogSegment) LogIterator.of(items, partition, head, offset).next();
+    }
+
+    /**
+     * Returns the pages of offsets that are not merged, and a page for each reference of the tail.
+     *
+     * @param needsAll whether the first query should load several hundred pages
+     */
+    public Iterator<SegmentOrPage> pages(long from, long end, boolean isBackward, boolean needsAll) {
+        if (isBackward) {
+            BackwardLogIterator pages = new BackwardLogIterator(items, partition, head, from, end, end - from);
+            if (needsAll && from == mergedOffset()) {
+                pages.expectManyPages();
+            }
+            return pages;
+        }
+        LogIterator<SegmentOrPage> pages =
+                LogIterator.of(items, partition, head, from).expecting(Integer.MAX_VALUE, end - from);
+        if (needsAll) {
+            pages.expectAll();
+        }
+        return pages;
+    }
+
+    public KeyFileList readKeyFiles() {
+        return KeyFileList.read(items, partition);
+    }
+
+    public ObjectStore objects() {
+        return loader.objects();
     }
 
     /** Returns whether {@link #load} reads this range from a remote table. */

@@ -38,6 +38,10 @@ public final class RecentObjectCache implements ObjectStore {
         return isCreated;
     }
 
+    boolean has(String key) {
+        return recent.get(key).isPresent();
+    }
+
     private Optional<Bytes> kept(ObjectRange range) {
         return recent.get(range.key()).map(content -> content.part(range.position(), range.length()));
     }

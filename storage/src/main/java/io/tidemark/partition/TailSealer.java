@@ -46,14 +46,24 @@ public final class TailSealer {
      * @return the new head, or {@code ConditionFailed} after a conflict with a concurrent seal or record deletion
      */
     public ConditionalWriteResult<PartitionHead> seal(PartitionId partition, PartitionHead head) {
+        return seal(partition, head, Optional.empty());
+    }
+
+    /** @param keys present if the topic has a key index */
+    public ConditionalWriteResult<PartitionHead> seal(
+            PartitionId partition, PartitionHead head, Optional<TailKeyReader> keys) {
         BatchReferencePage own = new BatchReferencePage(head.offsets().sealed(), head.tail());
-        List<Supplier<BatchReferencePage>> writes = List.of(() -> putPage(partition, own), () -> {
-            putIndexEntry(partition, head, own);
-            return own;
-        });
+        List<Supplier<BatchReferencePage>> writes = List.of(
+                () -> putPage(
+                        partition,
+                        keys.map(reader -> reader.addFilters(partition, own)).orElse(own)),
+                () -> {
+                    putIndexEntry(partition, head, own);
+                    return own;
+                });
         BatchReferencePage stored =
                 ParallelTaskRunner.map(executor, writes, Supplier::get).get(0);
-        if (!stored.equals(own)) {
+        if (!stored.references().equals(own.references())) {
             putIndexEntry(partition, head, stored);
         }
         return heads.update(partition, commit(head, stored));

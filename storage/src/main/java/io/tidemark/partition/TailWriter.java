@@ -45,6 +45,7 @@ public final class TailWriter {
 
     private final PartitionHeadStore heads;
     private final TailSealer sealer;
+    private final Function<TopicName, Optional<TailKeyReader>> keysOf;
     private final IdleProducerStore offloadedProducers;
     private final MaintenanceScheduler scheduler;
     private final RuntimeEnvironment environment;
@@ -56,7 +57,7 @@ public final class TailWriter {
 
     /** Creates a writer that uses no background task for sealing: the appending thread seals a long tail itself. */
     public TailWriter(PartitionHeadStore heads, RuntimeEnvironment environment) {
-        this(heads, environment, false, topic -> Optional.empty());
+        this(heads, environment, false, topic -> Optional.empty(), Optional.empty());
     }
 
     /** @param knownTopics returns a topic without a request, so that a short retention can be applied in time */
@@ -64,7 +65,12 @@ public final class TailWriter {
             PartitionHeadStore heads,
             RuntimeEnvironment environment,
             boolean sealsInBackground,
-            Function<TopicName, Optional<Topic>> knownTopics) {
+            Function<TopicName, Optional<Topic>> knownTopics,
+            Optional<TailKeyReader> keys) {
+        this.keysOf = topic -> knownTopics
+                .apply(topic)
+                .filter(known -> known.config().hasKeyIndex())
+                .flatMap(indexed -> keys);
         this.sealsInBackground = sealsInBackground;
         this.heads = heads;
         this.sealer = new TailSealer(heads, environment.executor());
@@ -100,21 +106,21 @@ public final class TailWriter {
             return;
         }
         if (sealsInBackground) {
-            startBackgroundSeal(partition, head);
+            startBackgroundSeal(partition, head, keysOf.apply(topic));
         } else {
-            seal(partition, head);
+            trySeal(partition, head, keysOf.apply(topic), failure -> false);
         }
     }
 
     /** Moves the tail into a page in the background, unless such a task already runs for this partition. */
-    private void startBackgroundSeal(PartitionId partition, PartitionHead head) {
+    private void startBackgroundSeal(PartitionId partition, PartitionHead head, Optional<TailKeyReader> keys) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         if (backgroundSeals.putIfAbsent(partition, ended) != null) {
             return;
         }
         environment.runInBackground(() -> {
             try {
-                sealWhileLong(partition, head);
+                sealWhileLong(partition, head, keys);
             } finally {
                 backgroundSeals.remove(partition, ended);
                 ended.complete(true);
@@ -126,14 +132,14 @@ public final class TailWriter {
      * Repeats a throttled seal. Otherwise the head would grow until the next seal. Each of its updates would then cost
      * more units, just when the table has too few.
      */
-    private void sealWhileLong(PartitionId partition, PartitionHead head) {
+    private void sealWhileLong(PartitionId partition, PartitionHead head, Optional<TailKeyReader> keys) {
         ThrottlingRetry retry = new ThrottlingRetry(environment, BACKOFF);
         Predicate<StoreUnavailableException> repeats =
                 e -> retry.pauseAfter(e, (failure, failures, pause) -> failures < MAX_THROTTLED_TRIES);
         while (true) {
             // The tail may have grown meanwhile, or another process may have sealed it.
             PartitionHead newest = newest(partition, head);
-            if (newest.tail().size() < SEAL_LENGTH || !trySeal(partition, newest, repeats)) {
+            if (newest.tail().size() < SEAL_LENGTH || !trySeal(partition, newest, keys, repeats)) {
                 return;
             }
             spread(partition, head);
@@ -194,13 +200,17 @@ public final class TailWriter {
      * retries.
      */
     public void seal(PartitionId partition, PartitionHead head) {
-        trySeal(partition, head, failure -> false);
+        trySeal(partition, head, Optional.empty(), failure -> false);
     }
 
     /** Returns whether the seal was throttled, and must be repeated. */
-    private boolean trySeal(PartitionId partition, PartitionHead head, Predicate<StoreUnavailableException> repeats) {
+    private boolean trySeal(
+            PartitionId partition,
+            PartitionHead head,
+            Optional<TailKeyReader> keys,
+            Predicate<StoreUnavailableException> repeats) {
         try {
-            if (sealer.seal(partition, head) instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
+            if (sealer.seal(partition, head, keys) instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
                 offloadedProducers.offloadAll(
                         partition, applied.item(), environment.clock().instant());
             }

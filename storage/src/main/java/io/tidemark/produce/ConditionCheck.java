@@ -3,7 +3,7 @@ package io.tidemark.produce;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RequestDeadline;
-import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -22,7 +22,12 @@ public interface ConditionCheck {
          * @param searched gets the number of bytes of each read
          */
         ConditionCheck create(
-                PartitionId partition, long offset, Set<Bytes> keys, RequestDeadline deadline, LongConsumer searched);
+                Topic topic,
+                int partition,
+                long offset,
+                Set<Bytes> keys,
+                RequestDeadline deadline,
+                LongConsumer searched);
     }
 
     /** Returns an offset such that no record from the condition's offset up to it counts. */

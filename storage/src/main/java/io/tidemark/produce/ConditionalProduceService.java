@@ -175,7 +175,7 @@ public final class ConditionalProduceService {
             long offset,
             Set<Bytes> keys,
             LongConsumer searched) {
-        ConditionCheck check = checks.create(topic.partition(partition), offset, keys, request.deadline(), searched);
+        ConditionCheck check = checks.create(topic, partition, offset, keys, request.deadline(), searched);
         List<ResultOrError<RecordAppendResult>> results = records.produceOnCondition(request, topic, partition, check);
         if (results.get(0) instanceof ResultOrError.Failure<RecordAppendResult> failed) {
             return failed.details().equals(AppendDecision.CONDITION_UNMET)

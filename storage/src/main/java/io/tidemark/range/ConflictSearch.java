@@ -6,6 +6,7 @@ import io.tidemark.layout.PartitionHead;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.partition.BatchByteRange;
 import io.tidemark.partition.BatchLoader;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.produce.ConditionCheck;
@@ -14,8 +15,10 @@ import io.tidemark.produce.ConditionalWriteOutcome.Unmet;
 import io.tidemark.produce.ProduceLimits;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.KeyHashes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.topic.PartitionId;
 import java.time.Clock;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 
 /** Checks the condition of one write. All its parts together read as much as one page of a search. */
 public final class ConflictSearch implements ConditionCheck {
@@ -46,6 +50,7 @@ public final class ConflictSearch implements ConditionCheck {
     private final PartitionId partition;
     private final Set<Bytes> keys;
     private final ReadBudget budget;
+    private final KeySearch search;
     private long checkedUpTo;
     private long readBytes;
     private boolean readsSingleBlocks;
@@ -58,7 +63,9 @@ public final class ConflictSearch implements ConditionCheck {
             PartitionId partition,
             long offset,
             Set<Bytes> keys,
-            ReadBudget budget) {
+            ReadBudget budget,
+            KeySearch search) {
+        this.search = search;
         this.reader = reader;
         this.clock = clock;
         this.partition = partition;
@@ -67,14 +74,17 @@ public final class ConflictSearch implements ConditionCheck {
         this.budget = budget;
     }
 
-    public static Factory factory(PartitionReader reader, Clock clock) {
-        return (partition, offset, keys, deadline, searched) -> new ConflictSearch(
-                reader,
-                clock,
-                partition,
-                offset,
-                keys,
-                new ReadBudget(clock, deadline, /* partitions= */ 1, ReadBudget.MAX_TIME, searched));
+    public static Factory factory(PartitionReader reader, RuntimeEnvironment environment) {
+        Executor executor = reader.isLocal() ? ParallelTaskRunner.CALLER : environment.executor();
+        return (topic, partition, offset, keys, deadline, searched) -> {
+            ReadBudget budget =
+                    new ReadBudget(environment.clock(), deadline, /* partitions= */ 1, ReadBudget.MAX_TIME, searched);
+            boolean usesIndex = topic.config().hasKeyIndex() && !keys.isEmpty() && keys.size() <= KeySearch.MAX_KEYS;
+            KeySearch search =
+                    new KeySearch(usesIndex ? KeyHashes.ofKeys(keys) : Set.of(), TimeRange.ALL, executor, budget);
+            return new ConflictSearch(
+                    reader, environment.clock(), topic.partition(partition), offset, keys, budget, search);
+        };
     }
 
     @Override
@@ -131,7 +141,7 @@ public final class ConflictSearch implements ConditionCheck {
                 return false;
             }
             while (checkedUpTo < end) {
-                if (!searchAll(new LogStretch(snapshot, Offsets.forward(checkedUpTo, end), end - checkedUpTo))) {
+                if (!searchAll(search.open(snapshot, Offsets.forward(checkedUpTo, end), end - checkedUpTo))) {
                     if (unmet.isEmpty() && (budget.isUsedUp() || budget.isOutOfCpuTime())) {
                         refuse(Reason.UNFINISHED, checkedUpTo);
                     }

@@ -89,7 +89,8 @@ final class HistogramCounter {
                         .count(
                                 snapshot,
                                 turn.cursor().orElseGet(() -> start(turn.partition(), snapshot, buckets.times())),
-                                estimating));
+                                estimating,
+                                snapshots.newSearch(query, estimating)));
     }
 
     private PartitionCursor start(int partition, PartitionSnapshot snapshot, TimeRange times) {

@@ -38,6 +38,25 @@ final class LogStretch {
 
     private final QueryingIterator<BatchByteRange> ranges;
 
+    /** How many matches the key index expects in a range, if it knows that. */
+    private final Map<BatchByteRange, Long> hits;
+
+    /** All aborted transactions among some offsets. */
+    record Aborts(Offsets offsets, List<AbortedTransaction> transactions) {
+
+        /** Loads them for the wanted offsets that come next. */
+        static Aborts read(PartitionSnapshot snapshot, Offsets wanted, long expectedRecords) {
+            if (wanted.isBackward()) {
+                AbortedTransactionList.Last aborted =
+                        snapshot.abortedBelow(wanted.from(), wanted.end(), expectedRecords);
+                return new Aborts(wanted.within(aborted.from(), wanted.end()), aborted.transactions());
+            }
+            AbortedTransactionList aborted = snapshot.abortedFrom(wanted.from());
+            boolean isCut = aborted.end() < snapshot.lastStableOffset();
+            return new Aborts(isCut ? wanted.within(wanted.from(), aborted.end()) : wanted, aborted.transactions());
+        }
+    }
+
     /** Receives records one by one. Returns true to get the next, and false to stop. */
     interface RecordVisitor {
         /** If the record is too large to read, it has only its offset and timestamp. */
@@ -50,20 +69,29 @@ final class LogStretch {
      *
      * @param expectedRecords how many records the caller will probably look at
      */
-    LogStretch(PartitionSnapshot snapshot, Offsets wanted, long expectedRecords) {
+    static LogStretch scan(PartitionSnapshot snapshot, Offsets wanted, long expectedRecords) {
+        Aborts aborts = Aborts.read(snapshot, wanted, expectedRecords);
+        Offsets offsets = aborts.offsets();
+        return new LogStretch(
+                snapshot,
+                aborts,
+                offsets.isBackward()
+                        ? snapshot.batchRangesBackwards(offsets.from(), offsets.end(), expectedRecords)
+                        : snapshot.batchRangesWithReadAhead(offsets.from(), 0, expectedRecords),
+                Map.of());
+    }
+
+    /** @param ranges come from items that are read after the aborted transactions */
+    LogStretch(
+            PartitionSnapshot snapshot,
+            Aborts known,
+            QueryingIterator<BatchByteRange> ranges,
+            Map<BatchByteRange, Long> hits) {
         this.snapshot = snapshot;
-        if (wanted.isBackward()) {
-            AbortedTransactionList.Last aborted = snapshot.abortedBelow(wanted.from(), wanted.end(), expectedRecords);
-            this.offsets = wanted.within(aborted.from(), wanted.end());
-            this.aborts = aborted.transactions();
-            this.ranges = snapshot.batchRangesBackwards(offsets.from(), offsets.end(), expectedRecords);
-        } else {
-            AbortedTransactionList aborted = snapshot.abortedFrom(wanted.from());
-            boolean isCut = aborted.end() < snapshot.lastStableOffset();
-            this.offsets = isCut ? wanted.within(wanted.from(), aborted.end()) : wanted;
-            this.aborts = aborted.transactions();
-            this.ranges = snapshot.batchRangesWithReadAhead(offsets.from(), 0, expectedRecords);
-        }
+        this.offsets = known.offsets();
+        this.aborts = known.transactions();
+        this.ranges = ranges;
+        this.hits = hits;
         for (AbortedTransaction abort : aborts) {
             abortsByProducer
                     .computeIfAbsent(abort.producerId(), id -> new TreeMap<>())
@@ -89,6 +117,15 @@ final class LogStretch {
 
     Offsets offsets() {
         return offsets;
+    }
+
+    /** Returns how many of the unread records of a range may match, as an estimate. */
+    long likelyRecords(BatchByteRange range, Offsets unread) {
+        return isHit(range) ? Math.min(hits.getOrDefault(range, 0L), unread.recordsOf(range)) : unread.recordsOf(range);
+    }
+
+    boolean isHit(BatchByteRange range) {
+        return !hits.isEmpty() && hits.containsKey(range);
     }
 
     /** Returns whether {@link #nextRange} must wait for the table. */

@@ -54,6 +54,15 @@ record Offsets(long from, long end, boolean isBackward) {
         return startingAt(isBackward ? first - 1 : last + 1);
     }
 
+    /** Returns what the read has passed when it has come to the rest. */
+    Offsets before(Offsets rest) {
+        return isBackward ? within(rest.end, end) : within(from, rest.from);
+    }
+
+    Offsets within(Offsets other) {
+        return within(other.from, other.end);
+    }
+
     /** Returns the part that lies between these bounds. */
     Offsets within(long otherFrom, long otherEnd) {
         long first = Math.min(Math.max(from, otherFrom), end);

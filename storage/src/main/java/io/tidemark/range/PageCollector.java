@@ -119,6 +119,7 @@ final class PageCollector {
         boolean mayShare = query.order() != RangeQuery.Order.PARTITION;
         while (mayShare
                 && !first.hasStarted()
+                && !first.usesKeyIndex()
                 && scanners.size() < START_TOGETHER
                 && !waiting.isEmpty()
                 && !waiting.element().hasStarted()) {

@@ -82,7 +82,7 @@ final class PagePlan {
     }
 
     private void addPartsOf(PartitionScanner scanner) {
-        double first = turn(scanner, scanner.timeMs());
+        double first = turn(scanner, scanner.knownTimeMs());
         double end = Math.max(first, turn(scanner, scanner.lastMatchMs()));
         Spread matches = new Spread(first, end, scanner.matchCount() * demand.recordsPerMatch(), 0);
         parts.add(new Part(Kind.MATCHES, scanner, Optional.empty(), first, matches));
@@ -95,7 +95,7 @@ final class PagePlan {
             end = addRanges(scanner, candidates.get(), end);
         }
         if (candidates.map(Candidates::canList).orElse(true)) {
-            double records = unlistedRecords(scanner, end);
+            double records = scanner.usesKeyIndex() ? 0 : unlistedRecords(scanner, end);
             parts.add(new Part(
                     Kind.UNLISTED,
                     scanner,
@@ -118,7 +118,7 @@ final class PagePlan {
             boolean holdsTurn = scanner.holdsTurnFor(range);
             double start = holdsTurn ? reached : Math.max(reached, turn(scanner, query.isBackward() ? maxMs : minMs));
             end = holdsTurn ? reached : Math.max(start, turn(scanner, lastMs));
-            double records = scanner.unread().recordsOf(range);
+            double records = candidates.stretch().likelyRecords(range, scanner.unread());
             parts.add(new Part(
                     candidates.isDownloaded(i) ? Kind.DOWNLOADED : Kind.LISTED,
                     scanner,
@@ -179,7 +179,7 @@ final class PagePlan {
             if (turn >= spread.end()) {
                 records += spread.records();
                 bytes += spread.bytes();
-            } else if (turn >= spread.start() && isOfRecord(part.scanner(), turn)) {
+            } else if (turn >= spread.start() && spread.records() > 0 && isOfRecord(part.scanner(), turn)) {
                 double share = (turn - spread.start()) / (spread.end() - spread.start());
                 // The first record lies at the start.
                 records += 1 + share * (spread.records() - 1);

@@ -68,7 +68,7 @@ final class PartitionCounter {
     }
 
     /** @param estimating limits the reading of items, which goes on when the budget for counting is used up */
-    Result count(PartitionSnapshot snapshot, PartitionCursor cursor, ReadBudget estimating) {
+    Result count(PartitionSnapshot snapshot, PartitionCursor cursor, ReadBudget estimating, KeySearch keys) {
         Offsets offsets = Offsets.forward(cursor.next(), cursor.end())
                 .within(
                         snapshot.logStartOffset(),
@@ -76,7 +76,7 @@ final class PartitionCounter {
         next = offsets.from();
         boolean mustAdvance = duty == Duty.ADVANCE;
         long reached = UnreadRange.visitAll(
-                snapshot,
+                left -> keys.open(snapshot, left, Long.MAX_VALUE),
                 offsets,
                 counted.times(),
                 offset -> (mustAdvance && offset == offsets.from()) || !estimating.isUsedUp(),

@@ -34,6 +34,7 @@ final class PartitionScanner {
     private final ReadBudget budget;
     private final Forecast forecast;
     private final EarlyDownloads downloads;
+    private final KeySearch keys;
     private final Supplier<PartitionSnapshot> snapshots;
 
     private final Deque<Match> found = new ArrayDeque<>();
@@ -105,7 +106,9 @@ final class PartitionScanner {
             Share share,
             ReadBudget budget,
             Forecast forecast,
-            EarlyDownloads downloads) {
+            EarlyDownloads downloads,
+            KeySearch keys) {
+        this.keys = keys;
         this.partition = cursor.partition();
         this.unread = new Offsets(cursor.next(), cursor.end(), query.isBackward());
         this.timeMs = cursor.timeMs();
@@ -127,6 +130,15 @@ final class PartitionScanner {
 
     long timeMs() {
         return timeMs;
+    }
+
+    boolean usesKeyIndex() {
+        return keys.usesIndex();
+    }
+
+    /** Returns what {@link #timeMs} becomes at the next step without any request. */
+    long knownTimeMs() {
+        return found.isEmpty() ? Math.min(timeMs, keys.ceilingMs(unread)) : timeMs;
     }
 
     boolean hasStarted() {
@@ -261,6 +273,10 @@ final class PartitionScanner {
      */
     void step(boolean isFirst) {
         hasStarted = true;
+        if (knownTimeMs() < timeMs) {
+            timeMs = knownTimeMs();
+            return;
+        }
         try {
             if (candidates.isEmpty() && !unread.isEmpty()) {
                 open();
@@ -314,9 +330,7 @@ final class PartitionScanner {
         }
         if (!unread.isEmpty()) {
             candidates = Optional.of(new Candidates(
-                    new LogStretch(snapshot, unread, stepRecords),
-                    query.selection().times(),
-                    downloads));
+                    keys.open(snapshot, unread, stepRecords), query.selection().times(), downloads));
         }
         opensInTurn = false;
     }
@@ -376,12 +390,16 @@ final class PartitionScanner {
         }
         noteRead(
                 found.size() - foundBefore,
-                ranges.stream().mapToLong(before::recordsOf).sum());
+                Math.max(
+                        found.size() - foundBefore,
+                        ranges.stream()
+                                .mapToLong(range -> stretch.likelyRecords(range, before))
+                                .sum()));
         staleSnapshots = 0;
         current.removeFirst(stepRanges);
         stepRanges = 0;
         passSkipped(current);
-        if (unread.isBackward() && found.isEmpty() && !unread.isEmpty()) {
+        if (unread.isBackward() && found.isEmpty() && !unread.isEmpty() && !stretch.isHit(ranges.get(0))) {
             ceiling.after(ranges, stretch, unread, /* mayQuery= */ !isReady())
                     .ifPresent(limitMs -> timeMs = Math.min(timeMs, limitMs));
         }
@@ -410,6 +428,7 @@ final class PartitionScanner {
         }
         if (!current.stretch().offsets().contains(unread.next())) {
             closeStretch();
+            unusedSnapshot = Optional.of(current.stretch().snapshot()).filter(any -> keys.usesIndex());
         }
     }
 

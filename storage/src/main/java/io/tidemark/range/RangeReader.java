@@ -131,13 +131,15 @@ final class RangeReader {
 
     private PartitionScanner scanner(PartitionCursor cursor, Optional<PartitionSnapshot> snapshot) {
         int sharing = query.order() == RangeQuery.Order.PARTITION ? 1 : partitions.size();
+        KeySearch keys = snapshots.newSearch(query, budget);
+        // One partition usually has all records of a key.
         PartitionScanner.Share share = new PartitionScanner.Share(
-                (limits.maxRecords() - 1) / sharing + 1,
+                keys.usesIndex() ? limits.maxRecords() : (limits.maxRecords() - 1) / sharing + 1,
                 Math.min(limits.maxBytes(), WAITING_BYTES / sharing),
                 emptyRecordBytes);
         Supplier<PartitionSnapshot> fresh = () -> read(cursor.partition(), Function.identity());
         return new PartitionScanner(
-                cursor, snapshot, fresh, query, matcher, limits, share, budget, forecast, snapshots.downloads());
+                cursor, snapshot, fresh, query, matcher, limits, share, budget, forecast, snapshots.downloads(), keys);
     }
 
     private RangePage page(List<PartitionScanner> scanners, Optional<RangePage.Start> start) {

@@ -1,6 +1,8 @@
 package io.tidemark.range;
 
+import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
+import java.util.Set;
 
 /** A test that selects the records of one page of a time range. Several threads call it at once. */
 public interface RecordFilter {
@@ -10,6 +12,11 @@ public interface RecordFilter {
         NO,
         /** The record is too large for the test. A read returns it without content. */
         UNKNOWN
+    }
+
+    /** Returns the filter for the records whose key has exactly these bytes. It uses the topic's key index, if there is one. */
+    static RecordFilter ofKey(Bytes key) {
+        return new SameKeyFilter(key);
     }
 
     /** Returns a text that differs between filters that select different records. A page token is bound to it. */
@@ -33,4 +40,9 @@ public interface RecordFilter {
 
     /** Returns whether the tests have done enough work for one page. The page then ends as soon as it has advanced. */
     boolean isSpent();
+
+    /** Returns hashes of the key index, of which each wanted record has one; none to test all records. Their values are internal. */
+    default Set<Long> keyHashes() {
+        return Set.of();
+    }
 }

@@ -42,7 +42,12 @@ final class TimeSpanFinder {
             PartitionSnapshot snapshot, RangeSelection selection, ReadBudget budget, int partitions) {
         TimeSpanFinder finder = new TimeSpanFinder(selection, budget);
         Offsets offsets = LogStretch.offsetsOf(snapshot, selection.times(), selection.isolation());
-        if (UnreadRange.visitAll(snapshot, offsets, selection.times(), offset -> !budget.isUsedUp(), finder::visit)
+        if (UnreadRange.visitAll(
+                        left -> LogStretch.scan(snapshot, left, Long.MAX_VALUE),
+                        offsets,
+                        selection.times(),
+                        offset -> !budget.isUsedUp(),
+                        finder::visit)
                 < offsets.end()) {
             finder.accept(snapshot.head().maxTimestampMs());
         }

@@ -6,6 +6,7 @@ import io.tidemark.partition.PartitionReader;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.topic.Topic;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
@@ -21,6 +22,18 @@ record TopicSnapshots(Topic topic, PartitionReader reader, EarlyDownloads downlo
     /** Calls the query with a new snapshot, and again if maintenance moves the data meanwhile. */
     <T> T read(int partition, Function<PartitionSnapshot, T> query) {
         return reader.read(topic.partition(partition), query).orElseThrow(MissingHeadException::new);
+    }
+
+    /** Returns the search for one partition. */
+    KeySearch newSearch(RangeQuery query, ReadBudget budget) {
+        return new KeySearch(
+                query.filter()
+                        .filter(any -> topic.config().hasKeyIndex())
+                        .map(RecordFilter::keyHashes)
+                        .orElse(Set.of()),
+                query.selection().times(),
+                reader.isLocal() ? ParallelTaskRunner.CALLER : executor,
+                budget);
     }
 
     <T, R> List<R> inParallel(List<T> parts, Function<T, R> call) {

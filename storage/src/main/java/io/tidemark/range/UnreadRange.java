@@ -1,9 +1,9 @@
 package io.tidemark.range;
 
 import io.tidemark.partition.BatchByteRange;
-import io.tidemark.partition.PartitionSnapshot;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /** A byte range that may have selected records. Only its stored bounds are known. */
@@ -15,14 +15,14 @@ record UnreadRange(LogStretch stretch, BatchByteRange range) {
      * @return the offset up to which it has come
      */
     static long visitAll(
-            PartitionSnapshot snapshot,
+            Function<Offsets, LogStretch> stretches,
             Offsets offsets,
             TimeRange times,
             LongPredicate goesOn,
             Consumer<UnreadRange> visitor) {
         long next = offsets.from();
         while (next < offsets.end() && goesOn.test(next)) {
-            LogStretch stretch = new LogStretch(snapshot, offsets.startingAt(next), Long.MAX_VALUE);
+            LogStretch stretch = stretches.apply(offsets.startingAt(next));
             long end = stretch.offsets().end();
             while (next < end && goesOn.test(next)) {
                 Optional<BatchByteRange> range = stretch.nextRange();

@@ -104,12 +104,12 @@ final class MaintenanceQueueRepair {
         restored++;
     }
 
-    /** An entry from before a migration may wait for a retention of years. Swaps do not wait for that. */
+    /** An entry from before a migration may wait for a retention of years. Work that is due does not wait for that. */
     private boolean lacksEntry(ReferencedObjectFinder.CheckedPartition checked) {
         Instant queued = queuedPartitions.get(checked.partition());
         return queued == null
-                ? checked.needsSwaps() || needsMaintenance(checked)
-                : checked.needsSwaps() && queued.isAfter(now.plus(OrphanObjectSweep.EVERY));
+                ? checked.isDue() || needsMaintenance(checked)
+                : checked.isDue() && queued.isAfter(now.plus(OrphanObjectSweep.EVERY));
     }
 
     private boolean needsMaintenance(ReferencedObjectFinder.CheckedPartition checked) {

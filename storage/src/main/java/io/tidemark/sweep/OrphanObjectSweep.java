@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +93,7 @@ public final class OrphanObjectSweep {
         this.items = items;
         this.environment = environment;
         this.layout = new StoreLayout(items, environment.clock());
-        this.finder = new ReferencedObjectFinder(items, environment.executor(), layout);
+        this.finder = new ReferencedObjectFinder(objects, items, environment.executor(), layout);
         this.grace = grace;
         this.segmentGrace = SEGMENT_GRACE;
         this.maxIds = maxIds;
@@ -103,7 +104,7 @@ public final class OrphanObjectSweep {
         this.items = items;
         this.environment = environment;
         this.layout = new StoreLayout(items, environment.clock());
-        this.finder = new ReferencedObjectFinder(items, environment.executor(), layout);
+        this.finder = new ReferencedObjectFinder(objects, items, environment.executor(), layout);
         this.grace = GRACE_OF_ONLY_PROCESS;
         this.segmentGrace = Duration.ZERO;
         this.maxIds = ReferencedObjectIds.MAX_IDS;
@@ -329,8 +330,18 @@ public final class OrphanObjectSweep {
         private List<SegmentOrphanFinder.Listed> orphansOfPartition(
                 List<SegmentOrphanFinder.Listed> own, long cutoffMs) {
             try {
-                return new SegmentOrphanFinder(items, own.get(0).partition(), cutoffMs)
-                        .orphansAmong(own, environment.random());
+                PartitionId partition = own.get(0).partition();
+                List<SegmentOrphanFinder.Listed> segments =
+                        own.stream().filter(object -> !object.isKeyFile()).toList();
+                List<SegmentOrphanFinder.Listed> keyFiles = own.stream()
+                        .filter(SegmentOrphanFinder.Listed::isKeyFile)
+                        .toList();
+                return Stream.concat(
+                                new KeyFileSweep(items, objects, partition)
+                                        .orphansAmong(keyFiles, environment.clock()).stream(),
+                                new SegmentOrphanFinder(items, partition, cutoffMs)
+                                        .orphansAmong(segments, environment.random()).stream())
+                        .toList();
             } catch (UnreadableItemException e) {
                 damage = Optional.of(e);
                 return List.of();

@@ -18,6 +18,7 @@ import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
+import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.time.Instant;
@@ -40,12 +41,14 @@ final class ReferencedObjectFinder {
     /** How many partitions are read at the same time. */
     private static final int PARTITIONS_AT_ONCE = 64;
 
+    private final ObjectStore objects;
     private final ItemStore items;
     private final PartitionHeadStore heads;
     private final Executor executor;
     private final StoreLayout layout;
 
-    ReferencedObjectFinder(ItemStore items, Executor executor, StoreLayout layout) {
+    ReferencedObjectFinder(ObjectStore objects, ItemStore items, Executor executor, StoreLayout layout) {
+        this.objects = objects;
         this.layout = layout;
         this.items = items;
         this.heads = new PartitionHeadStore(items);
@@ -58,10 +61,10 @@ final class ReferencedObjectFinder {
      * A partition that was scanned for references to objects.
      *
      * @param hasObsoleteItems whether the partition has segments or pages that maintenance must delete
-     * @param needsSwaps whether it has segments to join or trim, expired tombstones, or an unfinished swap
+     * @param isDue whether it has segments to join, trim or index, expired tombstones, or an unfinished swap
      */
     record CheckedPartition(
-            Topic topic, PartitionId partition, PartitionHead head, boolean hasObsoleteItems, boolean needsSwaps) {}
+            Topic topic, PartitionId partition, PartitionHead head, boolean hasObsoleteItems, boolean isDue) {}
 
     /**
      * Collects the ids of all objects that are in use, so that the sweep keeps them.
@@ -136,8 +139,10 @@ final class ReferencedObjectFinder {
                 && layout.allowsSwaps()
                 && (first.filter(segment -> segment.hasRecordsBelow(low)).isPresent()
                         || hasSwapWork(unchecked, head.get(), objectCutoffMs));
+        boolean needsKeys = topic.config().hasKeyIndex()
+                && new KeyFileSweep(items, objects, partition).repair(head.get().offsets());
         return Optional.of(new CheckedPartition(
-                topic, partition, head.get(), hasObsoletePages || hasObsoleteSegments, needsSwaps));
+                topic, partition, head.get(), hasObsoletePages || hasObsoleteSegments, needsSwaps || needsKeys));
     }
 
     /**

@@ -36,22 +36,27 @@ final class SegmentOrphanFinder {
     private final Set<ObjectId> referenced = new HashSet<>();
     private Optional<LogSegment> last = Optional.empty();
 
-    /** An object with what its key says. */
+    /** An object with what its key says. A key file has the first offset -1. */
     record Listed(StoredObject object, PartitionId partition, ObjectId id, long firstOffset) {
 
-        private static final Pattern KEY = Pattern.compile("segments/([^/]+)/(\\d+)/[^/]+/(\\d+)\\.log");
+        private static final Pattern KEY = Pattern.compile("segments/([^/]+)/(\\d+)/([^/]+)(?:/(\\d+)\\.log|\\.keys)");
+
+        boolean isKeyFile() {
+            return firstOffset < 0;
+        }
 
         /** Returns empty if the key is not in Tidemark's format. */
         static Optional<Listed> of(StoredObject object) {
             Matcher key = KEY.matcher(object.key());
             try {
-                return LogSegment.objectOfKey(object.key())
-                        .filter(id -> key.matches())
+                return Optional.of(key)
+                        .filter(Matcher::matches)
+                        .flatMap(parts -> ObjectId.parse(parts.group(3)))
                         .map(id -> new Listed(
                                 object,
                                 new PartitionId(TopicId.parse(key.group(1)), Integer.parseInt(key.group(2))),
                                 id,
-                                Long.parseLong(key.group(3))));
+                                key.group(4) == null ? -1 : Long.parseLong(key.group(4))));
             } catch (IllegalArgumentException e) {
                 return Optional.empty();
             }

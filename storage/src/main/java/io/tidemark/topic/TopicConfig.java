@@ -51,6 +51,9 @@ public final class TopicConfig {
     /** The name of the config with which the topic's records and commits never wait for the commit interval. */
     public static final String COMMIT_IMMEDIATE = "tidemark.commit.immediate";
 
+    /** The name of the config with which a read by key needs no scan. */
+    public static final String KEY_INDEX = "tidemark.key.index";
+
     /** The name of the config with which each value must fit a schema of the topic's subject. */
     public static final String SCHEMA_VALIDATE = "tidemark.schema.validate";
 
@@ -185,6 +188,10 @@ public final class TopicConfig {
 
     public boolean isCommitImmediate() {
         return Boolean.parseBoolean(value(TopicConfigKeys.COMMIT_IMMEDIATE));
+    }
+
+    public boolean hasKeyIndex() {
+        return Boolean.parseBoolean(value(TopicConfigKeys.KEY_INDEX));
     }
 
     public boolean validatesValues() {

@@ -21,6 +21,7 @@ import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeRecord;
 import io.tidemark.range.RangeSelection;
+import io.tidemark.range.RecordFilter;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -207,12 +208,18 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
 
     /** Returns all pages of a read of the committed records. */
     List<RangePage> readPages(Tidemark reader, RangeQuery.Order order, int pageRecords) {
+        return readPages(reader, order, pageRecords, Optional.empty());
+    }
+
+    List<RangePage> readPages(Tidemark reader, RangeQuery.Order order, int pageRecords, Optional<Bytes> key) {
         RangeQuery query = new RangeQuery(
                 new RangeSelection(
                         topic.name(), Set.of(), Optional.empty(), Optional.empty(), IsolationLevel.READ_COMMITTED),
                 Optional.empty(),
                 order,
-                false);
+                false,
+                false,
+                key.map(RecordFilter::ofKey));
         List<RangePage> pages = new ArrayList<>();
         Optional<String> token = Optional.empty();
         do {
@@ -243,6 +250,10 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
     List<StoredRecord> sentRecords() {
         long low = offsets().low();
         return sent.stream().filter(record -> record.offset() >= low).toList();
+    }
+
+    List<String> keyFiles() {
+        return keys("segments/").stream().filter(key -> key.endsWith(".keys")).toList();
     }
 
     void assertRangesEqualAScan(String where) {

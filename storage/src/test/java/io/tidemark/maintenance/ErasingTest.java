@@ -2,13 +2,18 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.KeyHashes;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.store.ItemValue;
+import io.tidemark.topic.TopicConfig;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -21,7 +26,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Searches all stored bytes for deleted records, after the times that the manual names. */
 final class ErasingTest {
 
-    private CompactedTopicEnvironment log = new CompactedTopicEnvironment(1, "cleanup.policy", "delete");
+    private CompactedTopicEnvironment log =
+            new CompactedTopicEnvironment(1, "cleanup.policy", "delete", TopicConfig.KEY_INDEX, "true");
+
+    /** Returns the bytes with which an entry of the key index begins. */
+    private static String hashOf(String key) {
+        long entry = KeyFile.entry(Collections.max(KeyHashes.ofKeys(Set.of(Bytes.utf8(key)))), 0);
+        return new String(ByteBuffer.allocate(Long.BYTES).putLong(entry).array(), 0, 5, StandardCharsets.ISO_8859_1);
+    }
 
     private String storedBytes() {
         StringBuilder all = new StringBuilder();
@@ -47,7 +59,7 @@ final class ErasingTest {
 
         log.live(Duration.ofDays(4));
 
-        assertThat(storedBytes()).contains("public").doesNotContain("secret");
+        assertThat(storedBytes()).contains("public", hashOf("b")).doesNotContain("secret", hashOf("secret"));
         log.assertConsistent("trimmed");
     }
 
@@ -99,7 +111,7 @@ final class ErasingTest {
                 .containsExactly(1L, 2L);
         log.live(Duration.ofDays(4));
 
-        assertThat(storedBytes()).contains("public").doesNotContain("secret");
+        assertThat(storedBytes()).contains("public", hashOf("public")).doesNotContain("secret", hashOf("secret"));
         log.passes(Duration.ofDays(9));
         assertThat(log.swept().queueEntriesRestored()).isZero();
         assertThat(log.runDue(StoreInterceptor.NONE).partitionsVisited()).isZero();

@@ -3,11 +3,13 @@ package io.tidemark.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.audit.AuditRule;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SwapItem;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
+import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.run.ActorScheduler;
@@ -15,6 +17,7 @@ import io.tidemark.simulation.run.SimulatedProcess;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.topic.TopicConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +34,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Three processes maintain one partition, with crashes, lost replies and late writes, while others read it. The clock jumps
- * by hours and days, so a stalled process is one that was frozen.
+ * by hours and days, so a stalled process is one that was frozen. Half of the reads are by key, mostly with a key index.
  */
 @ResourceLock(SilencedLogger.LOCK)
 @Exhaustive
@@ -44,6 +47,7 @@ final class SwapSimulationTest {
     void joinsTrimsAndPassesLoseNothingAndBringNothingBack() throws InterruptedException {
         List<Integer> joins = new ArrayList<>();
         SeededTestRunner.forEach(6, 60, seed -> joins.add(new Simulation(seed).run()));
+        System.out.println("@@ " + joins.stream().mapToInt(i -> i).summaryStatistics());
         assertThat(joins).as("joins under faults").anyMatch(count -> count > 0);
     }
 
@@ -83,16 +87,21 @@ final class SwapSimulationTest {
                 actors.add(repeat(oneIn, this::maintain));
             }
             actors.add(repeat(0, this::read));
+            actors.add(repeat(0, this::read));
             actors.add(repeat(0, this::lookUp));
             scheduler.run(actors);
             observe();
-            log.assertConsistent("after the faults");
+            log.assertNoRecordLost("after the faults");
+            assertThat(log.audit().findings())
+                    .allMatch(finding -> finding.rule() == AuditRule.ORPHANS_ARE_DELETED
+                            || finding.detail().endsWith(".keys is damaged"));
             log.open().forEach(producer -> log.end(producer, true));
             for (int run = 0; run < 14; run++) {
                 log.passes(Duration.ofHours(13));
                 assertThat(log.runDue(StoreInterceptor.NONE).failed()).isEmpty();
             }
             int joinsUnderFaults = joins;
+            log.run(Set.of(MaintenanceStepName.INDEX_KEYS));
             observe();
             log.assertConsistent("at rest");
             log.assertRangesEqualAScan("at rest");
@@ -118,7 +127,7 @@ final class SwapSimulationTest {
             return () -> {
                 while (!isOver) {
                     action.accept(process);
-                    scheduler.awaitTurn(random.nextInt(40));
+                    scheduler.awaitTurn(random.nextInt(120));
                 }
             };
         }
@@ -126,6 +135,7 @@ final class SwapSimulationTest {
         private void write() {
             int firstCompacted = compacts ? random.nextInt(ROUNDS / 2) : -1;
             for (int round = 0; round < ROUNDS; round++) {
+                changeIndex(round);
                 if (round == firstCompacted) {
                     log.setPolicy("compact,delete");
                 }
@@ -136,16 +146,41 @@ final class SwapSimulationTest {
                 if (random.nextInt(3) == 0) {
                     log.appendIn(new ProducerEpoch(round, (short) 0), record(round), record(round));
                 }
-                scheduler.awaitTurn(random.nextInt(100));
+                pause(random.nextInt(60));
                 if (random.nextInt(7) == 0) {
                     log.deleteBefore(Math.min(
                             log.head(log.partition).lastStableOffset(),
                             log.offsets().low() + random.nextInt(8)));
                 }
-                scheduler.awaitTurn(random.nextInt(200));
-                log.passes(Duration.ofHours(random.nextInt(4) == 0 ? 3 : 26));
+                pause(random.nextInt(300));
+                if (random.nextInt(3) > 0) {
+                    // The others alone would finish too few merges for many joins.
+                    log.merge();
+                    observe();
+                } else {
+                    log.passes(Duration.ofHours(random.nextBoolean() ? 3 : 26));
+                }
             }
             isOver = true;
+        }
+
+        private void pause(int steps) {
+            long end = scheduler.step() + steps;
+            while (scheduler.step() < end) {
+                scheduler.awaitTurn((int) (end - scheduler.step()));
+            }
+        }
+
+        private void changeIndex(int round) {
+            if (round % 9 == 0) {
+                log.configure(TopicConfig.KEY_INDEX, "" + (random.nextInt(4) > 0));
+            }
+            switch (random.nextInt(12)) {
+                case 0 -> log.objects().delete(log.keyFiles());
+                case 1 -> log.keyFiles().forEach(file -> log.damageObject(file, random.nextInt()));
+                case 2 -> log.configure("retention.bytes", round > ROUNDS * 2 / 3 ? "1500" : "-1");
+                default -> {}
+            }
         }
 
         private String record(int round) {
@@ -154,9 +189,14 @@ final class SwapSimulationTest {
         }
 
         private void maintain(SimulatedProcess process) {
-            MaintenanceRequest request = switch (random.nextInt(8)) {
+            MaintenanceRequest request = switch (random.nextInt(9)) {
                 case 0 -> new MaintenanceRequest(Duration.ofMinutes(10), Set.of(MaintenanceStepName.SWEEP), Set.of());
-                case 1, 2 ->
+                case 5, 6 ->
+                    new MaintenanceRequest(
+                            Duration.ofMinutes(10),
+                            Set.of(MaintenanceStepName.COMPACT, MaintenanceStepName.INDEX_KEYS),
+                            Set.of(log.topic.name()));
+                case 1, 2, 3, 4 ->
                     new MaintenanceRequest(
                             Duration.ofMinutes(10), Set.of(MaintenanceStepName.JOIN), Set.of(log.topic.name()));
                 default -> new MaintenanceRequest(Duration.ofMinutes(10), Set.of(), Set.of(log.topic.name()));
@@ -175,11 +215,16 @@ final class SwapSimulationTest {
         private void read(SimulatedProcess process) {
             boolean isBackward = random.nextBoolean();
             Set<StoredRecord> goneBefore = Set.copyOf(gone);
-            List<StoredRecord> before = log.visibleRecords();
+            Optional<Bytes> key =
+                    Optional.of(Bytes.utf8("k" + random.nextInt(14))).filter(any -> random.nextBoolean());
+            List<StoredRecord> before = log.visibleRecords().stream()
+                    .filter(record -> key.isEmpty() || record.key().equals(key))
+                    .toList();
             List<RangePage> pages = process.ask(reader -> log.readPages(
                             reader,
                             isBackward ? RangeQuery.Order.NEWEST : RangeQuery.Order.TIME,
-                            10 + random.nextInt(100)))
+                            key.isPresent() ? 1 + random.nextInt(6) : 10 + random.nextInt(100),
+                            key))
                     .orElseThrow();
             assertThat(CompactedTopicEnvironment.recordsOf(pages))
                     .doesNotHaveDuplicates()

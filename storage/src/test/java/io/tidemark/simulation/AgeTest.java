@@ -42,6 +42,7 @@ import io.tidemark.store.metered.MeteredObjectStore;
 import io.tidemark.store.metered.StoreUsage;
 import io.tidemark.store.metered.StoreUsageCounter;
 import io.tidemark.topic.SubscriptionAndPartition;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
 import io.tidemark.topic.TopicPartition;
 import io.tidemark.transaction.EndTransactionRequest;
@@ -77,9 +78,9 @@ final class AgeTest {
     private static final int ROUNDS_A_DAY = 4;
     private static final Map<String, Map<String, String>> TOPICS = new TreeMap<>(Map.of(
             "slow",
-            Map.of("retention.ms", "-1"),
+            Map.of("retention.ms", "-1", TopicConfig.KEY_INDEX, "true"),
             "prices",
-            Map.of("cleanup.policy", "compact"),
+            Map.of("cleanup.policy", "compact", TopicConfig.KEY_INDEX, "true"),
             "__consumer_offsets",
             Map.of("cleanup.policy", "compact"),
             "payments",

@@ -216,9 +216,13 @@ public class TestEnvironment {
         Topic topic = value(process().topics().describe(partition.topic()));
         BatchReference.InObject batch = (BatchReference.InObject)
                 head(topic.partition(partition.partition())).tail().get(index);
-        String key = batch.object().objectKey();
-        byte[] bytes = objects().get(key, 0, 1 << 20).orElseThrow().toByteArray();
-        bytes[bytes.length - 1] ^= 1;
+        damageObject(batch.object().objectKey(), -1);
+    }
+
+    /** Changes one byte of an object. A negative position counts from the end. */
+    public final void damageObject(String key, int position) {
+        byte[] bytes = objects().get(key, 0, 1 << 24).orElseThrow().toByteArray();
+        bytes[Math.floorMod(position, bytes.length)] ^= 1;
         objects().delete(List.of(key));
         objects().putIfAbsent(key, Bytes.wrap(bytes));
     }

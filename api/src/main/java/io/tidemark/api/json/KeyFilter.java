@@ -5,6 +5,8 @@ import io.tidemark.api.http.QueryParameters;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.range.RecordFilter;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.JsonEscapes;
+import io.tidemark.record.KeyHashes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.record.Decoded;
 import io.tidemark.schemas.record.RecordDecoder;
@@ -13,6 +15,7 @@ import io.tidemark.schemas.record.ValueType;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Selects the records of one page by the parameter {@code key}. Thread-safe. */
@@ -70,6 +73,11 @@ public final class KeyFilter implements RecordFilter {
     @Override
     public Verdict test(StoredRecord record, boolean isTooLarge) {
         return matches(record) ? Verdict.YES : Verdict.NO;
+    }
+
+    @Override
+    public Set<Long> keyHashes() {
+        return KeyHashes.ofText(text, binary);
     }
 
     /** The request's CPU time ends a page. */

@@ -3,6 +3,7 @@ package io.tidemark.api.json;
 import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.range.CaselessText;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.JsonEscapes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
 import java.util.Base64;

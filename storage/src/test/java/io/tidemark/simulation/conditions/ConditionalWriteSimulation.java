@@ -51,7 +51,9 @@ final class ConditionalWriteSimulation {
             MaintenanceStepName.RETENTION,
             MaintenanceStepName.REMOVE,
             MaintenanceStepName.MERGE,
-            MaintenanceStepName.COMPACT);
+            MaintenanceStepName.COMPACT,
+            MaintenanceStepName.JOIN,
+            MaintenanceStepName.INDEX_KEYS);
 
     private final Random random;
     private final EmbeddedStore store = EmbeddedStore.inMemory();
@@ -81,6 +83,7 @@ final class ConditionalWriteSimulation {
         configure("cleanup.policy", random.nextBoolean() ? "compact,delete" : "delete");
         configure("min.cleanable.dirty.ratio", "0");
         configure("segment.ms", "60000");
+        configure("tidemark.key.index", "" + random.nextBoolean());
         // Some clients share a server, so that their batches take turns at its head updates.
         SimulatedProcess server = process();
         List<ConditionalWriter> writers = new ArrayList<>();

@@ -67,6 +67,12 @@ public final class DescribeConfigsApi {
                         ConfigDef.Importance.MEDIUM,
                         "The records and commits of the topic never wait for the commit interval.")
                 .define(
+                        TopicConfig.KEY_INDEX,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.MEDIUM,
+                        "Keeps an index, so that a read by key needs no scan.")
+                .define(
                         TopicConfig.SCHEMA_VALIDATE,
                         ConfigDef.Type.BOOLEAN,
                         false,

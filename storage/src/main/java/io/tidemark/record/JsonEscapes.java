@@ -1,14 +1,13 @@
-package io.tidemark.api.json;
+package io.tidemark.record;
 
 import io.tidemark.concurrent.WorkMemory;
-import io.tidemark.record.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.function.Predicate;
 
 /** Resolves the escapes of JSON. The data need not be JSON as a whole: a line of a log can have some in it. */
-final class JsonEscapes {
+public final class JsonEscapes {
     private static final Bytes BACKSLASH = Bytes.utf8("\\");
     private static final Bytes QUOTE = Bytes.utf8("\"");
     private static final String LETTERS = "\"\\/bfnrt";
@@ -18,7 +17,7 @@ final class JsonEscapes {
     private JsonEscapes() {}
 
     /** Tests data as it is, and then with each escape resolved that follows its first quote. */
-    static boolean testWithAndWithout(Bytes data, Predicate<Bytes> test) {
+    public static boolean testWithAndWithout(Bytes data, Predicate<Bytes> test) {
         if (test.test(data)) {
             return true;
         }
