@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Counts what a search of a whole topic needs, as a read by key is, for docs/conditional-writes.md. */
+/** Counts what a search of a whole topic needs, as a read by key without an index is. */
 @Exhaustive
 @Isolated // other tests can take the memory for reading ahead
 final class HistoryCostTest {
