@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One case for each rule of the key index in the architecture. */
 @ResourceLock(SilencedLogger.LOCK)
+@SuppressWarnings("UnnecessaryLambda") // the predicates are combined
 final class KeyIndexRulesTest {
 
     @RegisterExtension
@@ -149,7 +150,10 @@ final class KeyIndexRulesTest {
     void fileThatIsJoinedDuringAReadCausesNoScan() {
         index("a=v@1");
 
-        assertNewKeyNeedsNoScan(new FaultInjector().beforeFirst(OF_FILE, () -> index("b=v@2")));
+        log.append("b=v@2");
+        log.merge();
+
+        assertNewKeyNeedsNoScan(new FaultInjector().beforeFirst(OF_FILE, () -> log.run(Set.of())));
     }
 
     @Test
@@ -170,8 +174,9 @@ final class KeyIndexRulesTest {
             log.deleteBefore(1);
             if (isJoined) {
                 index("c=v@3");
+            } else {
+                log.live(Duration.ofDays(2));
             }
-            log.live(Duration.ofDays(2));
         });
 
         assertThat(log.readPages(log.process(calls), RangeQuery.Order.TIME, 10, Optional.of(Bytes.utf8("a"))))

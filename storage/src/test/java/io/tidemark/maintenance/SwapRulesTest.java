@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One case for each rule of swaps in the architecture. The log has five segments of three records. */
 @ResourceLock(SilencedLogger.LOCK)
+@SuppressWarnings("UnnecessaryLambda") // the predicates are combined
 final class SwapRulesTest {
 
     @RegisterExtension
@@ -112,7 +113,7 @@ final class SwapRulesTest {
                         .lose(writes, number, FaultInjector.Loss.LATE)
                         .delayWith(late::add),
                 steps);
-        return late.get(0)::get;
+        return () -> assertThat(late.get(0).get()).isNotNull();
     }
 
     @Test
@@ -155,7 +156,7 @@ final class SwapRulesTest {
             assertThat(begins()).hasSize(1);
             replace("a2=new@99");
             List<Long> offsets = log.existingOffsets();
-            late.forEach(Supplier::get);
+            assertThat(late.get(0).get()).isNotNull();
             assertThat(log.existingOffsets()).isEqualTo(offsets);
             assertSound("late write " + write);
         }

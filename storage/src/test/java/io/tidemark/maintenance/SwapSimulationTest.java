@@ -47,7 +47,7 @@ final class SwapSimulationTest {
     void joinsTrimsAndPassesLoseNothingAndBringNothingBack() throws InterruptedException {
         List<Integer> joins = new ArrayList<>();
         SeededTestRunner.forEach(6, 60, seed -> joins.add(new Simulation(seed).run()));
-        System.out.println("@@ " + joins.stream().mapToInt(i -> i).summaryStatistics());
+
         assertThat(joins).as("joins under faults").anyMatch(count -> count > 0);
     }
 

@@ -39,7 +39,8 @@ final class KeyIndexSimulationTest {
     void readsByKeyEqualAScan() throws InterruptedException {
         SeededTestRunner.forEach(4, 80, seed -> {
             Random random = new Random(seed);
-            RandomLog log = new RandomLog(seed, RandomLog.Timestamps.values()[Math.floorMod(seed, 4)]);
+            RandomLog log =
+                    new RandomLog(seed, List.of(RandomLog.Timestamps.values()).get(Math.floorMod(seed, 4)));
             log.change(random.nextInt(100));
             new StoreLayout(log.items(), log.clock()).raise();
             TestEnvironment.value(log.tidemark
@@ -80,8 +81,8 @@ final class KeyIndexSimulationTest {
         int fromMs = random.nextInt(RandomLog.TIME_SPAN_MS);
         RangeSelection selection = log.select(
                 random.nextBoolean() ? TimeRange.ALL : TimeRange.between(fromMs, fromMs + 500L),
-                IsolationLevel.values()[random.nextInt(2)]);
-        RangeQuery.Order order = RangeQuery.Order.values()[random.nextInt(3)];
+                List.of(IsolationLevel.values()).get(random.nextInt(2)));
+        RangeQuery.Order order = List.of(RangeQuery.Order.values()).get(random.nextInt(3));
         RecordFilter key = KeyedLog.key("key-" + random.nextInt(200));
         Tidemark reader = random.nextBoolean() ? log.process() : log.process(new FaultInjector().local());
         List<List<?>> answers = new ArrayList<>();

@@ -43,7 +43,7 @@ final class SweepOfManySegmentsTest {
     void fill() {
         for (int i = 0; i < SEGMENTS; i++) {
             // The first segment was trimmed, so it is listed last.
-            long offset = (i + 1) % SEGMENTS;
+            long offset = (i + 1L) % SEGMENTS;
             if (i % 100 == 0) {
                 orphans.add(store(offset));
             }
