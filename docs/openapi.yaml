@@ -630,6 +630,16 @@ paths:
         - name: buckets
           in: query
           schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 40}
+        - name: by
+          in: query
+          description: |
+            In place of `buckets`: one bucket for each such unit of the calendar, at most 1,000. A week begins on Monday.
+            `from` and `to` can cut the first and the last bucket.
+          schema: {type: string, enum: [minute, hour, day, week, month, year]}
+        - name: zone
+          in: query
+          description: the zone of `by`, such as `Europe/Berlin` or `-05:00`; UTC if it is left out
+          schema: {type: string}
         - $ref: "#/components/parameters/search"
         - $ref: "#/components/parameters/search_in"
         - $ref: "#/components/parameters/range_ignore_case"

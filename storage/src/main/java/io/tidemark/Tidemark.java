@@ -87,6 +87,8 @@ import io.tidemark.transaction.TransactionCoordinator;
 import io.tidemark.transaction.TransactionDescription;
 import io.tidemark.transaction.TransactionMarkerWriter;
 import java.nio.ByteBuffer;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -488,6 +490,20 @@ public final class Tidemark {
             RequestDeadline deadline,
             LongConsumer searched) {
         return ranges.histogram(query, buckets, pageToken, deadline, searched);
+    }
+
+    /**
+     * Works like {@link #histogram(RangeQuery, int, Optional, RequestDeadline, LongConsumer)}, with one bucket for each
+     * minute, hour, day, week, month or year in a zone. The times of the query can cut the first and the last one.
+     */
+    public ResultOrError<Histogram> histogram(
+            RangeQuery query,
+            ChronoUnit unit,
+            ZoneId zone,
+            Optional<String> pageToken,
+            RequestDeadline deadline,
+            LongConsumer searched) {
+        return ranges.histogram(query, unit, zone, pageToken, deadline, searched);
     }
 
     /** Returns the object that reads batches in the background, for {@link #fetch(List, int, IntFunction)}. */

@@ -27,9 +27,14 @@ import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.range.RangeSelection;
 import io.tidemark.record.Bytes;
+import io.tidemark.record.RequestDeadline;
 import io.tidemark.schemas.registry.SchemaLookup;
+import io.tidemark.topic.ZoneNames;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +53,14 @@ final class TimeRangeRoutes {
 
     private static final Map<String, RangeQuery.Order> ORDERS = Map.of(
             "time", RangeQuery.Order.TIME, "partition", RangeQuery.Order.PARTITION, "newest", RangeQuery.Order.NEWEST);
+
+    private static final Map<String, ChronoUnit> UNITS = Map.of(
+            "minute", ChronoUnit.MINUTES,
+            "hour", ChronoUnit.HOURS,
+            "day", ChronoUnit.DAYS,
+            "week", ChronoUnit.WEEKS,
+            "month", ChronoUnit.MONTHS,
+            "year", ChronoUnit.YEARS);
 
     private final HandlerDependencies service;
     private final Tidemark tidemark;
@@ -162,12 +175,22 @@ final class TimeRangeRoutes {
     private ApiReply histogram(ApiRequest request) {
         QueryParameters parameters = filled(request.query());
         long buckets = parameters.number("buckets", 1, Histogram.MAX_BUCKETS).orElse(DEFAULT_BUCKETS);
-        Histogram histogram = HttpErrorConverter.valueOf(tidemark.histogram(
-                query(parameters, selection(request, parameters), RangeQuery.Order.PARTITION, /* follows= */ false),
-                (int) buckets,
-                parameters.text("page_token"),
-                request.invocation().deadline(),
-                request.invocation().beginSearch()));
+        Optional<ChronoUnit> unit = parameters.choice("by", UNITS);
+        if (unit.isPresent() && parameters.text("buckets").isPresent()) {
+            throw parameters.invalid("by", "decides the number of buckets: leave out buckets");
+        }
+        if (unit.isEmpty() && parameters.text("zone").isPresent()) {
+            throw parameters.invalid("zone", "needs a unit, such as by=day");
+        }
+        RangeQuery query =
+                query(parameters, selection(request, parameters), RangeQuery.Order.PARTITION, /* follows= */ false);
+        Optional<String> pageToken = parameters.text("page_token");
+        RequestDeadline deadline = request.invocation().deadline();
+        LongConsumer searched = request.invocation().beginSearch();
+        Histogram histogram = HttpErrorConverter.valueOf(
+                unit.isPresent()
+                        ? tidemark.histogram(query, unit.get(), zone(parameters), pageToken, deadline, searched)
+                        : tidemark.histogram(query, (int) buckets, pageToken, deadline, searched));
         ObjectNode json =
                 StrictJsonMapper.object().put("kind", "KafkaRecordHistogram").put("exact", histogram.isExact());
         histogram.nextToken().ifPresent(token -> json.put("next_page_token", token));
@@ -180,6 +203,15 @@ final class TimeRangeRoutes {
                         .put("at_least", bucket.atLeast())
                         .put("at_most", bucket.atMost()));
         return ApiReply.json(200, json);
+    }
+
+    private static ZoneId zone(QueryParameters parameters) {
+        try {
+            return ZoneNames.find(parameters.text("zone").orElse("UTC"));
+        } catch (DateTimeException e) {
+            throw parameters.invalid(
+                    "zone", "is not known: give a name such as Europe/Berlin, or an offset such as -05:00");
+        }
     }
 
     private static RangeSelection selection(ApiRequest request, QueryParameters parameters) {

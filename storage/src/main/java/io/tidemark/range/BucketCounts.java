@@ -3,7 +3,6 @@ package io.tidemark.range;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.LongStream;
 
 /** Counts records in the buckets of a histogram. Used by one thread. */
 final class BucketCounts {
@@ -15,18 +14,15 @@ final class BucketCounts {
     /** The records that may be in each bucket, as the difference from the bucket before. */
     private final long[] possibleSteps;
 
-    BucketCounts(long fromMs, long toMs, int buckets) {
-        long span = toMs - fromMs;
-        this.edges = LongStream.rangeClosed(0, buckets)
-                .map(i -> fromMs + span / buckets * i + span % buckets * i / buckets)
-                .toArray();
-        this.certain = new long[buckets];
-        this.possibleSteps = new long[buckets + 1];
+    BucketCounts(long[] edges) {
+        this.edges = edges;
+        this.certain = new long[edges.length - 1];
+        this.possibleSteps = new long[edges.length];
     }
 
     /** Returns counts for the same buckets, all 0. */
     BucketCounts emptyCopy() {
-        return new BucketCounts(edges[0], edges[certain.length], certain.length);
+        return new BucketCounts(edges);
     }
 
     TimeRange times() {

@@ -1,6 +1,7 @@
 package io.tidemark.range;
 
 import io.tidemark.layout.Varints;
+import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -31,10 +32,13 @@ record CountProgress(BucketCounts counted, List<PartitionCursor> begun, int next
     }
 
     /** @throws IllegalArgumentException if the numbers make no sense */
-    static CountProgress read(Topic topic, int buckets, ByteBuffer buffer) {
+    static CountProgress read(Topic topic, Bucketing bucketing, ByteBuffer buffer) {
         TimeRange times = TimeRange.between(Varints.getUnsigned(buffer), Varints.getUnsigned(buffer));
-        BucketCounts counted =
-                new BucketCounts(times.fromMs().orElseThrow(), times.toMs().orElseThrow(), buckets);
+        if (!(bucketing.divide(times.fromMs().orElseThrow(), times.toMs().orElseThrow())
+                instanceof ResultOrError.Success<BucketCounts> buckets)) {
+            throw new IllegalArgumentException("too many buckets");
+        }
+        BucketCounts counted = buckets.value();
         for (Histogram.Bucket bucket : counted.buckets()) {
             counted.add(bucket.fromMs(), Varints.getUnsigned(buffer));
             counted.addPossible(bucket.fromMs(), bucket.fromMs(), Varints.getUnsigned(buffer));

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The numbers of records in consecutive time ranges, whose widths differ by at most a millisecond.
+ * The numbers of records in consecutive time ranges: of equal width, or units of the calendar.
  *
  * @param nextToken present if another call can count further. Its histogram replaces this one.
  */

@@ -3,6 +3,7 @@ package io.tidemark.range;
 import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.range.PartitionCounter.Duty;
 import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.ResultOrError;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,23 +19,30 @@ final class HistogramCounter {
 
     private final TopicSnapshots snapshots;
     private final RangeQuery query;
+    private final Bucketing bucketing;
     private final RangeSelection selection;
     private final List<Integer> partitions;
     private final ReadBudget counting;
     private final ReadBudget estimating;
 
     HistogramCounter(
-            TopicSnapshots snapshots, RangeQuery query, RequestDeadline deadline, LongConsumer searched, Clock clock) {
+            TopicSnapshots snapshots,
+            RangeQuery query,
+            Bucketing bucketing,
+            RequestDeadline deadline,
+            LongConsumer searched,
+            Clock clock) {
         this.snapshots = snapshots;
         this.query = query;
+        this.bucketing = bucketing;
         this.selection = query.selection();
         this.partitions = selection.partitionsOf(snapshots.topic());
         this.counting = new ReadBudget(clock, deadline, partitions.size(), COUNTING_TIME, searched);
         this.estimating = new ReadBudget(clock, deadline, partitions.size(), ReadBudget.MAX_TIME, searched);
     }
 
-    Histogram firstPage(int buckets) {
-        return nextPage(new CountProgress(emptyCounts(buckets), List.of(), 0));
+    ResultOrError<Histogram> firstPage() {
+        return emptyCounts().map(counts -> nextPage(new CountProgress(counts, List.of(), 0)));
     }
 
     /** Counts the partitions in groups. Once a group is left unfinished, the later ones only give their bounds. */
@@ -67,7 +75,10 @@ final class HistogramCounter {
                 : new Histogram(
                         histogram.buckets(),
                         Optional.of(PageToken.encode(
-                                snapshots.topic(), query, new CountProgress(counted, begun, nextPartition))));
+                                snapshots.topic(),
+                                query,
+                                bucketing,
+                                new CountProgress(counted, begun, nextPartition))));
     }
 
     /** A partition that is left to count. It has a cursor if it is begun. */
@@ -98,8 +109,8 @@ final class HistogramCounter {
         return new PartitionCursor(partition, offsets.from(), offsets.end(), 0);
     }
 
-    /** A missing bound comes from the records. A missing end is rounded up, so that all buckets are equally wide. */
-    private BucketCounts emptyCounts(int buckets) {
+    /** A missing bound comes from the records, and is rounded to a whole bucket. */
+    private ResultOrError<BucketCounts> emptyCounts() {
         TimeRange times = selection.times();
         LongSummaryStatistics span = new LongSummaryStatistics();
         if (times.fromMs().isEmpty() || times.toMs().isEmpty()) {
@@ -112,10 +123,10 @@ final class HistogramCounter {
                     .forEach(span::combine);
         }
         long firstMs = span.getCount() == 0 ? times.toMs().orElse(0L) : span.getMin();
-        long fromMs = times.fromMs().orElse(Math.min(firstMs, times.toMs().orElse(Long.MAX_VALUE)));
-        long width = Math.max(0, Math.max(span.getMax(), 0) - fromMs) / buckets + 1;
-        boolean overflows = width <= 0 || width > (Long.MAX_VALUE - fromMs) / buckets;
-        return new BucketCounts(
-                fromMs, times.toMs().orElse(overflows ? Long.MAX_VALUE : fromMs + width * buckets), buckets);
+        long fromMs = times.fromMs()
+                .orElseGet(
+                        () -> bucketing.startFor(Math.min(firstMs, times.toMs().orElse(Long.MAX_VALUE))));
+        return bucketing.divide(
+                fromMs, times.toMs().orElseGet(() -> bucketing.endFor(fromMs, Math.max(span.getMax(), fromMs))));
     }
 }

@@ -41,13 +41,16 @@ final class PageToken {
         return decode(topic, hash("", query), token, buffer -> PartitionCursor.readAll(topic, buffer));
     }
 
-    static String encode(Topic topic, RangeQuery query, CountProgress progress) {
-        return encode(
-                topic, hash(progress.counted().buckets().size() + " ", query), progress.numbers(), progress::write);
+    static String encode(Topic topic, RangeQuery query, Bucketing bucketing, CountProgress progress) {
+        return encode(topic, hash(bucketing.id() + " ", query), progress.numbers(), progress::write);
     }
 
-    static ResultOrError<CountProgress> decode(Topic topic, RangeQuery query, int buckets, String token) {
-        return decode(topic, hash(buckets + " ", query), token, buffer -> CountProgress.read(topic, buckets, buffer));
+    static ResultOrError<CountProgress> decode(Topic topic, RangeQuery query, Bucketing bucketing, String token) {
+        return decode(
+                topic,
+                hash(bucketing.id() + " ", query),
+                token,
+                buffer -> CountProgress.read(topic, bucketing, buffer));
     }
 
     /** @param numbers how many numbers {@code progress} writes */

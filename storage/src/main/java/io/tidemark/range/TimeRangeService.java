@@ -9,6 +9,9 @@ import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.topic.Topic;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -74,11 +77,37 @@ public final class TimeRangeService {
                     KafkaError.INVALID_REQUEST,
                     "A histogram can have 1 to " + Histogram.MAX_BUCKETS + " buckets, not " + buckets + ".");
         }
+        return count(query, new Bucketing.Equal(buckets), pageToken, deadline, searched);
+    }
+
+    /** See {@link io.tidemark.Tidemark#histogram}. */
+    public ResultOrError<Histogram> histogram(
+            RangeQuery query,
+            ChronoUnit unit,
+            ZoneId zone,
+            Optional<String> pageToken,
+            RequestDeadline deadline,
+            LongConsumer searched) {
+        if (!EnumSet.range(ChronoUnit.MINUTES, ChronoUnit.YEARS).contains(unit) || unit == ChronoUnit.HALF_DAYS) {
+            return ResultOrError.failure(
+                    KafkaError.INVALID_REQUEST,
+                    "A histogram counts by minutes, hours, days, weeks, months or years, not by " + unit + ".");
+        }
+        return count(query, new CalendarBuckets(unit, zone), pageToken, deadline, searched);
+    }
+
+    private ResultOrError<Histogram> count(
+            RangeQuery query,
+            Bucketing bucketing,
+            Optional<String> pageToken,
+            RequestDeadline deadline,
+            LongConsumer searched) {
         return withTopic(query.selection(), Optional.empty(), snapshots -> {
-            HistogramCounter pages = new HistogramCounter(snapshots, query, deadline, searched, environment.clock());
+            HistogramCounter pages =
+                    new HistogramCounter(snapshots, query, bucketing, deadline, searched, environment.clock());
             return pageToken.isEmpty()
-                    ? ResultOrError.of(pages.firstPage(buckets))
-                    : PageToken.decode(snapshots.topic(), query, buckets, pageToken.get())
+                    ? pages.firstPage()
+                    : PageToken.decode(snapshots.topic(), query, bucketing, pageToken.get())
                             .map(pages::nextPage);
         });
     }

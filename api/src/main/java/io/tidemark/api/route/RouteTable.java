@@ -132,6 +132,8 @@ public final class RouteTable {
                             "from",
                             "to",
                             "buckets",
+                            "by",
+                            "zone",
                             "isolation_level",
                             "partition",
                             "search",
