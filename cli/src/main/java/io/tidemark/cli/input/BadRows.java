@@ -3,6 +3,9 @@ package io.tidemark.cli.input;
 import io.tidemark.cli.input.InputException.BadRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -16,7 +19,11 @@ final class BadRows {
 
     private final boolean skips;
     private final List<BadRow> explained = new ArrayList<>();
-    private final List<Long> furtherLines = new ArrayList<>();
+
+    /** The first and the last line of each range of further bad rows. */
+    private final NavigableMap<Long, Long> furtherLines = new TreeMap<>();
+
+    private long unnamed;
     private long count;
     private final boolean isSettled;
     private long doubts;
@@ -56,8 +63,20 @@ final class BadRows {
         }
         if (count <= MAX_EXPLAINED) {
             explained.add(row);
-        } else if (count <= MAX_NAMED) {
-            furtherLines.add(row.line());
+        } else {
+            name(row.line());
+        }
+    }
+
+    /** The check of quotes reads ahead, so lines do not always come in their order. */
+    private void name(long line) {
+        Map.Entry<Long, Long> before = furtherLines.floorEntry(line);
+        long first = before != null && before.getValue() >= line - 1 ? before.getKey() : line;
+        Long last = furtherLines.remove(line + 1);
+        if (furtherLines.containsKey(first) || furtherLines.size() < MAX_NAMED - MAX_EXPLAINED) {
+            furtherLines.merge(first, last == null ? line : last, Math::max);
+        } else {
+            unnamed++;
         }
     }
 
@@ -98,10 +117,10 @@ final class BadRows {
             explained.forEach(row -> report.add("  " + row.getMessage()));
         }
         if (!furtherLines.isEmpty()) {
-            report.add(furtherLines.stream()
-                    .map(String::valueOf)
+            report.add(furtherLines.entrySet().stream()
+                    .map(range -> range.getKey() + (range.getValue() > range.getKey() ? "-" + range.getValue() : ""))
                     .collect(Collectors.joining(
-                            ", ", "  also lines ", count > MAX_NAMED ? ", and " + (count - MAX_NAMED) + " more" : "")));
+                            ", ", "  also lines ", unnamed > 0 ? ", and " + unnamed + " more" : "")));
         }
         if (doubts > 0) {
             report.add(firstDoubt + " Such lines: " + doubts + ".");

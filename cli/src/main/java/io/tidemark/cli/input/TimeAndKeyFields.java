@@ -193,7 +193,10 @@ final class TimeAndKeyFields {
                 .orElse("no field has a time in a clear spelling. Name it with --time, and give --time-format"
                         + " if necessary. If there is none, give --time now. For a log, give --format log.");
         Optional<String> likely = firstField(fields, TimeAndKeyFields::mayBeDate);
-        return missingField(line, reason, fields)
+        String skipping = badRows.skips()
+                ? ""
+                : " If only this row has no time, such as a row of units, --skip-bad leaves it out, also with --time.";
+        return missingField(line, reason + skipping, fields)
                 .withExample(likely.map(fields::get).map(String::strip).orElse(null));
     }
 

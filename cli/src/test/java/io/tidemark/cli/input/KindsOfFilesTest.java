@@ -163,12 +163,30 @@ class KindsOfFilesTest {
 
     @Test
     void reportOfManyBadRowsCountsAllAndHasALimit() {
-        List<String> report = load("a.csv", "t,v\n2024-03-09,1\n" + "soon,2\n".repeat(1_500), "--skip-bad")
+        List<String> report = load(
+                        "a.csv", "t,v\n2024-03-09,1\n" + "soon,2\n2024-03-09,1\n".repeat(1_500), "--skip-bad")
                 .summary()
                 .badRows();
 
         assertThat(report).hasSize(12).startsWith("skipped bad rows: 1500");
-        assertThat(report.get(11)).startsWith("  also lines 13, 14, ").endsWith("1002, and 500 more");
+        assertThat(report.get(11)).startsWith("  also lines 23, 25, ").endsWith("2001, and 500 more");
+    }
+
+    @Test
+    void badRowsThatFollowEachOtherAreOneRange() {
+        String good = "2024-03-09,1\n";
+        String content = "t,v\n" + good + "soon,2\n".repeat(1_500) + "\"a\"b,2\nsoon,2\n" + good + "soon,2\n";
+
+        assertThat(load("a.csv", content, "--skip-bad").summary().badRows()).endsWith("  also lines 13-1504, 1506");
+    }
+
+    @Test
+    void rowOfUnitsIsRefusedWithTheOptionThatLeavesItOut() {
+        String content = "time,depth\nUTC,m\n2024-03-09T10:00:00Z,1\n2024-03-09T11:00:00Z,2\n";
+
+        assertThatThrownBy(() -> load("a.csv", content)).hasMessageContaining("row of units, --skip-bad");
+        assertThat(load("a.csv", content, "--skip-bad").values()).hasSize(2);
+        assertThat(load("a.csv", content, "--skip-bad", "--time=time").values()).hasSize(2);
     }
 
     @Test
