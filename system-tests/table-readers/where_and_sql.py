@@ -1,4 +1,5 @@
 """Checks that `tidemark read --where` selects the rows that DuckDB selects in the table of the topic.
+Also checks that `tidemark histogram --by` counts as DuckDB does.
 
 usage: where_and_sql.py HTTP_URL [SEED [CONDITIONS]]     the server must update its tables; CONDITIONS are for each field
 """
@@ -9,6 +10,7 @@ import os
 import random
 import subprocess
 import sys
+import tempfile
 import urllib.request
 from datetime import UTC, date, datetime, timedelta, timezone
 from decimal import Decimal
@@ -215,6 +217,31 @@ def read_where(searches: list[tuple[str, str, str]]) -> list[list[int]]:
     return answers[:-1]
 
 
+def check_histograms(topic: str, zone: str, change: datetime) -> None:
+    """Counts records around a change of the clocks, by each unit."""
+    hours = {"minute": 2, "hour": 48, "day": 500, "week": 3_000, "month": 20_000, "year": 30_000}
+    times = [millis(change) + chance.randint(-4 * n, 4 * n) * 900_000 for n in hours.values() for _ in range(100)]
+    times += [time - 1 for time in times]
+    with tempfile.NamedTemporaryFile("w", suffix=".jsonl") as file:
+        print(*(json.dumps({"time": time}) for time in times), sep="\n", file=file, flush=True)
+        tidemark("load", topic, file.name)
+    for unit, reach in hours.items():
+        first, end = (millis(change + timedelta(hours=side * reach)) for side in (-1, 1))
+        lines = tidemark("histogram", topic, f"--by={unit}", f"--zone={zone}", f"--from={first}", f"--to={end}")
+        bars = [bar for bar in map(json.loads, lines.splitlines()) if bar["at_most"]]
+        offset = ", epoch_ms(here) - ms" if unit in ("minute", "hour") else ""
+        groups = database.execute(
+            "SELECT min(ms), max(ms), count(*) FROM"
+            " (SELECT ms, timezone(?, epoch_ms(ms)::TIMESTAMPTZ) AS here FROM unnest(?) AS times(ms))"
+            f" WHERE ms >= ? AND ms < ? GROUP BY date_trunc('{unit}', here){offset} ORDER BY 1",
+            [zone, times, first, end],
+        ).fetchall()
+        assert len(groups) > 3, groups
+        for bar, (oldest, newest, count) in zip(bars, groups, strict=True):
+            assert bar["from"] <= oldest <= newest < bar["to"], (zone, unit, bar, oldest, newest)
+            assert bar["at_least"] == bar["at_most"] == count, (zone, unit, bar, count)
+
+
 database = duckdb.connect(config={"autoinstall_known_extensions": False})
 database.execute("SET GLOBAL TimeZone = 'UTC'")
 searches = []
@@ -224,6 +251,12 @@ for name, (fields, form) in TOPICS.items():
     for chosen in [[field] for field in fields] * CONDITIONS + [chance.sample(fields, 2) for _ in range(CONDITIONS)]:
         typed, sql = zip(*map(condition, chosen), strict=True)
         searches.append((topic, " and ".join(typed), " AND ".join(sql)))
+    for _ in range(4 * CONDITIONS):
+        typed, sql = condition(chance.choice(fields))
+        for joint in chance.sample(["or", "or", "and", "and"], 3):
+            more_typed, more_sql = condition(chance.choice(fields))
+            typed, sql = f"{typed} {joint} {more_typed}", f"{sql} {joint} {more_sql}"
+        searches.append((topic, typed, sql))
 differences, selective = [], 0
 for (topic, typed, sql), found in zip(searches, read_where(searches), strict=True):
     rows = [row for (row,) in database.execute(f"SELECT kafka_offset FROM {topic} WHERE {sql} ORDER BY 1").fetchall()]
@@ -233,3 +266,7 @@ for (topic, typed, sql), found in zip(searches, read_where(searches), strict=Tru
 assert not differences, "\n".join([f"{len(differences)} of {len(searches)} searches differ:", *differences])
 assert selective > len(searches) / 2, selective
 print(f"--where selects the same rows as SQL in {len(searches)} searches, with the seed {SEED}")
+check_histograms(f"berlin_{SEED}", "Europe/Berlin", datetime(2022, 10, 30, 1, tzinfo=UTC))
+check_histograms(f"sao_paulo_{SEED}", "America/Sao_Paulo", datetime(2018, 11, 4, 3, tzinfo=UTC))
+check_histograms(f"lord_howe_{SEED}", "Australia/Lord_Howe", datetime(2022, 4, 2, 15, tzinfo=UTC))
+print("histogram --by counts as SQL does")

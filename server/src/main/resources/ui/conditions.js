@@ -4,9 +4,10 @@ const NUMBER = String.raw`-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?`;
 const STRING = String.raw`"(?:[^"\\\p{Cc}]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*"`;
 const CLOCK = String.raw`\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?`;
 const TIME = String.raw`\d{4}-\d\d-\d\d(?:[T ]${CLOCK}(?: ?(?:Z|[-+]\d\d(?::?\d\d)?))?)?|${CLOCK}|-?\d+(?:\.\d+)?s`;
+const BOUND = String.raw`${TIME}|\d{4}-\d\d`;
 const PATH = String.raw`[\p{L}_@$][\p{L}\p{N}_@$.-]*`;
-const VALUE = String.raw`(?=\s*$|\s+and\s)| ?(${STRING}|${TIME}|(?:[^\s"=]|=\w)\S*?)`;
-const TEST = String.raw` ?(?:(==|!=|<>|=)(?:${VALUE})|(<=|>=|<|>) ?(${NUMBER}|-?\.\d+|${TIME}|"(?:${TIME})"))`;
+const VALUE = String.raw`(?=\s*$|\s+and\s|(?:\s+or|(?<! =)\s+OR)\s+(?!and\s|or\s)[^=!<>]+[=!<>])| ?(${STRING}|${TIME}|(?:[^\s"=]|=\w)\S*?)`;
+const TEST = String.raw` ?(?:(==|!=|<>|=)(?:${VALUE})|(<=|>=|<|>) ?(${NUMBER}|-?\.\d+|${BOUND}|"(?:${BOUND})"))`;
 const AND = String.raw`\s+(?:and|&&?)|\s*[,;]`;
 const OR = String.raw`\s+(?:or|\|\|?)`;
 
@@ -20,13 +21,13 @@ const literally = (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 /**
  * Splits what the user has typed into its `conditions` and the rest, which is the text `search`. As in the commands, the
  * words behind a value belong to it, and those before a name too. `other` is what to type if they are meant as a text.
- * `hasOr` says that the user wants one condition or another, which a search cannot give.
+ * A condition with `beginsAlternative` follows an "or". `refusal` says why there can be no such search.
  *
  * @param fields the values of recent records by their paths. A name that they have needs no words before it.
  */
 export function readSearch(typed, fields = new Map()) {
   const known = [...fields.keys()].flatMap((path) => [path, nameOf(path)]).filter((name) => name && typed.includes(name));
-  const unknown = typed.split(new RegExp(String.raw`(?:${AND})\s`, 'i'))
+  const unknown = typed.split(new RegExp(String.raw`(?:${AND}|${OR}(?<=[=<>].*))\s`, 'i'))
     .map((part) => new RegExp(String.raw`^[^=!<>"]+\s${PATH}(?= ?[=!<>])`, 'u').exec(part.trim())?.[0])
     .filter((name) => name && !known.some((end) => ` ${name}`.endsWith(` ${end}`)));
   const names = [STRING, PATH, ...[...known, ...unknown].map(literally)].join('|');
@@ -36,30 +37,42 @@ export function readSearch(typed, fields = new Map()) {
   const found = [...typed.matchAll(pattern)]
     .filter(([, name, , word, comparison]) => name && (word || comparison || fields.has(pathOf(textOf(name)))));
   if (!found.length) {
-    return { conditions: [], search: (isAll(STRING, typed.trim()) ? textOf(typed.trim()) : typed) || undefined };
+    return { conditions: [], search: (isAll(STRING, typed.trim()) ? textOf(typed.trim()) : typed) || undefined, refusal: refusalOf(typed, []) };
   }
   const joint = new RegExp(`(?:${AND}|(${OR}))$`, 'i');
   const texts = [typed.slice(0, found[0].index).trim().replace(new RegExp(`(?:${AND})$`, 'i'), '')];
   const joined = [];
   const shortest = [];
-  let hasOr = false;
+  let endsWithOr = false;
   const conditions = found.map(({ 0: whole, 1: name, 2: equality, 3: word, 4: comparison, 5: bound, index }, i) => {
     const next = found[i + 1]?.index;
     let after = typed.slice(index + whole.length, next).trimEnd();
-    hasOr ||= Boolean(next && joint.exec(after)?.[1]);
+    const beginsAlternative = endsWithOr;
+    endsWithOr = Boolean(next && joint.exec(after)?.[1]);
     after = next ? after.replace(joint, '') : after;
     const text = after.replace(new RegExp(String.raw`^(?:${AND})\s`, 'i'), '').trim();
     const more = word && !word.startsWith('"') && !isAll(STRING, text) ? after : '';
     const before = unknown.includes(name) ? name.replace(/\S+$/, '') : '';
     texts.push(more ? '' : text);
     joined.push(before.trim(), more && text);
-    shortest.push(whole.slice(before.length));
+    shortest.push(whole.slice(before.length) + (endsWithOr ? ' or' : ''));
     const operator = equality?.replace('==', '=').replace('<>', '!=') ?? comparison;
-    return { text: whole + more, path: pathOf(textOf(name)), operator, value: (word ?? bound ?? '') + more };
+    return { text: whole + more, path: pathOf(textOf(name)), operator, value: (word ?? bound ?? '') + more, beginsAlternative };
   });
   const textIn = (parts) => textOf(parts.filter(Boolean).join(' '));
   const other = joined.some(Boolean) ? `${shortest.join(' ')} ${quoted(textIn([...texts, ...joined]))}` : undefined;
-  return { conditions, hasOr, other, search: textIn(texts) || undefined };
+  return { conditions, other, search: textIn(texts) || undefined, refusal: refusalOf(typed, conditions) };
+}
+
+const isKey = ({ path, operator }) => path === 'key' && operator === '=';
+
+function refusalOf(typed, conditions) {
+  const bare = typed.replace(new RegExp(STRING, 'gu'), '""').replace(/\([^()=<>]*\)/g, '');
+  if (/^[^=<>]*[=<>].*\sor\s.*[=<>]/i.test(bare) && /(?:^|\s)\(+[^()=<>]*[=<>]/.test(bare)) {
+    return 'Conditions have no parentheses. "and" binds tighter than "or": write a=1 and c=3 or b=2 and c=3.';
+  }
+  return conditions.some(isKey) && conditions.some((condition) => condition.beginsAlternative)
+    && 'key= cannot be in an alternative. Search for each alternative on its own.';
 }
 
 /** Returns whether the fields of the records can change how `readSearch` reads this. */
@@ -79,19 +92,27 @@ export const warning = ({ path, value }) => !isAll(STRING, value) && LOOKS_LIKE_
  * @param compares false for the API of release 0.6.0, which has only the operators of Lambda
  */
 export function parameters(conditions, compares) {
-  const key = conditions.find(({ path, operator }) => path === 'key' && operator === '=');
+  const key = conditions.find(isKey);
+  const alternatives = [[]];
+  for (const condition of conditions.filter((each) => each !== key)) {
+    if (condition.beginsAlternative) {
+      alternatives.push([]);
+    }
+    alternatives.at(-1).push(condition);
+  }
   // The patterns are built as text, so that a number keeps its digits. Each has the one before it as its only alternative.
-  const filters = conditions.filter((condition) => condition !== key)
-    .flatMap((condition) => (compares ? allowedAmong(condition, conditions) : allowedByLambda(condition))
+  const patterns = alternatives.map((all) => all
+    .flatMap((condition) => (compares ? allowedAmong(condition, all) : allowedByLambda(condition))
       .map((list) => field(condition.path, `[${list.join(',')}]`)))
-    .reduce((rest, next) => `[{${next}${rest ? `,"$or":${rest}` : ''}}]`, undefined);
-  return { key: key && textOf(key.value), filters };
+    .reduce((rest, next) => `{${next}${rest ? `,"$or":[${rest}]` : ''}}`, undefined));
+  const pattern = patterns.length > 1 ? `{"$or":[${patterns.join(',')}]}` : patterns[0];
+  return { key: key && textOf(key.value), filters: pattern && `[${pattern}]` };
 }
 
 /** Returns what to type for the records of a key. */
 export const keyCondition = (key) => `key=${/^[^\s"=\p{C}][^\s\p{C}]*$/u.test(key) && !LOOKS_LIKE_SYNTAX.test(key) ? key : quoted(key)}`;
 
-const quoted = (text) => JSON.stringify(text).replace(/\p{Cc}/gu, (control) => `\\u00${control.charCodeAt(0).toString(16)}`);
+export const quoted = (text) => JSON.stringify(text).replace(/\p{Cc}/gu, (control) => `\\u00${control.charCodeAt(0).toString(16)}`);
 export const textOf = (value) => (isAll(STRING, value) ? JSON.parse(value) : value);
 export const isOrdering = (operator) => /^[<>]/.test(operator);
 
@@ -141,7 +162,7 @@ const anythingBut = (json) => (LITERALS.includes(json)
   : [`{"anything-but":${json}}`]);
 
 /** A name leads into the value, unless it begins with another part of the record. */
-const pathOf = (name) => (/^(key|value)$|^(key|value|headers)\../s.test(name) ? name : `value.${name}`);
+export const pathOf = (name) => (/^(key|value)$|^(key|value|headers)\../s.test(name) ? name : `value.${name}`);
 
 /** Returns the shortest name for a path. */
 export const nameOf = (path) => (pathOf(path.replace(/^value\./, '')) === path ? path.replace(/^value\./, '') : path);

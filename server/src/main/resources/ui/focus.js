@@ -9,7 +9,8 @@ const keyOf = (control) => control.dataset.key ?? control.ariaLabel ?? control.t
 const isUsable = (element) => !element.disabled && element.getClientRects().length > 0;
 
 export function keepFocus() {
-  ['focusin', 'click'].forEach((type) => addEventListener(type, remember, true));
+  // A text field reports its change while the user leaves it. It must not get the focus back then.
+  ['focusin', 'click', 'change'].forEach((type) => addEventListener(type, remember, true));
   new MutationObserver(restore).observe(document.body, { subtree: true, childList: true, attributeFilter: ['hidden', 'disabled'] });
 }
 

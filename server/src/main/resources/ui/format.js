@@ -6,11 +6,15 @@ const MOMENT = new Intl.DateTimeFormat(undefined, {
 const DAY_AND_MINUTE = new Intl.DateTimeFormat(undefined, {
   day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit', hourCycle: 'h23',
 });
+const MONTH = new Intl.DateTimeFormat(undefined, { month: 'short', year: 'numeric' });
+const OFFSET = new Intl.DateTimeFormat('en', { timeZoneName: 'shortOffset' });
 const UNITS = [[86_400_000, 'day'], [3_600_000, 'hour'], [60_000, 'minute'], [1_000, 'second']];
 
 export const ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 export const number = (value) => NUMBER.format(value);
+export const year = (ms) => String(new Date(ms).getFullYear());
+export const month = (ms) => MONTH.format(ms);
 export const day = (ms) => DAY.format(ms);
 export const dayAndMinute = (ms) => DAY_AND_MINUTE.format(ms);
 export const moment = (ms) => MOMENT.format(ms);
@@ -63,35 +67,47 @@ export function age(ms, now = Date.now()) {
   return passed > 0 ? `${text} ago` : `in ${text}`;
 }
 
-/** Returns a span of time. A whole day has only its date. */
+/** Returns the start of the local day, week, month or year that has a time, or of one that is some units later. */
+export function startOf(unit, ms, later = 0) {
+  const time = new Date(ms);
+  const [y, m, d] = [time.getFullYear(), time.getMonth(), time.getDate()];
+  const monday = d - ((time.getDay() + 6) % 7);
+  return new Date(...{ day: [y, m, d + later], week: [y, m, monday + 7 * later], month: [y, m + later], year: [y + later, 0] }[unit]).getTime();
+}
+
+/** Returns a text such as " UTC+2" for a time near a change of the clocks, and else an empty one. */
+export function offsetNearChange(ms) {
+  const [before, after] = [-1, 1].map((side) => new Date(ms + side * 7_200_000).getTimezoneOffset());
+  return before === after ? '' : ` ${OFFSET.formatToParts(ms).at(-1).value.replace('GMT', 'UTC')}`;
+}
+
+/** Returns a span of time. Whole years, months and days have only their names. */
 export function span(from, to) {
-  const isDay = new Date(from).getHours() === 0 && new Date(to).getHours() === 0
-      && new Date(from).getMinutes() === 0 && new Date(to).getMinutes() === 0;
-  if (!isDay) {
-    return `${moment(from)} – ${moment(to)}`;
-  }
-  const last = to - 1;
-  return day(from) === day(last) ? day(from) : `${day(from)} – ${day(last)}`;
+  const [, name] = Object.entries({ year, month, day })
+    .find(([unit]) => [from, to].every((time) => Math.max(0, startOf(unit, time)) === time)) ?? [];
+  const ends = name ? new Set([name(from), name(to - 1)]) : [from, to].map((time) => moment(time) + offsetNearChange(time));
+  return [...ends].join(' – ');
 }
 
-/** Converts epoch milliseconds to the value of an input of type datetime-local. */
+/** Returns a local time as `fromInput` reads it. In the second pass of a repeated hour, it has its offset. */
 export function toInput(ms) {
-  const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
-  return local.toISOString().slice(0, 19);
-}
-
-/** Returns the start of the next day. When clocks change, a day has 23 or 25 hours. */
-export function nextDay(ms) {
-  const next = new Date(ms);
-  next.setDate(next.getDate() + 1);
-  return next.getTime();
+  const east = -new Date(ms).getTimezoneOffset() * 60_000;
+  const local = new Date(ms + east).toISOString().replace('T', ' ').replace(/(\.000)?Z/, '');
+  return fromInput(local) === ms ? local : `${local}${east < 0 ? '-' : '+'}${iso(Math.abs(east)).slice(11, 16)}`;
 }
 
 /** Returns whether a selection is exactly one day in local time. */
 export function isDay(selection) {
-  return Boolean(selection) && new Date(selection.from).getHours() === 0 && selection.to === nextDay(selection.from);
+  return Boolean(selection) && selection.from === startOf('day', selection.from) && selection.to === startOf('day', selection.from, 1);
 }
 
+export const TIME_EXAMPLES = 'Write a time like 2022, 2022-05, 2022-05-20 or 2022-05-20 16:00.';
+
+/** Returns the first moment of a typed year, month, day or time; undefined for another text. Without an offset, it is local. */
 export function fromInput(text) {
-  return text ? new Date(text).getTime() : undefined;
+  const [, y, m = '01', d = '01', clock = '00:00', offset = ''] =
+    /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[-+]\d\d:\d\d)?)?)?)?$/.exec(text.trim()) ?? [];
+  const time = Date.parse(`${y}-${m}-${d}T${clock}${offset}`);
+  // Browsers take 30 February as a day in March.
+  return Number.isNaN(time) || new Date(Date.UTC(y, m - 1, d)).getUTCDate() !== Number(d) ? undefined : time;
 }

@@ -1,5 +1,6 @@
 import { get, topicPath } from './api.js';
-import { button, copyButton, extrasButton, h, options } from './dom.js';
+import { columnName, Columns } from './columns.js';
+import { button, copyButton, extrasButton, h, options, redraw } from './dom.js';
 import { whyEmpty } from './empty.js';
 import { exportRecords } from './export.js';
 import { focusOn } from './focus.js';
@@ -26,9 +27,13 @@ export class RecordTable {
   #reading = new AbortController();
   #open = new AbortController();
 
+  /** The record of each row, and the paths of the columns that the rows have. */
+  #records = new WeakMap();
+  #paths = [];
+
   /**
    * @param state the parameters of the page's address, as URLSearchParams
-   * @param changed called when the user has chosen another search, order or partition
+   * @param changed called when the user has chosen another search, order, partition or column
    */
   constructor(topic, partitions, state, changed) {
     this.topic = topic;
@@ -36,6 +41,10 @@ export class RecordTable {
     this.changed = changed;
     this.search = new SearchBox(topic, () => this.#chooseSearch());
     this.search.restore(state);
+    this.columns = new Columns(state.get('fields'), () => {
+      this.#drawColumns();
+      changed();
+    });
     this.chosenOrder = Object.keys(ORDERS).find((order) => order === state.get('order'));
     this.order = h('select', { 'aria-label': 'Order', change: () => this.#chooseOrder() }, options(ORDERS));
     this.partition = h('select', { 'aria-label': 'Partition', change: () => this.#choosePartition() },
@@ -50,6 +59,7 @@ export class RecordTable {
       h('option', { value: '' }, 'Export…'), h('option', { value: 'csv' }, 'CSV'), h('option', { value: 'jsonl' }, 'JSON Lines'));
     this.exportStatus = h('p', { class: 'caption export', 'aria-live': 'polite' });
     this.status = h('p', { class: 'caption', role: 'status' }, 'Loading…');
+    this.head = h('tr');
     this.body = h('tbody');
     this.more = button('', () => this.#reporting(() => this.#load()), { class: false, hidden: true });
     this.element = h('div', {},
@@ -58,11 +68,9 @@ export class RecordTable {
           copyButton('Copy query as curl', () => this.command()))),
       this.search.hint,
       this.exportStatus,
-      this.status,
-      h('table', { class: 'records' },
-        h('thead', {}, h('tr', {}, ['Time', partitions.length > 1 ? 'Partition, offset' : 'Offset', 'Key', 'Value']
-          .map((name) => h('th', { scope: 'col' }, name)))),
-        this.body),
+      h('div', { class: 'above-records' }, this.status, this.columns.button),
+      this.columns.panel,
+      h('div', { class: 'scroller' }, h('table', { class: 'records' }, h('thead', {}, this.head), this.body)),
       this.more);
   }
 
@@ -87,7 +95,7 @@ export class RecordTable {
 
   /** Returns what the user has entered, as parameters for the address of the page. */
   state() {
-    return { ...this.search.state(), order: this.chosenOrder };
+    return { ...this.search.state(), order: this.chosenOrder, fields: this.columns.state() };
   }
 
   #query() {
@@ -132,6 +140,7 @@ export class RecordTable {
     this.#reading = new AbortController();
     this.isLive = isLive;
     this.marked = this.search.query();
+    this.search.answered(false);
     this.followButton.setAttribute('aria-pressed', isLive);
     this.followButton.textContent = isLive ? 'Stop' : 'Follow live';
     this.order.disabled = isLive;
@@ -153,7 +162,7 @@ export class RecordTable {
         this.status.textContent = error.message;
         this.more.hidden = true;
         if (!this.shown) {
-          this.body.replaceChildren(); // the rows of the search before
+          this.#clear(); // the rows of the search before
         }
       }
     }
@@ -172,6 +181,10 @@ export class RecordTable {
   }
 
   async #source(signal) {
+    const { refusal } = this.search.read();
+    if (refusal) {
+      throw new Error(refusal);
+    }
     const query = this.#query();
     if (this.offset.value) {
       this.order.value = 'time';
@@ -192,16 +205,18 @@ export class RecordTable {
       const { records, isLast } = await this.source.next();
       signal.throwIfAborted();
       if (!this.shown) {
-        this.body.replaceChildren(); // removes the old rows only when the new ones are ready, so that the page does not jump
+        this.#clear(); // removes the old rows only when the new ones are ready, so that the page does not jump
       }
+      this.#learn(records);
       this.body.append(...records.map((record) => this.#row(record)));
       this.shown += records.length;
       const found = `${count(this.shown, noun)}${isLast ? '' : ' so far'}, ${this.#orderWith(records, isLast)}`;
       const isFull = this.shown - before >= PAGE;
       if (isLast || isFull || requests === MAX_REQUESTS) {
         if (isLast && document.activeElement === this.more) {
-          focusOn(this.body.rows[before] ?? this.body.lastChild ?? this.status);
+          focusOn(this.#rows()[before] ?? this.body.lastChild ?? this.status);
         }
+        this.search.answered(!this.shown);
         this.more.hidden = isLast;
         this.more.textContent = isFull ? 'Show more' : 'Search further';
         this.status.textContent = isLast && !this.shown ? 'No records here.' : found;
@@ -241,7 +256,35 @@ export class RecordTable {
   }
 
   #row(record) {
-    return recordRow(this.topic, record, this.partitions.length > 1, this.marked);
+    const row = recordRow(this.topic, record, this.partitions.length > 1, this.marked, this.#paths);
+    this.#records.set(row, record);
+    return row;
+  }
+
+  /** Returns one row for each record. An opened record has a second one. */
+  #rows() {
+    return [...this.body.rows].filter((row) => this.#records.has(row));
+  }
+
+  #clear() {
+    this.body.replaceChildren();
+    this.columns.begin(this.search.read().conditions, this.marked);
+    this.#drawColumns();
+  }
+
+  #learn(records) {
+    this.columns.learn(records);
+    if (JSON.stringify(this.columns.paths()) !== JSON.stringify(this.#paths)) {
+      this.#drawColumns();
+    }
+  }
+
+  #drawColumns() {
+    this.#paths = this.columns.paths();
+    const names = this.#paths.length ? this.#paths.map(columnName) : ['Value'];
+    redraw(this.head, ['Time', this.partitions.length > 1 ? 'Partition, offset' : 'Offset', 'Key', ...names]
+      .map((name) => h('th', { scope: 'col' }, name)));
+    redraw(this.body, this.#rows().map((row) => this.#row(this.#records.get(row))));
   }
 
   #toggleFollow() {
@@ -260,9 +303,13 @@ export class RecordTable {
 
   /** Shows the records that are appended from now on, whatever their timestamps are. */
   #follow() {
+    if (this.search.read().refusal) {
+      this.#restart(); // shows the refusal
+      return;
+    }
     this.offset.value = '';
     const signal = this.#begin(true);
-    this.body.replaceChildren();
+    this.#clear();
     this.status.textContent = 'Connecting…';
     const query = { ...this.#query(), from: undefined, to: undefined, page_token: 'latest', ...AS_TEXT };
     this.command = follow(this.topic, query, MAX_LIVE_ROWS, signal, {
@@ -273,16 +320,18 @@ export class RecordTable {
   }
 
   #arrived(records) {
+    this.#learn(records);
     for (const record of records) {
       const row = this.#row(record);
       row.classList.add('new');
-      row.dataset.characters = JSON.stringify(record).length;
       this.body.prepend(row);
     }
     let characters = 0;
-    [...this.body.children].forEach((row, i) => {
+    this.#rows().forEach((row, i) => {
+      row.dataset.characters ??= JSON.stringify(this.#records.get(row)).length;
       characters += Number(row.dataset.characters);
       if (i >= MAX_LIVE_ROWS || characters > MAX_LIVE_CHARACTERS) {
+        row.querySelector('.opener[aria-expanded=true]')?.click();
         row.remove();
       }
     });

@@ -3,7 +3,7 @@
 import { get, offsets, post, topicPath } from './api.js';
 import { ask } from './dialog.js';
 import { field, h, options, redraw } from './dom.js';
-import { count, fromInput, number, sum, toInput, ZONE } from './format.js';
+import { count, fromInput, number, sum, TIME_EXAMPLES, toInput, ZONE } from './format.js';
 
 const TARGETS = { earliest: 'Earliest', latest: 'Latest', time: 'A time', offset: 'An offset' };
 
@@ -26,7 +26,7 @@ const TARGETS = { earliest: 'Earliest', latest: 'Latest', time: 'A time', offset
 export function askForReset(consumer, after, selectedTime) {
   const target = h('select', {}, options(TARGETS));
   const partition = h('select', {}, h('option', { value: '' }, 'All'));
-  const time = h('input', { type: 'datetime-local', step: 'any', value: exactInput(selectedTime) });
+  const time = h('input', { autocomplete: 'off', value: toInput(selectedTime ?? Math.floor(Date.now() / 1_000) * 1_000) });
   const offset = h('input', { inputmode: 'numeric', autocomplete: 'off' });
   const [timeField, offsetField] = [field('Time', time, ZONE), field('Offset', offset)];
   const effect = h('div', { class: 'effect', role: 'status' });
@@ -82,9 +82,6 @@ export async function seekEach(path, targets) {
   }
 }
 
-/** A bar of the time line can begin inside a second. */
-const exactInput = (ms) => (ms === undefined ? toInput(Date.now()) : `${toInput(ms)}.${String(ms % 1000).padStart(3, '0')}`);
-
 /** Returns for each chosen partition its new offset, and how many records that skips or repeats. */
 async function plan(consumer, partitions, choice) {
   const ranges = partitions.filter(({ partition_id: id }) => !choice.partition || String(id) === choice.partition)
@@ -114,7 +111,7 @@ async function targetOffsets({ topic, isolation }, ranges, { target, time, offse
     return ranges.map(({ start, end }) => (target === 'earliest' ? start : end));
   }
   if (!Number.isFinite(time)) {
-    throw new Error('Give a date and a time.');
+    throw new Error(TIME_EXAMPLES);
   }
   // A negative timestamp has a special meaning in a lookup.
   const found = await offsets(ranges.map(({ partition }) => ({ topic, partition, timestamp: Math.max(0, time) })), isolation);

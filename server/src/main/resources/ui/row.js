@@ -1,23 +1,63 @@
 /** Shows one record as a row of the table. */
 
 import { topicPath } from './api.js';
+import { columnName } from './columns.js';
 import { keyCondition } from './conditions.js';
 import { decodedText } from './decoded.js';
 import { h } from './dom.js';
+import { objectText, shownText, valuesAt } from './fields.js';
 import { iso, moment } from './format.js';
 import { BYTES, bytesOf, looksBinary, marked, matches, TEXT } from './text.js';
 
-/** @param search the parameters `search` and `ignore_case`, whose matches are marked */
-export function recordRow(topic, record, showsPartition, search) {
+/** A cell shows this many characters of a field. */
+const CELL_LENGTH = 100;
+
+/** A field up to this length wraps only between words, so that times and ids stay whole. */
+const SHORT_LENGTH = 36;
+const UNBROKEN_LENGTH = 13;
+
+/**
+ * @param search the parameters `search` and `ignore_case`, whose matches are marked
+ * @param paths the fields that are columns. A value that is no object takes the place of all.
+ */
+export function recordRow(topic, record, showsPartition, search, paths) {
   const time = iso(record.timestamp);
+  const json = paths.length > 0 && objectText(record, 'value');
+  const aborted = record.aborted && badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.');
   return h('tr', { class: record.aborted && 'aborted' },
-    h('td', { class: 'time' }, time ? h('time', { datetime: time, title: time }, moment(record.timestamp)) : record.timestamp),
+    h('td', { class: 'time' }, json && opener(record, json, search),
+      time ? h('time', { datetime: time, title: time }, moment(record.timestamp)) : record.timestamp),
     h('td', { class: 'offset' }, showsPartition ? `${record.partition_id}, ${record.offset}` : record.offset),
     h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, record.key.data !== null && key(topic, record, search))),
-    h('td', { class: 'value' },
-      record.aborted && badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.'),
-      record.too_large ? badge('too large', 'A Kafka client can read this record.') : part(record.value, record.decoded_value, search),
-      headers(record.headers, search)));
+    json
+      ? valuesAt(record, paths).map((value, i) =>
+        h('td', { class: 'cell', 'data-label': columnName(paths[i]) }, !i && aborted, value && cell(value, search)))
+      : h('td', { class: 'value', colspan: paths.length || false }, aborted,
+        record.too_large ? badge('too large', 'A Kafka client can read this record.') : part(record.value, record.decoded_value, search),
+        headers(record.headers, search)));
+}
+
+function cell(json, search) {
+  const text = shownText(json);
+  return json === 'null' ? absent('null')
+    : h('span', { class: text.length > SHORT_LENGTH ? 'long' : text.length > UNBROKEN_LENGTH && / \p{L}/u.test(text) && 'words' }, excerpt(text, { ...TEXT, long: CELL_LENGTH }, search));
+}
+
+/** Returns a button that shows the whole record in a row below its own. */
+function opener(record, json, search) {
+  function click({ currentTarget: self }) {
+    const row = self.closest('tr');
+    const opens = self.ariaExpanded !== 'true';
+    self.ariaExpanded = String(opens);
+    if (opens) {
+      row.after(h('tr', { class: 'opened' }, h('td', { colspan: row.cells.length },
+        h('div', { title: record.decoded_value && `Decoded with ${schemaOf(record.decoded_value)}` },
+          whole('pre', indented(json), TEXT, search), headers(record.headers, search)))));
+    } else {
+      row.nextSibling.remove();
+    }
+  }
+  return h('button', { type: 'button', class: 'opener', 'aria-label': 'Whole record', title: iso(record.timestamp), 'aria-expanded': 'false', click });
 }
 
 /** Shows a key as a link to its history. A key that opens with a click has the link beside it. */
@@ -30,6 +70,7 @@ function key(topic, { key: stored, decoded_key: decoded }, search) {
   return shown.querySelector('details') ? [...shown.childNodes, h('a', link, 'History')] : shown;
 }
 
+const schemaOf = (decoded) => `${decoded.type} schema ${decoded.schema_id}`;
 const badge = (text, title) => h('span', { class: 'badge', title }, text);
 const absent = (text) => h('span', { class: 'absent' }, text);
 
@@ -38,7 +79,7 @@ function part(stored, decoded, search) {
   if (!decoded) {
     return stored.data === null ? absent('tombstone') : payload(stored, search);
   }
-  const schema = `${decoded.type} schema ${decoded.schema_id}`;
+  const schema = schemaOf(decoded);
   return decoded.error
     ? [binary(stored, search), h('div', { class: 'quiet undecoded' }, `Not decoded with ${schema}. ${decoded.error}`)]
     : h('div', { title: `Decoded with ${schema}` }, payload({ type: 'JSON', data: decodedText(decoded) }, search));
@@ -61,13 +102,17 @@ const binary = ({ type, data }, search) => wholeIfShort(type === 'BINARY' ? atob
 const wholeIfShort = (data, form, search) => (data.length > form.long ? folded(data, form, search) : whole('span', data, form, search));
 const whole = (tag, data, form, search) => h(tag, { class: form.class }, marked(data, form, matches(data, form, search)));
 
-/** Shows the beginning of the data, or its part around the first match. Builds the rest when the user first opens it. */
-function folded(data, form, search, layOut = (text) => text) {
+/** Returns the beginning of the data, or its part around the first match. */
+function excerpt(data, form, search) {
   const places = matches(data, form, search);
   const length = form.long;
   const from = places[0]?.[1] > length ? Math.max(0, places[0][0] - length / 4) : 0;
-  const details = h('details', {}, h('summary', {}, h('span', { class: form.class },
-    from > 0 && '…', marked(data, form, places, from, from + length), from + length < data.length && '…')));
+  return [from > 0 && '…', marked(data, form, places, from, from + length), from + length < data.length && '…'];
+}
+
+/** Shows an excerpt. Builds the rest when the user first opens it. */
+function folded(data, form, search, layOut = (text) => text) {
+  const details = h('details', {}, h('summary', {}, h('span', { class: form.class }, excerpt(data, form, search))));
   details.addEventListener('toggle', () => details.append(whole('pre', layOut(data), form, search)), { once: true });
   return details;
 }

@@ -1,12 +1,10 @@
 /** Looks at the newest records of a range, to learn which fields and values a topic has. */
 
 import { decodedText } from './decoded.js';
+import { MAX_PATH_LENGTH } from './fields.js';
 import { rangePages } from './reader.js';
 
 const RECORDS = 100;
-
-/** Each field repeats the names of the objects around it, so deep JSON would need quadratic memory. */
-const MAX_PATH_LENGTH = 200;
 
 /** Returns the first page of a range, from its end. */
 export const newest = async (topic, query, limit, signal) =>

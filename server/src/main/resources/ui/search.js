@@ -3,7 +3,6 @@ import { button, checkbox, h, redraw } from './dom.js';
 import { sample } from './sample.js';
 
 const TYPING_PAUSE_MS = 250;
-const NO_OR = 'A record must meet all conditions, so there is no "or". This is searched as text.';
 const NO_TEXT = 'Ignore case applies only to a text, not to a condition.';
 const OLD_API = '. The API is of an older release, so this can miss records: it compares no text as a number or a time, '
   + 'and does not see the zeros of Protobuf.';
@@ -18,7 +17,7 @@ export class SearchBox {
     this.topic = topic;
     this.changed = changed;
     this.input = h('input', {
-      type: 'search', placeholder: 'Text, key=o-17 or user.age>=18', 'aria-label': 'Search', 'aria-keyshortcuts': '/',
+      type: 'search', placeholder: 'Text, or conditions: city=Oslo or age>=18', 'aria-label': 'Search', 'aria-keyshortcuts': '/',
       input: () => {
         clearTimeout(this.timer);
         this.timer = setTimeout(() => this.#change(), TYPING_PAUSE_MS);
@@ -27,6 +26,7 @@ export class SearchBox {
     this.ignoreCase = checkbox('Ignore case', { change: () => this.input.value && this.#change() });
     this.onlyText = checkbox('Search for this as text', { change: () => this.#change() });
     this.reading = h('span');
+    this.offer = h('div');
     this.hint = h('div', { class: 'toolbar conditions', hidden: true }, this.reading, this.onlyText);
   }
 
@@ -40,7 +40,17 @@ export class SearchBox {
   read() {
     const typed = this.input.value;
     const reading = readSearch(typed, this.fields);
-    return this.onlyText.control.checked || reading.hasOr ? { conditions: [], search: typed || undefined } : reading;
+    const asText = { conditions: [], search: typed || undefined };
+    if (this.onlyText.control.checked) {
+      return asText;
+    }
+    return reading.refusal ? { ...asText, refusal: reading.refusal } : reading;
+  }
+
+  /** Offers another reading of the typed words, if they have one and the answer is empty. */
+  answered(isEmpty) {
+    const { other } = this.read();
+    redraw(this.offer, isEmpty && other && button(['Search for ', h('code', {}, other), ' instead'], () => this.#retype(other)));
   }
 
   /** Goes on without the operator `compare` if this error says that the API lacks it. Returns whether it does. */
@@ -96,14 +106,16 @@ export class SearchBox {
   }
 
   #explain() {
-    const { conditions, search, hasOr, other } = readSearch(this.input.value, this.fields);
-    this.hint.hidden = !conditions.length && (search ?? '') === this.input.value;
-    this.reading.hidden = this.onlyText.control.checked;
-    redraw(this.reading, hasOr ? NO_OR : ['Records with ', conditions.map(({ text }, i) => [i > 0 && ' and ', h('code', {}, text)]),
-      search !== undefined && [conditions.length ? ' and the text ' : 'the text ', h('code', {}, search)],
+    const { conditions, search, refusal } = readSearch(this.input.value, this.fields);
+    this.hint.hidden = !refusal && !conditions.length && (search ?? '') === this.input.value;
+    this.reading.hidden = this.onlyText.control.checked || Boolean(refusal);
+    const beforeText = conditions.some((condition) => condition.beginsAlternative) ? ', each with the text ' : ' and the text ';
+    redraw(this.reading, ['Records with ',
+      conditions.map(({ text, beginsAlternative }, i) => [i > 0 && (beginsAlternative ? ', or with ' : ' and '), h('code', {}, text)]),
+      search !== undefined && [conditions.length ? beforeText : 'the text ', h('code', {}, search)],
       !this.#compares && OLD_API,
       [...conditions.map(warning), this.ignoreCase.control.checked && !search && NO_TEXT].map((text) => text && h('div', {}, text)),
-      other && h('div', {}, button(['Search for ', h('code', {}, other), ' instead'], () => this.#retype(other), { class: 'quiet-button' }))]);
+      this.offer]);
   }
 
   #retype(typed) {

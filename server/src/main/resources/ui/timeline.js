@@ -1,10 +1,13 @@
-import { extrasButton, h } from './dom.js';
-import { count, counted, day, dayAndMinute, fromInput, isDay, moment, nextDay, number, span, toInput, ZONE } from './format.js';
+import { extrasButton, h, textInput } from './dom.js';
+import {
+  count, counted, day, dayAndMinute, fromInput, isDay, month, number, offsetNearChange, span, startOf, TIME_EXAMPLES, toInput, year, ZONE,
+} from './format.js';
 import { isSearch } from './search.js';
-import { Count, edges, extent, maxBars, withinApi } from './times.js';
+import { Count, divide, extent, maxBars, withinApi } from './times.js';
 
 const MIN_SPAN_MS = 20;
 const RECENT_MS = 15 * 60_000;
+const PIXELS_PER_LETTER = 7.5;
 
 /** After this many requests for the matches of a search, the user decides whether the count goes on. */
 const MAX_STEPS = 20;
@@ -41,8 +44,8 @@ export class Timeline {
     this.legend = h('p', { class: 'caption legend', hidden: true }, this.legendText, this.further);
     this.caption = h('p', { class: 'caption', role: 'status' });
     this.day = h('input', { type: 'date', change: () => this.#typedDay() });
-    this.from = h('input', { type: 'datetime-local', step: 1, 'aria-label': 'From', change: () => this.#typed() });
-    this.to = h('input', { type: 'datetime-local', step: 1, 'aria-label': 'To', change: () => this.#typed() });
+    this.from = textInput({ title: TIME_EXAMPLES, 'aria-label': 'From', change: () => this.#typed() });
+    this.to = textInput({ title: TIME_EXAMPLES, 'aria-label': 'To', change: () => this.#typed() });
     const button = (label, title, action) => h('button', { type: 'button', class: 'quiet-button', title, click: action }, label);
     this.zoomInButton = button('Zoom in', 'Show only the selected time', () => this.zoomIn());
     this.zoomOutButton = button('Zoom out', 'Show more time', () => this.zoomOut());
@@ -56,6 +59,7 @@ export class Timeline {
         h('span', { class: 'range' }, this.from, h('span', { 'aria-hidden': 'true' }, '–'), this.to),
         this.zoomInButton, this.zoomOutButton,
         h('small', { class: 'quiet zone' }, ZONE)));
+    new ResizeObserver(() => this.buckets && this.#drawAxis()).observe(this.bars);
   }
 
   /** Loads the whole time line. */
@@ -98,7 +102,7 @@ export class Timeline {
     this.shown = { from, to: Math.max(to, from + MIN_SPAN_MS) };
     this.#counting.abort();
     this.#counting = new AbortController();
-    this.counted = new Count(this.topic, edges(from, this.shown.to, maxBars(this.element.clientWidth || 900)), this.query);
+    this.counted = new Count(this.topic, divide(from, this.shown.to, maxBars(this.element.clientWidth || 900)), this.query);
     await this.#countOn(isSearch(this.query) ? MAX_STEPS : 1);
   }
 
@@ -125,6 +129,7 @@ export class Timeline {
     }
     const goesOn = !bars.isComplete && steps > 1;
     this.times = bars.times;
+    this.unit = bars.unit;
     this.buckets = bars.buckets;
     this.showsMatches = isSearch(bars.query);
     this.isExact = this.buckets.every((bucket) => bucket.at_least === bucket.at_most);
@@ -167,17 +172,22 @@ export class Timeline {
     return this.showsMatches ? 'matching record' : 'record';
   }
 
+  /** Names each bar if there is room. Otherwise a label stands at the start of every few bars. */
   #drawAxis() {
-    const days = (this.times.at(-1) - this.times[0]) / 86_400_000;
-    const places = this.element.clientWidth < 560 ? 3 : 5;
-    const labels = Array.from({ length: places }, (_, i) => {
-      const time = this.times[Math.round((i * (this.times.length - 1)) / (places - 1))];
-      if (days > 1) {
-        return days > 14 ? day(time) : dayAndMinute(time);
-      }
-      return moment(time).replace(/^.*, /, '');
-    });
-    this.axis.replaceChildren(...labels.map((label, i) => h('span', {}, label === labels[i - 1] ? '' : label)));
+    const clock = this.times.at(-1) - this.times[0] > 86_400_000 ? dayAndMinute : (time) => / ([\d:.]+)/.exec(toInput(time))[1];
+    const { unit } = this;
+    const name = { year, month, week: day, day }[unit] ?? ((time) => clock(time) + offsetNearChange(time));
+    const labels = this.times.slice(0, -1).map((time) => name(time));
+    const width = (Math.max(...labels.map((label) => label.length)) + 1) * PIXELS_PER_LETTER;
+    const needed = Math.min(labels.length, Math.ceil((width * labels.length) / (this.bars.clientWidth || 900)));
+    const every = (unit === 'year' ? [1, 2, 5, 10] : [1, 2, 3, 6, 12]).find((round) => round >= needed) ?? needed;
+    this.axis.classList.toggle('each', Boolean(unit) && every === 1);
+    this.axis.replaceChildren(...labels.filter((_, i) => i % every === 0).map((label, i) => {
+      const bars = Math.min(every, labels.length - i * every);
+      const element = h('span', {}, bars >= needed && label);
+      element.style.flexGrow = bars;
+      return element;
+    }));
   }
 
   /** Shows which time is selected. */
@@ -198,8 +208,13 @@ export class Timeline {
       ? `${span(selection.from, selection.to)}${this.selected?.selection === selection ? `: ${counted(this.selected.bucket, this.#noun())}` : ''}`
       : `${all}, ${this.#shownSpan()}. Select a time to see its records.`;
     this.day.value = isDay(selection) ? toInput(selection.from).slice(0, 10) : '';
-    this.from.value = toInput(selection?.from ?? this.times[0]);
-    this.to.value = toInput(selection?.to ?? this.times.at(-1));
+    for (const [input, time] of [[this.from, selection?.from ?? this.times[0]], [this.to, selection?.to ?? this.times.at(-1)]]) {
+      // A count can arrive while the user types.
+      if (!input.parentElement.contains(document.activeElement) || input.defaultValue !== toInput(time)) {
+        input.defaultValue = input.value = toInput(time);
+        input.setCustomValidity('');
+      }
+    }
     this.zoomInButton.disabled = !selection || selection.to - selection.from <= MIN_SPAN_MS;
     this.zoomOutButton.disabled = this.shown.from <= this.whole.from && this.shown.to >= this.whole.to;
     this.clearButton.disabled = !selection && this.zoomOutButton.disabled;
@@ -208,7 +223,9 @@ export class Timeline {
   /** Returns the time from the first to the last bar, without parts that lie outside all records. */
   #shownSpan() {
     const [from, to] = [Math.max(this.times[0], this.whole.from), Math.min(this.times.at(-1), this.whole.to + 1)];
-    return from < to ? span(from, to) : span(this.times[0], this.times.at(-1));
+    // If the first and the last record are from midnight, the records probably have only dates.
+    const hasDates = [from, to - 1].every((time) => startOf('day', time) === time);
+    return from < to ? span(from, hasDates ? startOf('day', to, 1) : to) : span(this.times[0], this.times.at(-1));
   }
 
   async choose(selection) {
@@ -227,7 +244,7 @@ export class Timeline {
       return;
     }
     const { signal } = this.#countingSelection;
-    const between = new Count(this.topic, [selection.from, selection.to], this.query);
+    const between = new Count(this.topic, { times: [selection.from, selection.to] }, this.query);
     const countOn = (steps) => between.step(signal).then(() => {
       if (!signal.aborted) {
         this.selected = { selection, bucket: between.buckets[0] };
@@ -245,21 +262,24 @@ export class Timeline {
     this.choose({ from: this.times[from], to: this.times[to + 1] });
   }
 
+  /** An empty field stands for that end of the records. */
   #typed() {
-    const from = fromInput(this.from.value);
-    const to = fromInput(this.to.value);
-    if (from === undefined || to === undefined) {
-      return; // the user has not typed the whole time yet
+    const [from, to] = [[this.from, this.whole.from], [this.to, this.whole.to + 1]].map(([input, end]) => {
+      const time = input.value.trim() ? fromInput(input.value) : end;
+      input.setCustomValidity(time === undefined ? TIME_EXAMPLES : '');
+      return time;
+    });
+    if (withinApi(from) >= withinApi(to)) {
+      this.to.setCustomValidity('The end is the first time that is left out, so it must be after the begin, and after 1970.');
     }
-    this.to.setCustomValidity(from < to ? '' : 'The end must be after the begin. For a whole day, use the field Day.');
-    if (this.to.reportValidity()) {
+    if (this.from.reportValidity() && this.to.reportValidity()) {
       this.choose({ from, to });
     }
   }
 
   #typedDay() {
     const from = fromInput(`${this.day.value}T00:00`);
-    this.choose(from ? { from, to: nextDay(from) } : undefined);
+    this.choose(from ? { from, to: startOf('day', from, 1) } : undefined);
   }
 
   async zoomIn() {

@@ -1,7 +1,7 @@
-/** Divides a span of time into equal parts that begin at round times, and counts the records in each part. */
+/** Divides a span of time into parts that follow the local calendar, and counts the records in each part. */
 
 import { get, topicPath, withQuery } from './api.js';
-import { iso, LAST_TIME } from './format.js';
+import { iso, LAST_TIME, startOf, ZONE } from './format.js';
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
@@ -9,42 +9,39 @@ const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 const STEPS = [
   1, 2, 5, 10, 20, 50, 100, 200, 500, SECOND, 2 * SECOND, 5 * SECOND, 10 * SECOND, 15 * SECOND, 30 * SECOND,
-  MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE, 15 * MINUTE, 30 * MINUTE, HOUR, 2 * HOUR, 3 * HOUR, 6 * HOUR, 12 * HOUR,
-  DAY, 2 * DAY, 7 * DAY, 14 * DAY, 30 * DAY, 90 * DAY, 365 * DAY, 3650 * DAY,
+  MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE, 15 * MINUTE, 30 * MINUTE, HOUR, 2 * HOUR, 3 * HOUR, 6 * HOUR,
 ];
 
-/** Longer bars ignore changes of the clocks, because each change costs two more requests. */
-const MAX_CALENDAR_STEP = 7 * DAY;
+/** A unit serves up to this many bars. So a year is shown as months, and five years as years. */
+const UNITS = [['day', DAY, 75], ['week', 7 * DAY, 30], ['month', 30.5 * DAY, 48]];
+const MAX_YEARS = 100;
 
-/** Returns the times at which the bars begin, and the time at which the last bar ends. */
-export function edges(from, to, maxBars) {
-  const step = STEPS.find((candidate) => (to - from) / candidate <= maxBars - 1) ?? STEPS.at(-1);
-  const times = step >= DAY && step <= MAX_CALENDAR_STEP ? dayEdges(from, to, step / DAY) : equalEdges(from, to, step);
-  return [...new Set(times.map(withinApi))];
+/**
+ * Returns the `times` at which the bars begin, with the time at which the last bar ends. Bars of a day or more have a
+ * `unit`. `by` is that unit if each bar has just one.
+ */
+export function divide(from, to, maxBars) {
+  const fits = (length, bars) => (to - from) / length <= bars - 1;
+  const step = STEPS.find((candidate) => fits(candidate, maxBars));
+  if (step) {
+    const zone = new Date(from).getTimezoneOffset() * MINUTE;
+    const hour = (i) => new Date(from).setHours((Math.floor(new Date(from).getHours() / (step / HOUR)) + i) * (step / HOUR), 0, 0, 0);
+    return { times: edges(to, step > HOUR ? hour : (i) => (Math.floor((from - zone) / step) + i) * step + zone) };
+  }
+  const [unit] = UNITS.find(([, length, most]) => fits(length, Math.min(most, Math.max(maxBars, 32)))) ?? ['year'];
+  // One wrong clock can add centuries. Most bars of these lengths are equally wide, so they need few requests.
+  const units = [1, 20, 400].find((years) => fits(years * 366 * DAY, MAX_YEARS));
+  return { unit, by: units === 1 ? unit : undefined, times: edges(to, (i) => startOf(unit, from, i * units)) };
 }
 
 export const withinApi = (time) => Math.max(0, Math.min(LAST_TIME, time));
 
-function equalEdges(from, to, step) {
-  const zone = new Date(from).getTimezoneOffset() * MINUTE;
-  const round = Math.min(step, DAY);
-  const times = [Math.floor((from - zone) / round) * round + zone];
+function edges(to, edgeAt) {
+  const times = [edgeAt(0)];
   while (times.at(-1) <= to) {
-    times.push(times.at(-1) + step);
+    times.push(edgeAt(times.length));
   }
-  return times;
-}
-
-/** Returns times that are whole days apart in local time. When clocks change, a day has 23 or 25 hours. */
-function dayEdges(from, to, days) {
-  const next = new Date(from);
-  next.setHours(0, 0, 0, 0);
-  const times = [next.getTime()];
-  while (times.at(-1) <= to) {
-    next.setDate(next.getDate() + days);
-    times.push(next.getTime());
-  }
-  return times;
+  return [...new Set(times.map(withinApi))];
 }
 
 export const maxBars = (width) => Math.max(24, Math.min(75, Math.floor(width / 11)));
@@ -53,20 +50,16 @@ const histogram = (topic, query, signal) => get(withQuery(`${topicPath(topic)}/h
 
 /** The numbers of records from each time to the next. Each step counts further, and narrows their bounds. */
 export class Count {
-  /** @param query the parameters of a range that select records, without the times */
-  constructor(topic, times, query) {
+  /**
+   * @param bars as `divide` returns them
+   * @param query the parameters of a range that select records, without the times
+   */
+  constructor(topic, { times, unit, by }, query) {
     this.topic = topic;
     this.times = times;
+    this.unit = unit;
     this.query = query;
-    // The buckets of one request are equally wide.
-    this.runs = [];
-    times.slice(1).forEach((to, i) => {
-      const width = to - times[i];
-      if (this.runs.at(-1)?.width !== width) {
-        this.runs.push({ from: times[i], width, length: 0 });
-      }
-      this.runs.at(-1).length += 1;
-    });
+    this.runs = by ? [{ from: times[0], to: times.at(-1), by }] : equalRuns(times);
   }
 
   get buckets() {
@@ -78,11 +71,42 @@ export class Count {
   }
 
   async step(signal) {
+    const [{ by }] = this.runs;
+    try {
+      await this.#ask(signal);
+      if (!by || String(this.buckets.map((bucket) => bucket.to)) === String(this.times.slice(1))) {
+        return;
+      }
+    } catch (error) {
+      if (!by || !/^The query parameter "?(by|zone)\b/.test(error.message)) {
+        throw error;
+      }
+    }
+    // The API is of a release without units, or does not know the zone as the browser does.
+    this.runs = equalRuns(this.times);
+    await this.#ask(signal);
+  }
+
+  async #ask(signal) {
     await Promise.all(this.runs.filter((run) => !isCounted(run)).map(async (run) => {
-      const times = { from: iso(run.from), to: iso(run.from + run.width * run.length), buckets: run.length };
+      const times = { from: iso(run.from), to: iso(run.to), buckets: run.buckets, by: run.by, zone: run.by && ZONE };
       run.answer = await histogram(this.topic, { ...times, ...this.query, page_token: run.answer?.next_page_token }, signal);
     }));
   }
+}
+
+/** Without a unit, the buckets of one request are equally wide. */
+function equalRuns(times) {
+  const runs = [];
+  times.slice(1).forEach((to, i) => {
+    const width = to - times[i];
+    if (runs.at(-1)?.width !== width) {
+      runs.push({ from: times[i], width, buckets: 0 });
+    }
+    runs.at(-1).buckets += 1;
+    runs.at(-1).to = to;
+  });
+  return runs;
 }
 
 const isCounted = ({ answer }) => answer && !answer.next_page_token;

@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One pair of the operator {@code compare}, such as {@code ">", 10}. Only reads have this operator. It compares as SQL
@@ -32,12 +34,17 @@ public final class Comparison {
     private static final Pattern TEXT_WITH_EXPONENT = Pattern.compile("\"[-+.\\d]++[eE]");
     private static final Pattern DURATION = Pattern.compile("-?\\d++(?:\\.\\d++)?+s");
     private static final Pattern CLOCK = Pattern.compile("\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?");
+    private static final Pattern YEAR = Pattern.compile("\\d{4}");
+    private static final Pattern MONTH = Pattern.compile("\\d{4}-\\d\\d");
     private static final Pattern MOMENT =
             Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(?:[T ](" + CLOCK + ") ?(Z|[-+]\\d\\d(?::?\\d\\d)?)?)?");
 
     private final String operator;
     private final JsonNode operand;
     private final Optional<Quantity> bound;
+
+    /** What the operand means in an order of times. There, 2022 and 2022-05 are their first moment. */
+    private final Optional<Quantity> timeBound;
 
     private enum Kind {
         NUMBER,
@@ -54,6 +61,8 @@ public final class Comparison {
         this.operator = operator;
         this.operand = operand;
         this.bound = operand.isTextual() ? time(operand.asText()) : quantity(operand.asText());
+        this.timeBound =
+                timeOrMonth(operand.asText() + (YEAR.matcher(operand.asText()).matches() ? "-01" : ""));
     }
 
     /** @throws IllegalArgumentException unless the list has pairs of an operator and a value */
@@ -66,7 +75,7 @@ public final class Comparison {
                 throw new IllegalArgumentException(
                         NAME + " needs one or two pairs of an operator and a value, such as [\">\",10]");
             }
-            if (!operator.matches("!?=") && !operand.isNumber() && !isTime(operand.asText())) {
+            if (!operator.matches("!?=") && !operand.isNumber() && !isTimeOrMonth(operand.asText())) {
                 throw new IllegalArgumentException(operator + " needs a number or a time");
             }
             all.add(new Comparison(operator, operand));
@@ -77,6 +86,15 @@ public final class Comparison {
     /** Returns whether a text is a date, a timestamp, a time of day, or a duration such as 1.5s. */
     public static boolean isTime(String text) {
         return time(text).isPresent();
+    }
+
+    /** Returns whether {@code <} and {@code >} take this text. */
+    public static boolean isTimeOrMonth(String text) {
+        return timeOrMonth(text).isPresent();
+    }
+
+    private static Optional<Quantity> timeOrMonth(String text) {
+        return time(MONTH.matcher(text).matches() ? text + "-01" : text);
     }
 
     /**
@@ -92,10 +110,7 @@ public final class Comparison {
         return switch (operator) {
             case "=" -> spellings.stream().anyMatch(spelling -> isEqual(spelling, isText));
             case "!=" -> spellings.stream().noneMatch(spelling -> isEqual(spelling, isText));
-            default ->
-                spellings.stream()
-                        .flatMap(spelling -> order(unquoted(spelling)).stream())
-                        .anyMatch(order -> operator.contains(order < 0 ? "<" : order > 0 ? ">" : "="));
+            default -> orders(spellings).anyMatch(order -> operator.contains(order < 0 ? "<" : order > 0 ? ">" : "="));
         };
     }
 
@@ -110,11 +125,22 @@ public final class Comparison {
         }
         boolean isCode =
                 !operand.isTextual() && (isText || LEADING_ZERO.matcher(text).lookingAt());
-        return !isCode && order(text).equals(Optional.of(0));
+        return !isCode && order(bound, text, Comparison::quantity).equals(Optional.of(0));
     }
 
-    private Optional<Integer> order(String text) {
-        return bound.flatMap(wanted -> quantity(text)
+    /** A number is taken as a year only if the value has no spelling as a number. */
+    private Stream<Integer> orders(List<String> spellings) {
+        List<Integer> plain = spellings.stream()
+                .flatMap(each -> order(bound, unquoted(each), Comparison::quantity).stream())
+                .toList();
+        return plain.isEmpty()
+                ? spellings.stream().flatMap(each -> order(timeBound, unquoted(each), Comparison::timeOrMonth).stream())
+                : plain.stream();
+    }
+
+    private static Optional<Integer> order(
+            Optional<Quantity> bound, String text, Function<String, Optional<Quantity>> reader) {
+        return bound.flatMap(wanted -> reader.apply(text)
                 .filter(found -> found.kind() == wanted.kind())
                 .map(found -> found.amount().compareTo(wanted.amount())));
     }

@@ -53,7 +53,7 @@ import java.util.regex.Pattern;
  */
 public final class EventFilter implements RecordFilter {
     static final int MAX_PATTERNS = 10;
-    private static final int MAX_CHARS = 4_096;
+    public static final int MAX_CHARS = 4_096;
     private static final int MAX_STARS = 10;
     private static final int MAX_OPERATORS = 32;
 

@@ -37,6 +37,9 @@ public final class TypedTimes {
     private static final Pattern DAY_NAME = Pattern.compile("(yesterday|today|tomorrow)(.*)", Pattern.CASE_INSENSITIVE);
     private static final Map<String, Integer> DAYS = Map.of("yesterday", -1, "today", 0, "tomorrow", 1);
 
+    /** Other numbers of four digits are more likely an offset in the wrong option. */
+    private static final Pattern YEAR_OR_MONTH = Pattern.compile("19[7-9]\\d|20\\d\\d|(19[7-9]|[2-9]\\d\\d)\\d-\\d\\d");
+
     private final Clock clock;
 
     /** The clock gives the time of day, and the zone of times that name none. */
@@ -87,6 +90,12 @@ public final class TypedTimes {
     }
 
     private Instant onCalendar(String text, ZoneId zone, Instant sameDayAs) {
+        if (YEAR_OR_MONTH.matcher(text).matches()) {
+            Instant first = LocalDate.parse(text + (text.contains("-") ? "-01" : "-01-01"))
+                    .atStartOfDay(zone)
+                    .toInstant();
+            return first.isBefore(Instant.EPOCH) ? Instant.EPOCH : first;
+        }
         Matcher day = DAY_NAME.matcher(text);
         String dated = text;
         if (day.matches()) {

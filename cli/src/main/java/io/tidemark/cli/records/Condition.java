@@ -7,11 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.api.delivery.Comparison;
 import io.tidemark.api.http.StrictJsonMapper;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
@@ -26,35 +26,57 @@ record Condition(String path, String operator, String typed) {
     private static final String STRING = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
     private static final String OPERATOR = "==|!=|<>|<=|>=|=|<|>";
 
-    /** A value can have the word "and" too. Only the last one before the next operator begins a condition. */
-    private static final String NEXT = "(?:" + STRING + "\\s*|(?:(?!\\s(?:and|or)\\s)[^=!<>\"])++)(?:" + OPERATOR + ")";
+    /** A value can have the words "and" and "or" too. Only the last one before the next operator begins a condition. */
+    private static final String NEXT = "(?!(?:and|or)\\s+[^\\s=!<>])(?:" + STRING
+            + "\\s*|(?:(?!\\s(?:and|or)\\s)[^=!<>\"])++)(?:" + OPERATOR + ")";
 
     private static final Pattern TYPED = Pattern.compile(
-            "\\G\\s*+(" + STRING + "|[^=!<>]++)\\s*(" + OPERATOR + ")(\\s*" + STRING + "|.*?)(?:\\s+(and|or)\\s+(?="
+            "\\G\\s*+(" + STRING + "|[^=!<>]++)\\s*(" + OPERATOR + ")(\\s*" + STRING + "|.*?)(?:\\s+(and|or)\\s++(?="
                     + NEXT + ")|\\s*\\z)",
             Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
     /** A value in other quotes, with the rest of an operator, or with a second condition. Some values are like that. */
     private static final Pattern LOOKS_LIKE_SYNTAX =
             Pattern.compile("['‘“].*['’”]|[=<>].*|(?>.*?(?:[\\s,;|]|&&)).*[=<>].*", Pattern.DOTALL);
 
-    private static final Pattern PART_AND_FIELD = Pattern.compile("(key|value|headers)\\.(.+)");
     private static final Pattern INDEX = Pattern.compile("\\[(\\d*|\\*)]");
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    /** The value of one option: conditions with "and" between them. */
-    record All(List<Condition> conditions) {}
+    /** The value of one option: alternatives with "or" between them. Each has conditions with "and" between them. */
+    record AnyOf(List<List<Condition>> alternatives) {}
 
     /** Reads the value of an option. */
-    static final class Converter implements ITypeConverter<All> {
+    static final class Converter implements ITypeConverter<AnyOf> {
         @Override
-        public All convert(String text) {
-            List<Condition> all =
-                    TYPED.matcher(text).results().map(Condition::of).toList();
-            if (all.isEmpty()) {
+        public AnyOf convert(String text) {
+            List<MatchResult> found = TYPED.matcher(text).results().toList();
+            if (found.isEmpty()) {
                 throw new TypeConversionException(text + " is not a condition such as city=Oslo, city!=Oslo or"
                         + " \"user.age>=18\". --grep finds a text");
             }
-            return new All(all);
+            List<List<Condition>> alternatives = new ArrayList<>();
+            alternatives.add(new ArrayList<>());
+            for (MatchResult typed : found) {
+                alternatives.get(alternatives.size() - 1).add(of(typed));
+                if ("or".equalsIgnoreCase(typed.group(4))) {
+                    alternatives.add(new ArrayList<>());
+                }
+            }
+            if (alternatives.size() > 1) {
+                found.forEach(Condition::checkInAlternative);
+            }
+            return new AnyOf(alternatives);
+        }
+    }
+
+    private static void checkInAlternative(MatchResult typed) {
+        if (of(typed).isKey()) {
+            throw new TypeConversionException(
+                    "key= cannot be in an alternative. --key applies to all of them; for several keys, read once for each");
+        }
+        if (typed.group(1).replaceAll("\\([^()]*\\)", "").contains("(")
+                && !typed.group(1).startsWith("\"")) {
+            throw new TypeConversionException(
+                    "conditions have no parentheses. \"and\" binds tighter than \"or\", and a second --where applies to all alternatives");
         }
     }
 
@@ -63,23 +85,19 @@ record Condition(String path, String operator, String typed) {
         String operator = typed.group(2).replace("==", "=").replace("<>", "!=");
         Condition condition =
                 new Condition(textOf(name), operator, typed.group(3).strip());
-        if ("or".equalsIgnoreCase(typed.group(4))) {
-            throw new TypeConversionException("a record must meet all conditions, so there is no \"or\". --filters"
-                    + " takes alternatives, and a value with this word needs double quotes");
-        }
         if (!name.startsWith("\"") && INDEX.matcher(name).find()) {
             throw new TypeConversionException(name + " has an index. Leave it out: any element of an array can match");
         }
         if (condition.operator().matches("[<>]=?")
                 && !condition.value().isNumber()
-                && !Comparison.isTime(condition.text())) {
+                && !Comparison.isTimeOrMonth(condition.text())) {
             throw new TypeConversionException(
                     condition.operator() + " needs a number or a time, not " + condition.typed());
         }
         return condition;
     }
 
-    private static String textOf(String typed) {
+    static String textOf(String typed) {
         return typed.startsWith("\"") && StrictJsonMapper.isJson(typed, 0)
                 ? StrictJsonMapper.read(typed).asText()
                 : typed;
@@ -88,6 +106,15 @@ record Condition(String path, String operator, String typed) {
     /** Returns the value without its quotes. */
     String text() {
         return textOf(typed);
+    }
+
+    boolean isKey() {
+        return path.equals("key") && operator.equals("=");
+    }
+
+    /** Returns whether the two are a lower and an upper bound of one field. */
+    boolean isOpposite(Condition other) {
+        return other.path.equals(path) && (operator + other.operator).matches("<=?>=?|>=?<=?");
     }
 
     Optional<String> warning() {
@@ -128,9 +155,7 @@ record Condition(String path, String operator, String typed) {
 
     /** Returns lists that must all be met. A lower bound joins each upper one, so one element must lie between them. */
     private List<ArrayNode> allowedAmong(List<Condition> all) {
-        List<Condition> opposite = all.stream()
-                .filter(other -> other.path.equals(path) && (operator + other.operator).matches("<=?>=?|>=?<=?"))
-                .toList();
+        List<Condition> opposite = all.stream().filter(this::isOpposite).toList();
         if (opposite.isEmpty()) {
             return List.of(allowed());
         }
@@ -174,14 +199,14 @@ record Condition(String path, String operator, String typed) {
     }
 
     /** A path leads into the value, unless it begins with another part of the record. */
+    static String fullPath(String path) {
+        return path.matches("(?s)key|value|(key|value|headers)\\..+") ? path : "value." + path;
+    }
+
     static ObjectNode pattern(String path, ArrayNode allowed) {
-        if (path.equals("key") || path.equals("value")) {
-            return NODES.objectNode().set(path, allowed);
-        }
-        Matcher named = PART_AND_FIELD.matcher(path);
-        return named.matches()
-                ? NODES.objectNode().set(named.group(1), NODES.objectNode().set(named.group(2), allowed))
-                : pattern("value." + path, allowed);
+        String[] names = fullPath(path).split("\\.", 2);
+        return NODES.objectNode()
+                .set(names[0], names.length == 1 ? allowed : NODES.objectNode().set(names[1], allowed));
     }
 
     /** Returns filters for the records that meet this condition, and also match one of these filters, if there are any. */

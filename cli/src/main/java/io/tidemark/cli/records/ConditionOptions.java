@@ -3,6 +3,7 @@ package io.tidemark.cli.records;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tidemark.api.delivery.Comparison;
+import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.Terminal;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
@@ -36,8 +38,8 @@ final class ConditionOptions {
             paramLabel = "CONDITION",
             converter = Condition.Converter.class,
             description = "only records whose JSON meets this, such as city=Oslo, user.id!=7 or 'sum>100'."
-                    + " Repeat it, or write and, for more conditions")
-    List<Condition.All> where = new ArrayList<>();
+                    + " Join conditions with \"and\" and \"or\". A record must meet each --where")
+    List<Condition.AnyOf> where = new ArrayList<>();
 
     @Option(
             names = "--filters",
@@ -87,22 +89,47 @@ final class ConditionOptions {
 
     private Optional<Condition> keyCondition() {
         return conditions()
-                .filter(condition -> key.isEmpty()
-                        && condition.path().equals("key")
-                        && condition.operator().equals("="))
+                .filter(condition -> key.isEmpty() && condition.isKey())
                 .findFirst();
     }
 
     private Stream<Condition> conditions() {
-        return where.stream().flatMap(option -> option.conditions().stream());
+        return where.stream().flatMap(option -> option.alternatives().stream()).flatMap(List::stream);
     }
 
     ArrayNode patterns() {
-        List<Condition> others = new ArrayList<>(conditions().toList());
-        keyCondition().ifPresent(others::remove);
+        List<Condition> common = new ArrayList<>();
+        where.stream()
+                .filter(option -> option.alternatives().size() == 1)
+                .forEach(option -> common.addAll(option.alternatives().get(0)));
+        keyCondition().ifPresent(common::remove);
         ArrayNode all = filters.patterns();
-        for (Condition condition : others) {
-            all = condition.and(all, others, apiCompares);
+        for (Condition.AnyOf option : where) {
+            all = option.alternatives().size() == 1 ? all : anyOf(option.alternatives(), common, all);
+        }
+        return allOf(common, all);
+    }
+
+    /** A pattern has only one {@code $or}, so each alternative repeats the filters that must match too. */
+    private ArrayNode anyOf(List<List<Condition>> alternatives, List<Condition> common, ArrayNode inner) {
+        if ((long) StrictJsonMapper.text(inner).length() * alternatives.size() > EventFilter.MAX_CHARS) {
+            throw new ParameterException(
+                    spec.commandLine(), "the alternatives have too many combinations for one search. Use fewer");
+        }
+        ArrayNode patterns = JsonNodeFactory.instance.arrayNode();
+        ArrayNode any = patterns.addObject().putArray("$or");
+        for (List<Condition> own : alternatives) {
+            Stream<Condition> bounds =
+                    common.stream().filter(bound -> own.stream().anyMatch(bound::isOpposite));
+            any.addAll(allOf(Stream.concat(own.stream(), bounds).toList(), inner));
+        }
+        return patterns;
+    }
+
+    private ArrayNode allOf(List<Condition> conditions, ArrayNode inner) {
+        ArrayNode all = inner;
+        for (Condition condition : conditions) {
+            all = condition.and(all, conditions, apiCompares);
         }
         return all;
     }

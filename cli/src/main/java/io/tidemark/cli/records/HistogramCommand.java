@@ -11,16 +11,19 @@ import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import java.time.Instant;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The command {@code tidemark histogram}: shows how many records there are over time. */
@@ -31,11 +34,13 @@ import picocli.CommandLine.Spec;
             "A count such as 10-25 was too expensive for one request. --exact counts on.",
             "",
             "  tidemark histogram packages --from 2026-05-20 --to 2026-05-21 --buckets 24",
+            "  tidemark histogram packages --by month --from 2026 --zone Europe/Berlin",
             "  tidemark histogram app --where level=error --from -1d"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class HistogramCommand implements Runnable {
     private static final int BAR_WIDTH = 44;
+    private static final String DATE = "uuuu-MM-dd";
 
     @Spec
     CommandSpec spec;
@@ -45,6 +50,12 @@ public final class HistogramCommand implements Runnable {
 
     @Option(names = "--buckets", paramLabel = "N", description = "the number of bars (default 20)")
     int buckets = 20;
+
+    @Option(
+            names = "--by",
+            paramLabel = "UNIT",
+            description = "one bar for each minute, hour, day, week, month or year in --zone")
+    Optional<Unit> unit = Optional.empty();
 
     @Mixin
     TextFilter filter;
@@ -67,8 +78,21 @@ public final class HistogramCommand implements Runnable {
     @Mixin
     ConnectionOptions connection;
 
+    enum Unit {
+        MINUTE,
+        HOUR,
+        DAY,
+        WEEK,
+        MONTH,
+        YEAR
+    }
+
     @Override
     public void run() {
+        if (unit.isPresent() && spec.commandLine().getParseResult().hasMatchedOption("--buckets")) {
+            throw new ParameterException(
+                    spec.commandLine(), "--by decides the number of bars, so it cannot have --buckets");
+        }
         filter.warnOfMistakes();
         conditions.warnOfMistakes();
         List<JsonNode> rows = new ArrayList<>();
@@ -92,12 +116,41 @@ public final class HistogramCommand implements Runnable {
             }
             return;
         }
-        boolean needsMillis =
-                rows.get(0).path("to").asLong() - rows.get(0).path("from").asLong() < 10_000;
-        DateTimeFormatter time = DateTimeFormatter.ofPattern(
-                        "uuuu-MM-dd HH:mm:ss" + (needsMillis ? ".SSS" : ""), Locale.ROOT)
-                .withZone(times.zone());
-        listing.print(rows.stream().map(row -> bar(row, largest, time)).toList(), "from", "records", "");
+        // Where the clocks change, only the offset says which time is meant.
+        boolean needsOffset = rows.stream()
+                        .map(this::start)
+                        .flatMap(start -> times.zone().getRules().getValidOffsets(start.toLocalDateTime()).stream())
+                        .distinct()
+                        .count()
+                > 1;
+        boolean needsMillis = unit.isEmpty()
+                && rows.get(0).path("to").asLong() - rows.get(0).path("from").asLong() < 10_000;
+        String moment = "uuuu-MM-dd HH:mm:ss" + (needsMillis ? ".SSS" : "") + (needsOffset ? "xxx" : "");
+        listing.print(
+                rows.stream()
+                        .map(row -> bar(row, largest, label(start(row), moment)))
+                        .toList(),
+                "from",
+                "records",
+                "");
+    }
+
+    private ZonedDateTime start(JsonNode bucket) {
+        return Instant.ofEpochMilli(bucket.path("from").asLong()).atZone(times.zone());
+    }
+
+    /** A bar that begins inside its unit is not named as the whole unit. */
+    private String label(ZonedDateTime start, String moment) {
+        boolean beginsDay = start.isEqual(start.toLocalDate().atStartOfDay(times.zone()));
+        String pattern = unit.filter(any -> beginsDay)
+                .map(by -> switch (by) {
+                    case YEAR -> start.getDayOfYear() == 1 ? "uuuu" : DATE;
+                    case MONTH -> start.getDayOfMonth() == 1 ? "uuuu-MM" : DATE;
+                    case WEEK, DAY -> DATE;
+                    case HOUR, MINUTE -> moment;
+                })
+                .orElse(moment);
+        return DateTimeFormatter.ofPattern(pattern, Locale.ROOT).format(start);
     }
 
     private boolean isSearch() {
@@ -107,7 +160,12 @@ public final class HistogramCommand implements Runnable {
     private JsonNode count() {
         Map<String, String> query = range.parameters(times);
         query.putAll(filter.parameters());
-        query.put("buckets", Integer.toString(buckets));
+        query.putAll(unit.map(by -> Map.of(
+                        "by",
+                        by.name().toLowerCase(Locale.ROOT),
+                        "zone",
+                        times.zone().getId()))
+                .orElseGet(() -> Map.of("buckets", Integer.toString(buckets))));
         ApiClient api = connection.connect();
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
             while (true) {
@@ -130,16 +188,14 @@ public final class HistogramCommand implements Runnable {
         }
     }
 
-    private static JsonNode bar(JsonNode bucket, long largest, DateTimeFormatter time) {
+    private static JsonNode bar(JsonNode bucket, long largest, String label) {
         long atLeast = bucket.path("at_least").asLong();
         long atMost = bucket.path("at_most").asLong();
         int certain = (int) Math.ceil((double) BAR_WIDTH * atLeast / largest);
         int possible = (int) Math.ceil((double) BAR_WIDTH * atMost / largest);
         return JsonNodeFactory.instance
                 .objectNode()
-                .put(
-                        "from",
-                        time.format(Instant.ofEpochMilli(bucket.path("from").asLong())))
+                .put("from", label)
                 .put("records", atLeast == atMost ? Long.toString(atLeast) : atLeast + "-" + atMost)
                 .put("", "█".repeat(certain) + "░".repeat(possible - certain));
     }

@@ -7,7 +7,6 @@ import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
-import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
@@ -40,6 +39,7 @@ import picocli.CommandLine.TypeConversionException;
             "  tidemark read orders --from -1h --grep customer-41",
             "  tidemark read orders --key o-4711",
             "  tidemark read app --where level=error --newest -n 20",
+            "  tidemark read games --where 'home=Peru or away=Peru' --fields home,away",
             "  tidemark read orders --from 09:00 --follow",
             "  tidemark read orders --partition 2 --offset 4711 --limit 1",
             "  tidemark read orders -o -5 -f",
@@ -131,8 +131,9 @@ public final class ReadCommand implements Runnable {
                     spec.commandLine(),
                     "--key, --where, --filters and --newest cannot begin at an offset. Give a time, or -o end --follow");
         }
-        RecordPrinter printer = new RecordPrinter(Output.of(spec), output.format, times.zone(), Terminal.showsOutput());
+        RecordPrinter printer = output.printer(spec, times.zone());
         long count = offset.isPresent() && !needsRange ? readFrom(offset.get(), printer) : readRange(printer);
+        printer.warnOfUnseenFields(spec.commandLine().getErr());
         if (count == 0 && Terminal.showsErrors()) {
             spec.commandLine().getErr().println(whyEmpty());
         }

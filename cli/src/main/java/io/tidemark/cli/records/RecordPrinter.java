@@ -4,26 +4,36 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.tidemark.cli.client.Listing;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.records.ReadRecord.Payload;
+import io.tidemark.topic.NearestName;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.commons.csv.CSVFormat;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** Prints records. Nothing in a record acts on a terminal, or becomes a formula in a spreadsheet. Thread-safe. */
 final class RecordPrinter {
-    private static final int MAX_KEY_WIDTH = 36;
+    private static final int MAX_COLUMN_WIDTH = 36;
 
     /** Spreadsheets run a cell that begins like this, unless it is a plain number. The page's csv.js has the same rule. */
     private static final Pattern FORMULA =
@@ -39,8 +49,14 @@ final class RecordPrinter {
     private final Format format;
     private final boolean isTerminal;
     private final DateTimeFormatter localTime;
+
+    /** The fields that are printed in place of key and value. */
+    private final List<String> fields;
+
+    private final Set<String> unseenFields;
+    private final int[] widths;
+    private Optional<ReadRecord> example = Optional.empty();
     private boolean hasHeader;
-    private int keyWidth = "KEY".length();
 
     enum Format {
         TABLE,
@@ -51,18 +67,42 @@ final class RecordPrinter {
         VALUE
     }
 
-    /** The option that chooses the format. A command includes it as a mixin. */
+    /** The options that choose the format. A command includes them as a mixin. */
     static final class FormatOption {
         @Option(
                 names = "--format",
                 paramLabel = "FORMAT",
                 description = "table, jsonl (or json), csv or value (default: table on a terminal, else jsonl)")
         Format format = Terminal.showsOutput() ? Format.TABLE : Format.JSONL;
+
+        @Option(
+                names = "--fields",
+                paramLabel = "FIELD",
+                split = ",",
+                description = "print these fields as columns, in place of key and value, such as key,city,user.id")
+        List<String> fields = new ArrayList<>();
+
+        RecordPrinter printer(CommandSpec spec, ZoneId zone) {
+            List<String> names = fields.stream()
+                    .map(String::strip)
+                    .map(Condition::textOf)
+                    .distinct()
+                    .toList();
+            if (names.contains("") || (!names.isEmpty() && format == Format.VALUE)) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--fields needs names such as city,user.id, and the format table, csv or jsonl");
+            }
+            return new RecordPrinter(Output.of(spec), format, names, zone, Terminal.showsOutput());
+        }
     }
 
-    RecordPrinter(Output out, Format format, ZoneId zone, boolean isTerminal) {
+    RecordPrinter(Output out, Format format, List<String> fields, ZoneId zone, boolean isTerminal) {
         this.out = out;
         this.format = format;
+        this.fields = fields;
+        this.unseenFields = new LinkedHashSet<>(fields);
+        this.widths = new int[fields.isEmpty() ? 2 : fields.size()];
         this.isTerminal = isTerminal;
         this.localTime = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSxxx", Locale.ROOT)
                 .withZone(zone);
@@ -74,6 +114,7 @@ final class RecordPrinter {
     }
 
     synchronized void print(List<ReadRecord> records) {
+        example = example.or(() -> records.stream().findFirst());
         if (!hasHeader && (format == Format.CSV || !records.isEmpty())) {
             hasHeader = true;
             printHeader(records);
@@ -85,30 +126,64 @@ final class RecordPrinter {
                             time(record),
                             Integer.toString(record.partition()),
                             Long.toString(record.offset()),
-                            record.key().shown(),
-                            shownValue(record));
+                            tableCells(record));
                 case JSONL, JSON -> line(json(record));
-                case CSV ->
-                    line(CSVFormat.RFC4180.format(
-                            time(record),
-                            record.partition(),
-                            record.offset(),
-                            cell(record.key()),
-                            cell(record.value())));
+                case CSV -> csvRow(Stream.of(time(record), record.partition(), record.offset()), cells(record));
                 case VALUE -> value(record.value());
             }
         }
         out.send();
     }
 
+    /** Names the fields that were missing in all printed records. They are probably misspelled. */
+    synchronized void warnOfUnseenFields(PrintWriter errors) {
+        example.ifPresent(record -> unseenFields.forEach(name -> {
+            List<String> known = new RecordSample(List.of(record))
+                    .paths().stream()
+                            .map(path -> path.replaceFirst("^value\\.", ""))
+                            .toList();
+            errors.println(Terminal.safe(
+                    "tidemark: no printed record has the field " + name + "." + NearestName.hint(name, known)));
+        }));
+    }
+
     private void printHeader(List<ReadRecord> first) {
         if (format == Format.CSV) {
-            out.line("time,partition,offset,key,value");
+            csvRow(Stream.of("time", "partition", "offset"), fields.isEmpty() ? List.of("key", "value") : fields);
         } else if (format == Format.TABLE) {
-            first.forEach(record -> keyWidth = Math.max(
-                    keyWidth, Math.min(MAX_KEY_WIDTH, record.key().shown().length())));
-            row("TIME", "PARTITION", "OFFSET", "KEY", "VALUE");
+            List<String> names = fields.isEmpty() ? List.of("KEY", "VALUE") : fields;
+            Arrays.setAll(widths, i -> names.get(i).length());
+            for (ReadRecord record : first) {
+                List<String> cells = tableCells(record);
+                Arrays.setAll(
+                        widths,
+                        i -> Math.max(
+                                widths[i],
+                                Math.min(MAX_COLUMN_WIDTH, cells.get(i).length())));
+            }
+            row("TIME", "PARTITION", "OFFSET", names);
         }
+    }
+
+    private List<String> cells(ReadRecord record) {
+        return fields.isEmpty()
+                ? List.of(record.key().shown(), record.value().shown())
+                : fields.stream()
+                        .map(name -> Condition.textOf(field(record, name).orElse("")))
+                        .toList();
+    }
+
+    private Optional<String> field(ReadRecord record, String name) {
+        Optional<String> json = RecordFields.find(record, name);
+        json.ifPresent(any -> unseenFields.remove(name));
+        return json;
+    }
+
+    private List<String> tableCells(ReadRecord record) {
+        return fields.isEmpty()
+                ? List.of(record.key().shown(), shownValue(record))
+                : Stream.concat(cells(record).stream(), record.flags().stream().map(flag -> "(" + flag + ")"))
+                        .toList();
     }
 
     private String time(ReadRecord record) {
@@ -127,9 +202,17 @@ final class RecordPrinter {
                         .orElse("");
     }
 
-    private void row(String time, String partition, String offset, String key, String value) {
-        out.line("%-29s  %9s  %8s  ".formatted(time, partition, offset) + Listing.padded(Terminal.safe(key), keyWidth)
-                + "  " + Terminal.safe(value));
+    private void row(String time, String partition, String offset, List<String> cells) {
+        int padded = Math.min(widths.length, cells.size() - 1);
+        out.line("%-29s  %9s  %8s  ".formatted(time, partition, offset)
+                + IntStream.range(0, cells.size())
+                        .mapToObj(i -> Listing.padded(Terminal.safe(cells.get(i)), i < padded ? widths[i] : 0))
+                        .collect(Collectors.joining("  ")));
+    }
+
+    private void csvRow(Stream<Object> place, List<String> cells) {
+        line(CSVFormat.RFC4180.format(
+                Stream.concat(place, cells.stream().map(RecordPrinter::cell)).toArray()));
     }
 
     private void line(String text) {
@@ -144,21 +227,32 @@ final class RecordPrinter {
         }
     }
 
-    private static String cell(Payload payload) {
-        String text = payload.shown();
+    private static String cell(String text) {
         return FORMULA.matcher(text).lookingAt() ? "'" + text : text;
     }
 
     /** Writes the record as the API does, but always on one line, and so that {@code load} gets the same bytes back. */
-    private static String json(ReadRecord record) {
+    private String json(ReadRecord record) {
         StringBuilder json = new StringBuilder(200)
                 .append("{\"partition_id\":")
                 .append(record.partition())
                 .append(",\"offset\":")
                 .append(record.offset())
                 .append(",\"timestamp\":")
-                .append(record.timestampMs())
-                .append(",\"timestamp_type\":\"")
+                .append(record.timestampMs());
+        if (fields.isEmpty()) {
+            appendParts(json, record);
+        } else {
+            json.append(fields.stream()
+                    .flatMap(name -> field(record, name).map(value -> TextNode.valueOf(name) + ":" + value).stream())
+                    .collect(Collectors.joining(",", ",\"fields\":{", "}")));
+        }
+        record.flags().forEach(flag -> json.append(",\"").append(flag).append("\":true"));
+        return json.append('}').toString();
+    }
+
+    private static void appendParts(StringBuilder json, ReadRecord record) {
+        json.append(",\"timestamp_type\":\"")
                 .append(record.timestampType())
                 .append("\",\"headers\":")
                 .append(record.headers());
@@ -168,8 +262,6 @@ final class RecordPrinter {
         record.value()
                 .decoded()
                 .ifPresent(value -> json.append(",\"decoded_value\":").append(value.json()));
-        record.flags().forEach(flag -> json.append(",\"").append(flag).append("\":true"));
-        return json.append('}').toString();
     }
 
     private static void append(StringBuilder json, Payload payload) {

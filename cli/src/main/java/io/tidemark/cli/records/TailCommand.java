@@ -1,8 +1,6 @@
 package io.tidemark.cli.records;
 
 import io.tidemark.cli.client.ConnectionOptions;
-import io.tidemark.cli.client.Output;
-import io.tidemark.cli.client.Terminal;
 import io.tidemark.cli.client.ZoneOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -17,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code tidemark tail}: prints the newest records of all partitions. */
 @Command(
         name = "tail",
-        description = "print the records that were written last, and with -f also new ones",
+        description = "print the last records of the partitions, mixed by time; -f follows",
         footer = {"  tidemark tail orders -n 20 -f", "  tidemark tail app --grep error -i"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TailCommand implements Runnable {
@@ -60,10 +58,11 @@ public final class TailCommand implements Runnable {
                     spec.commandLine(), "-n must be from 0 to 100000. For more records, use tidemark read");
         }
         List<PartitionTail> partitions = PartitionTail.of(connection.connect(), source, filter);
-        RecordPrinter printer = new RecordPrinter(Output.of(spec), output.format, times.zone(), Terminal.showsOutput());
+        RecordPrinter printer = output.printer(spec, times.zone());
         printer.print(partitions.parallelStream()
                 .map(partition -> partition.last(count))
                 .reduce(List.of(), this::newest));
+        printer.warnOfUnseenFields(spec.commandLine().getErr());
         if (follow) {
             new PartitionMixer(partitions, records -> {
                         printer.print(records);

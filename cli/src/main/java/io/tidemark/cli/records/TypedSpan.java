@@ -12,7 +12,7 @@ record TypedSpan(Optional<Instant> first, Optional<Instant> end) {
     /** As in rpk, an end such as {@code 1h} counts from the first time, unless that is itself counted from now. */
     private static final String LENGTH = "(\\d+[a-z]+)+";
 
-    private static final String DAY = "\\d{4}-\\d\\d-\\d\\d";
+    private static final String DAY = "\\d{4}(-\\d\\d){0,2}";
 
     /**
      * Throws {@link InputException} if the text is no such span.

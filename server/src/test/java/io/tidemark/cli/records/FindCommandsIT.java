@@ -56,6 +56,10 @@ class FindCommandsIT {
         --key o-1                                               | 1 3
         --where sum>5 --where sum<=20 --where sum!=20           | 1
         --where city!=_and_sum<6                                | 0
+        --where sum=5_or_sum>9 --where city=Oslo                | 0 2
+        --where sum=5_or_sum>9 --where sum<20 --where key=o-1   | 1
+        --where sum=5_or_sum=20 --where paid=true_or_sum=12.5   | 0
+        --where sum=5_or_sum>9 --filters [{'key':['o-0']}]      | 0 2
         --where headers.trace.id>=3                             | 3 4
         --filters [{'value':{'sum':[5]}},{'key':['o-1']}]       | 0 1 3
         --filters [{'key':['o-0']}] --where sum>5 --grep Oslo   | 2
@@ -85,6 +89,67 @@ class FindCommandsIT {
         """)
     void timesAndOrderAreThoseOfTheOptions(String options, String offsets) {
         assertThat(offsets("read orders " + options)).isEqualTo(offsets);
+    }
+
+    @Test
+    void alternativesAreCountedBeforeTheyAreCombined() {
+        assertThat(result("read orders" + " --where a=1_or_b=2".repeat(60)).err())
+                .contains("too many combinations");
+    }
+
+    @Test
+    void fieldsAreColumnsAndAMissingOneIsNamed() {
+        assertThat(run("read orders -n 2 --fields city,user.id,key,headers.trace.id --format table --zone UTC"))
+                .containsExactly(
+                        "TIME                           PARTITION    OFFSET  city      user.id  key  headers.trace.id",
+                        "2026-05-20 00:00:00.000+00:00          0         0  Oslo      7        o-0  0",
+                        "2026-05-20 01:00:00.000+00:00          0         1  New York  7        o-1  1");
+        assertThat(result("tail orders --fields sum,citty").err())
+                .hasLineCount(1)
+                .contains("field citty. Did you mean city?");
+    }
+
+    @Test
+    void fieldsKeepTheirSpellingAndTheirNamesStayText() {
+        run("write odd {'=a,b':'@x','n':1.50e3,'a.b':{'c':[1,\n2]},'l':[{'k':true},{'k':null}],'\\u001b':'\\u001b'}");
+        String read = "read odd --fields '=a,b',n,a.b.c,l.k,none --format ";
+
+        assertThat(String.join("\n", run(read + "csv")))
+                .startsWith("time,partition,offset,\"'=a,b\",n,a.b.c,l.k,none\n")
+                .endsWith(",'@x,1.50e3,\"[1,2]\",\"[true,null]\",");
+        assertThat(run(read + "jsonl").get(0))
+                .endsWith(json("'fields':{'=a,b':'@x','n':1.50e3,'a.b.c':[1,2],'l.k':[true,null]}}"));
+        assertThat(run("read odd --format table --fields \033")).hasSize(2).allMatch(line -> line.endsWith("\\u001b"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        --by year --from 2025 --zone Asia/Tokyo          | 2025 0, 2026 5
+        --by month --from 2026-04-15 --to 2026-07        | 2026-04-15 0, 2026-05 5, 2026-06 0
+        --by week --zone +02:00                          | 2026-05-18 5
+        --by day --zone America/Sao_Paulo --where sum>5  | 2026-05-19 2, 2026-05-20 0
+        """)
+    void barsHaveTheNamesOfTheirUnits(String options, String expected) {
+        assertThat(bars("orders " + options)).isEqualTo(expected);
+    }
+
+    @Test
+    void barsOfARepeatedHourHaveTheirOffsets() {
+        run("topics create autumn retention.ms=-1");
+        run("write autumn a --time 2022-10-30T01:30Z");
+
+        for (String buckets : List.of("--by hour", "--buckets 2")) {
+            assertThat(bars("autumn --zone Europe/Berlin --from 2022-10-30T00:00Z --to 2022-10-30T02:00Z " + buckets))
+                    .isEqualTo("2022-10-30 02:00:00+02:00 0, 2022-10-30 02:00:00+01:00 1");
+        }
+        assertThat(result("histogram autumn --by hour --buckets 2").err()).contains("cannot have --buckets");
+    }
+
+    private static String bars(String options) {
+        return run("histogram --format table " + options).stream()
+                .skip(1)
+                .map(line -> line.replaceAll("[ █]+", " ").strip())
+                .collect(Collectors.joining(", "));
     }
 
     @Test
@@ -127,7 +192,10 @@ class FindCommandsIT {
     @CsvSource(delimiter = '|', textBlock = """
         --where city                    | is not a condition such as city=Oslo
         --where city>Oslo               | > needs a number or a time, not Oslo
-        --where a=1_or_b=2              | there is no "or"
+        --where a=1_or_key=2            | key= cannot be in an alternative
+        --where (a=1_or_b=2)_and_c=3    | no parentheses
+        --fields a --format value       | the format table, csv or jsonl
+        --fields a,,b                   | --fields needs names
         --where items[0].sku=a          | has an index
         --filters {}                    | is not a list of patterns in JSON
         --newest --follow               | cannot have --follow

@@ -125,7 +125,7 @@ class RecordCommandsIT {
         for (RecordPrinter.Format format : RecordPrinter.Format.values()) {
             ByteArrayOutputStream terminal = new ByteArrayOutputStream();
 
-            new RecordPrinter(new Output(terminal), format, ZoneOffset.UTC, true).print(List.of(record));
+            new RecordPrinter(new Output(terminal), format, List.of(), ZoneOffset.UTC, true).print(List.of(record));
 
             assertThat(terminal.toString(UTF_8))
                     .containsIgnoringCase("=1+1\\u001b[2J\\u009b\\u202e")

@@ -75,6 +75,24 @@ public final class SearchCases {
         shop    | city=Oslo, sum>1, paid=true       | 0         | --where=city=Oslo and sum>1 and paid=true
         shop    | paid=False                        | 1
         shop    | paid!=True                        | 1
+        shop    | city=New York or sum=20           | 1 2
+        shop    | sum=5 OR sum>9 and paid=false     | 0 1
+        shop    | sum>9 and city=Oslo or paid=true  | 0 2 4
+        shop    | sum<6 or sum>19                   | 0 2
+        shop    | sum=5 or sum=12.5 'York'          | 1         | --where=sum=5 or sum=12.5 | --grep=York
+        shop    | city='Oslo or sum=5'              | -
+        shop    | sum=1 or sum=2 or sum=3 or sum=4 or sum=5 or sum=6 or sum=7 or sum=8 or sum=9 or sum=10 or sum=20 | 0 2
+        films   | title=Dead or Alive               | 0
+        films   | title=Dead or Alive and state=OR  | 0
+        films   | title=Dead or Alive or title=Dead | 0 1
+        films   | state = OR or state = WA          | 0 1
+        films   | state = OR and month<2022-05      | 0
+        films   | month>=2022-05                    | 1
+        odd     | speed= or speed=90                | 1 2
+        games   | n=1 or Home Town=Old Trafford     | 0 1
+        rows    | zip=1234 or Origin State=Texas    | 0 1 3
+        rows    | at>=2026 and at<2026-06           | 0 1 2
+        rows    | at<2026                           | -
         odd     | url=/p?a=1&b=2                    | 0
         odd     | name=O`Brien                      | 0
         odd     | name=`Tis`                        | 1 ! the value is `Tis`
@@ -220,6 +238,11 @@ public final class SearchCases {
                     "{'key':{'type':'PROTOBUF','data':" + key
                             + ",'schema':'syntax = \\'proto3\\'; message K { int64 id = 1; int32 shard = 2; }'}}");
         }
+        create(
+                post,
+                "films",
+                json("{'title':'Dead or Alive','state':'OR','month':'2022-04'}"),
+                json("{'title':'Dead','state':'WA','month':'2022-05'}"));
         create(post, "lines", text("12:00 level=error"));
         create(post, "nothing");
         create(post, "longs");

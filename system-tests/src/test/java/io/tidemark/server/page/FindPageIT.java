@@ -95,9 +95,109 @@ class FindPageIT extends PageWithLogins {
         seesOffsets("1");
         assertThat(user.texts(".conditions span > code")).containsExactly("Origin State=New York");
         user.looksAt("name-with-space");
+    }
 
-        user.fill("Search", "b=1 or b=2");
-        user.sees(".conditions", "there is no \"or\"");
+    @ParameterizedTest
+    @CsvSource({
+        "b=1 or key=k0, key= cannot be in an alternative",
+        "(b=1 or b=2) and zip=1234, no parentheses",
+        "(b>1 or b<0), no parentheses"
+    })
+    void alternativeThatCannotBeSearchedIsRefused(String typed, String reason) {
+        open(ADMIN, "topics/rows");
+
+        user.fill("Search", typed);
+
+        user.sees(STATUS, reason);
+        seesOffsets("");
+    }
+
+    @Test
+    void searchWithAnAnswerGetsNoOtherReading() {
+        open(ADMIN, "topics/shop?search=city%3DNew+York");
+
+        seesOffsets("1");
+        assertThat(user.texts(".conditions button")).isEmpty();
+    }
+
+    @Test
+    void searchedFieldsAreTheFirstColumns() throws IOException {
+        open(ADMIN, "topics/shop?order=time");
+        assertThat(user.texts(".records th")).endsWith("Key", "city", "sum", "paid", "user.id", "value.key");
+        assertThat(user.texts(".records .value")).containsExactly("city=Oslo");
+        user.looksAt("columns");
+
+        user.fill("Search", "sum>5 \"456789\"");
+
+        seesOffsets("2");
+        assertThat(user.texts(".records .cell")).containsExactly("20", "1234567890123456789", "Oslo", "null");
+    }
+
+    @Test
+    void chosenColumnsStayInTheAddressWhateverTheirNamesAndAnOpenedRecordWraps() throws IOException {
+        String topic = newTopic("names", 1);
+        write(
+                topic,
+                0,
+                0,
+                text("k"),
+                "{'<u>a</u>, \\'b?':1,'__proto__':2,'20':[{'a':3}],'':4,'long':'" + "x".repeat(900) + "'}");
+        open(ADMIN, "topics/" + topic);
+        user.click("Columns");
+        user.click("long");
+
+        open(ADMIN, browser.run("location.hash.slice(2)").textValue());
+
+        assertThat(user.texts(".records th")).endsWith("Key", "<u>a</u>, \"b?", "__proto__", "20", "");
+        assertThat(user.texts(".records .cell")).containsExactly("1", "2", "[{\"a\":3}]", "4");
+        user.click("Columns: 4 of 5");
+        user.click("Whole record");
+        user.sees(".records pre", "x".repeat(900));
+        assertThat(browser.run(
+                        "[...document.querySelectorAll('.scroller, pre')].filter(e => e.scrollWidth > e.clientWidth)"))
+                .isEmpty();
+        user.looksAt("opened");
+        user.click("Whole values");
+        assertThat(user.texts(".records th")).endsWith("Key", "Value");
+    }
+
+    @Test
+    void barsFollowTheCalendarOfTheBrowserFromYearsToARepeatedHour() throws IOException {
+        String topic = newTopic("years", 1);
+        for (String time : List.of("2017-06-01T00", "2021-12-31T23", "2022-10-30T00", "2022-10-30T01")) {
+            admin.json("POST", "topics/" + topic + "/records", "{'timestamp':'" + time + ":00:00Z'}");
+        }
+        open(ADMIN, "topics/" + topic);
+        browser.open(URI.create(secure.server().url() + "/#/topics/" + topic), 1366, 860, "Europe/Berlin");
+        seesBars("2017: 1 record; 2022: 3 records");
+        assertThat(user.texts(".axis span")).containsExactly("2017", "2018", "2019", "2020", "2021", "2022");
+
+        // An API of an earlier release has no units. An unknown zone is refused in the same way.
+        browser.run(
+                "(send => { window.fetch = (url, options) => send(url.replace('zone=', 'zone=x'), options); })(window.fetch)");
+        zoomTo("2022", "2022-11");
+        seesBars("Jan 2022: 1 record; Oct 2022: 2 records");
+        user.sees(CAPTION, "Jan 2022 – Oct 2022: 3 records");
+
+        zoomTo("2022-10-29", "2022-10-31");
+        seesBars("30 Oct 2022, 02:00:00 UTC+2 – 30 Oct 2022, 02:00:00 UTC+1: 1 record; "
+                + "30 Oct 2022, 02:00:00 UTC+1 – 30 Oct 2022, 03:00:00 UTC+1: 1 record");
+        user.looksAt("repeated-hour");
+    }
+
+    private void zoomTo(String from, String to) {
+        user.fill("From", from);
+        browser.press("Tab");
+        browser.type(to);
+        user.click("Zoom in");
+    }
+
+    private void seesBars(String titles) {
+        ConditionWaiter.until(
+                () -> browser.run(
+                                "[...document.querySelectorAll('.bars button:has(i)')].map(bar => bar.title).join('; ')")
+                        .asText(),
+                titles::equals);
     }
 
     @Test

@@ -132,7 +132,7 @@ class TopicsPageIT extends PageWithLogins {
         open(ADMIN, browser.run("location.hash.slice(2)").textValue());
         assertThat(user.texts("mark")).containsExactly("<U>ÄRGER (.*)", "<u>Ärger (.*)", "<u>ärger (.*)");
         user.looksAt("search");
-        browser.click(".records summary");
+        user.click("Whole record");
         user.sees(".records pre mark", "<U>ÄRGER (.*)");
     }
 

@@ -18,6 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -165,19 +168,22 @@ class WebPageIT {
         JsonNode range =
                 browser.run("[...document.querySelectorAll('.range input')].map(field => Date.parse(field.value))");
         List<String> bars = barCounts();
-        long widthMs = (range.get(1).longValue() - range.get(0).longValue()) / bars.size();
+        ZonedDateTime first = Instant.ofEpochMilli(range.get(0).longValue()).atZone(ZoneOffset.UTC);
+        // The sample begins in June, and the time line ends today.
+        ChronoUnit unit = first.getDayOfYear() == 1 ? ChronoUnit.YEARS : ChronoUnit.MONTHS;
 
         for (int i = 0; i < bars.size(); i++) {
-            Instant from = Instant.ofEpochMilli(range.get(0).longValue() + i * widthMs);
-            if (from.isBefore(Instant.now()) && from.plusMillis(widthMs).isAfter(started)) {
+            Instant from = first.plus(i, unit).toInstant();
+            Instant to = first.plus(i + 1L, unit).toInstant();
+            if (from.isBefore(Instant.now()) && to.isAfter(started)) {
                 continue; // the guide and other tests add records here
             }
             long lines = times.stream()
-                    .filter(time -> !time.isBefore(from) && time.isBefore(from.plusMillis(widthMs)))
+                    .filter(time -> !time.isBefore(from) && time.isBefore(to))
                     .count();
             assertThat(bars.get(i).replace(",", "")).as("from %s", from).startsWith(lines + " record");
         }
-        assertThat(bars).hasSizeGreaterThan(10);
+        assertThat(bars).hasSizeGreaterThan(3);
         assertThat(browser.run("document.querySelectorAll('.bars .possible').length")
                         .intValue())
                 .isZero();
@@ -504,7 +510,7 @@ class WebPageIT {
         browser.click(".write button");
 
         browser.await("document.querySelector('.write [role=status]').textContent.startsWith('Stored in partition 0')");
-        browser.await(ROWS + "[0]?.textContent.includes('\"written\"')");
+        browser.await(ROWS + "[0]?.textContent.endsWith('here')");
     }
 
     @Test
@@ -733,7 +739,7 @@ class WebPageIT {
 
         open("/#/topics/written");
 
-        awaitText(".records tbody", json);
+        assertThat(new PageUser(browser).texts(".records .cell")).containsExactly("9007199254740993", "12.50");
         assertThat(browser.text(".records .binary"))
                 .isEqualToIgnoringWhitespace(
                         HexFormat.of().formatHex(Base64.getDecoder().decode(broken)));

@@ -1,0 +1,93 @@
+import { nameOf, pathOf, quoted, textOf } from './conditions.js';
+import { button, checkbox, h, redraw } from './dom.js';
+import { fieldsOf, objectText, shownText } from './fields.js';
+import { matches, TEXT } from './text.js';
+
+const MAX_AUTOMATIC = 12;
+const MAX_FIELDS = 200;
+
+/** Key and value as a whole have their own places in a row. */
+const isField = (path) => path.includes('.');
+
+export const columnName = (path) => TEXT.spell(nameOf(path));
+
+/** Decides which fields of the records are columns, and lets the user choose others. */
+export class Columns {
+  /** The paths that the user has chosen; undefined if the records decide. */
+  #chosen;
+  #offered;
+
+  /**
+   * @param typed the parameter `fields` of the page's address, or null
+   * @param changed called when the user has chosen other columns
+   */
+  constructor(typed, changed) {
+    if (typed !== null) {
+      const names = typed.match(/"(?:[^"\\]|\\.)*"|[^,\s][^,]*/g) ?? [];
+      this.#chosen = [...new Set(names.map((name) => pathOf(textOf(name.trim()))))].filter(isField).slice(0, MAX_FIELDS);
+    }
+    this.changed = changed;
+    this.boxes = h('div');
+    this.panel = h('div', { class: 'toolbar chooser', role: 'group', 'aria-label': 'Fields', hidden: true }, this.boxes,
+      button('Automatic', () => this.#choose(undefined)), button('Whole values', () => this.#choose([])));
+    this.button = button('Columns', () => {
+      this.panel.hidden = !this.panel.hidden;
+      this.button.ariaExpanded = String(!this.panel.hidden);
+    }, { 'aria-expanded': 'false', hidden: true });
+    this.begin([], {});
+  }
+
+  /** Returns the choice for the address of the page, as `read --fields` takes it. */
+  state() {
+    return this.#chosen?.map(nameOf).map((name) => (/^$|^\s|[,"]|\s$/.test(name) ? quoted(name) : name)).join(',');
+  }
+
+  /** Forgets the records of the search before. */
+  begin(conditions, search) {
+    this.search = search;
+    this.searched = new Set(conditions.map(({ path }) => path).filter(isField));
+    this.seen = new Set();
+  }
+
+  /** Notes the fields of further records, and which of them have the searched text. */
+  learn(records) {
+    for (const record of records.filter((each) => objectText(each, 'value'))) {
+      for (const { path, json, isColumn } of fieldsOf(record)) {
+        if (isColumn && this.seen.size < MAX_FIELDS) {
+          this.seen.add(path);
+        }
+        if (isColumn && this.searched.size < MAX_AUTOMATIC && matches(shownText(json), TEXT, this.search).length) {
+          this.searched.add(path);
+        }
+      }
+    }
+    this.#offer();
+  }
+
+  /** Returns the paths of the columns, the searched ones first. Without any, rows show whole values. */
+  paths() {
+    const all = this.#chosen ?? [...new Set([...this.searched, ...this.seen])].slice(0, MAX_AUTOMATIC);
+    return this.seen.size ? [...new Set([...[...this.searched].filter((path) => all.includes(path)), ...all])] : [];
+  }
+
+  #choose(paths) {
+    this.#chosen = paths;
+    this.#offer();
+    this.changed();
+  }
+
+  #offer() {
+    const all = this.seen.size ? [...new Set([...this.seen, ...this.searched, ...this.#chosen ?? []])] : [];
+    // New boxes would lose the focus.
+    if (JSON.stringify(all) !== this.#offered) {
+      this.#offered = JSON.stringify(all);
+      redraw(this.boxes, all.map((path) => checkbox(columnName(path), {
+        change: ({ target }) => this.#choose(target.checked ? [...this.paths(), path] : this.paths().filter((each) => each !== path)),
+      })));
+    }
+    const shown = this.paths();
+    all.forEach((path, i) => (this.boxes.children[i].control.checked = shown.includes(path)));
+    this.button.hidden = !all.length && this.panel.hidden;
+    this.button.textContent = shown.length < all.length ? `Columns: ${shown.length} of ${all.length}` : 'Columns';
+  }
+}
