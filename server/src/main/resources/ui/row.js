@@ -6,7 +6,7 @@ import { keyCondition } from './conditions.js';
 import { decodedText } from './decoded.js';
 import { h } from './dom.js';
 import { objectText, shownText, valuesAt } from './fields.js';
-import { iso, moment } from './format.js';
+import { iso, moment, offsetNearChange } from './format.js';
 import { BYTES, bytesOf, looksBinary, marked, matches, TEXT } from './text.js';
 
 /** A cell shows this many characters of a field. */
@@ -26,7 +26,7 @@ export function recordRow(topic, record, showsPartition, search, paths) {
   const aborted = record.aborted && badge('aborted', 'Its transaction was aborted. Readers with read_committed do not see it.');
   return h('tr', { class: record.aborted && 'aborted' },
     h('td', { class: 'time' }, json && opener(record, json, search),
-      time ? h('time', { datetime: time, title: time }, moment(record.timestamp)) : record.timestamp),
+      time ? h('time', { datetime: time, title: time }, moment(record.timestamp), offsetNearChange(record.timestamp)) : record.timestamp),
     h('td', { class: 'offset' }, showsPartition ? `${record.partition_id}, ${record.offset}` : record.offset),
     h('td', { class: record.key.data === null ? 'key none' : 'key' }, h('div', {}, record.key.data !== null && key(topic, record, search))),
     json
