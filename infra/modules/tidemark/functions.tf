@@ -54,7 +54,7 @@ locals {
       description = "Assigns producer ids and ends transactions"
       timeout_s   = 25
       concurrency = -1
-      items       = ["dynamodb:GetItem", "dynamodb:Query", "dynamodb:PutItem", "dynamodb:UpdateItem"]
+      items       = ["dynamodb:GetItem", "dynamodb:BatchGetItem", "dynamodb:Query", "dynamodb:PutItem", "dynamodb:UpdateItem"]
       objects     = {}
       lists       = false
       extra       = []

@@ -123,7 +123,11 @@ final class IamActionCollector {
         }
         call("DELETE", SUBSCRIPTION, "");
         call("DELETE", TOPICS + "/kept", "");
-        for (int round = 1; round <= 3; round++) {
+        create("indexed", TopicConfig.KEY_INDEX, "true");
+        call("PUT", TOPICS + "/indexed/configs/retention.ms", "{\"value\":\"-1\"}");
+        // A join takes four segments, and waits until the next round.
+        for (int round = 1; round <= 5; round++) {
+            keyIndex();
             age = age.plusDays(2);
             service = service();
             maintain();
@@ -274,22 +278,49 @@ final class IamActionCollector {
 
     /** Commits one transaction and leaves another one open. Maintenance must abort the open one after its timeout. */
     private void transactions() {
-        for (String id : List.of("committed", "open")) {
-            JsonNode producer = call("POST", "/v3/clusters/roles/producers", "{\"transactional_id\":\"" + id + "\"}");
-            String ids = "\"producer_id\":" + producer.path("producer_id") + ",\"producer_epoch\":"
-                    + producer.path("producer_epoch");
-            String value = "\"value\":{\"type\":\"STRING\",\"data\":\"value\"}";
-            call(
-                    "POST",
-                    TOPICS + "/short/records",
-                    "{\"partition_id\":0,\"transactional_id\":\"" + id + "\",\"base_sequence\":0," + ids + "," + value
-                            + "}");
-            if (id.equals("committed")) {
-                call("POST", "/v3/clusters/roles/transactions/" + id + ":end", "{\"committed\":true," + ids + "}");
-            }
-            call("GET", "/v3/clusters/roles/transactions/" + id, "");
+        commit("committed", appendInTransaction("committed", "short"));
+        appendInTransaction("open", "short");
+        for (String end : List.of("/committed", "/open", "")) {
+            call("GET", "/v3/clusters/roles/transactions" + end, "");
         }
-        call("GET", "/v3/clusters/roles/transactions", "");
+    }
+
+    /** Returns the fields of JSON that name the producer. */
+    private String appendInTransaction(String id, String topic) {
+        JsonNode producer = call("POST", "/v3/clusters/roles/producers", "{\"transactional_id\":\"" + id + "\"}");
+        String ids = "\"producer_id\":" + producer.path("producer_id") + ",\"producer_epoch\":"
+                + producer.path("producer_epoch");
+        String value = "\"value\":{\"type\":\"STRING\",\"data\":\"value\"}";
+        call(
+                "POST",
+                TOPICS + "/" + topic + "/records",
+                "{\"partition_id\":0,\"transactional_id\":\"" + id + "\",\"base_sequence\":0," + ids + "," + value
+                        + "}");
+        return ids;
+    }
+
+    private void commit(String id, String producer) {
+        call("POST", "/v3/clusters/roles/transactions/" + id + ":end", "{\"committed\":true," + producer + "}");
+    }
+
+    /** Makes a marker the 16th append. So the function "transactions" seals, and reads the keys of the small batches. */
+    private void keyIndex() {
+        String topic = TOPICS + "/indexed";
+        for (int i = 0; i < 14; i++) {
+            call("POST", topic + "/records", recordJson(1000, i == 0 ? LARGE_VALUE : "value"));
+        }
+        String producer = appendInTransaction("sealing", "indexed");
+        service = service();
+        commit("sealing", producer);
+        for (String end : List.of("/records?key=key", "/histogram?key=key", "/partitions")) {
+            service = service();
+            call("GET", topic + end, "");
+        }
+        String entry = "{\"id\":\"1\"," + recordJson(1000).substring(1).replace(":\"key\"", ":\"" + age + "\"");
+        call(
+                "POST",
+                topic + "/records:batch",
+                "{\"entries\":[" + entry + "],\"condition\":{\"scope\":\"key\",\"end_offset\":0}}");
     }
 
     private void reads() {
