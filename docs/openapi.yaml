@@ -5165,8 +5165,8 @@ components:
             $ref: "#/components/schemas/EndOffset"
         page_token:
           description: |
-            Only on the first page of a read with `follow` and without a token. It gives this page again. Records that were
-            deleted meanwhile are then in `lost`.
+            Only on the first page of a read with `follow` or `order=newest`, and without a token. It gives this page again.
+            Records that were deleted meanwhile are then in `lost`.
           type: string
         next_page_token:
           description: absent only after the last page

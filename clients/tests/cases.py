@@ -381,7 +381,7 @@ class ScrollBack(Case):
         self.delete_before(2)
         self.assertEqual(self.back(cursor, {"limit": 1})[0], ["e"])
         self.assertEqual(self.back(cursor, on_lost=True)[0], [*"edc", [0, 0, 2]])
-        self.assertEqual(self.back(in_first_page, on_lost=True)[0], [*"edc"])
+        self.assertEqual(self.back(in_first_page, on_lost=True)[0], [*"edc", [0, 0, 2]])
         self.delete_before(7)
         self.assertEqual(
             self.fails("deleted", "read", query={"newest_first": True, "cursor": cursor})["lost"], [0, 0, 5]
@@ -414,12 +414,25 @@ class ScrollBack(Case):
         for _, cursor in stops:
             self.fails("created again", "read", query={"newest_first": True, "cursor": cursor})
 
+    def test_cursor_inside_a_first_page_without_its_own_token_ignores_new_records(self):
+        self.create(partitions=2)
+        self.write_in_one_millisecond("abcd", 2)
+        body = {"order": "newest", "isolation_level": "read_committed"}
+        page = self.directly("POST", f"/topics/{self.topic}/records:read", body)
+        del page["page_token"]
+        self.proxy.fate = lambda request: (200, page, {})
+        values, cursor = self.back(take=1)
+        self.proxy.fate = lambda request: PASS
+        self.write_in_one_millisecond("xy", 2)
+
+        self.assertEqual(values + self.back(cursor)[0], [*"cadb"])
+
     def test_server_that_names_no_ends_gives_all_records_but_no_cursor(self):
         self.create(partitions=2)
         self.write_in_one_millisecond("abcd", 2)
         body = {"order": "newest", "limit": 1, "isolation_level": "read_committed"}
         page = self.directly("POST", f"/topics/{self.topic}/records:read", body)
-        del page["end_offsets"], page["topic_id"]
+        del page["end_offsets"], page["topic_id"], page["page_token"]
         self.proxy.fate = lambda request: PASS if b"page_token" in request.body else (200, page, {})
 
         self.assertEqual(self.texts(url=self.proxy.url, query={"newest_first": True}), [*"cadb"])

@@ -31,7 +31,8 @@ public record RangePage(
      * What a page has fixed for itself and the next pages.
      *
      * @param endOffsets where each selected partition ended for this reader
-     * @param token gives this page again, with what was deleted from it meanwhile; only on the first page of a read that follows
+     * @param token gives this page again, with what was deleted from it meanwhile; only on the first page of a read that
+     *     follows or goes backwards
      */
     public record Start(TopicId topicId, Map<Integer, Long> endOffsets, Optional<String> token) {
         public Start {

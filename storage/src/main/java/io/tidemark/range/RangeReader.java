@@ -63,7 +63,7 @@ final class RangeReader {
     RangePage firstPage() {
         List<PartitionScanner> scanners =
                 snapshots.inParallel(partitions, partition -> startScanner(partition, Optional.empty()));
-        return page(scanners, Optional.of(start(scanners, query.follows())));
+        return page(scanners, Optional.of(start(scanners, query.follows() || query.isBackward())));
     }
 
     /** Returns an empty page. A query that follows goes on from it with the records that are appended later. */

@@ -66,7 +66,11 @@ final class ConditionalCountersIT {
                 PackagedFunctions functions =
                         PackagedFunctions.start(stores, stores.endpoint().orElseThrow(), "PRODUCE", "FETCH")) {
             hosts.addAll(List.of(first.url(), second.url(), functions.gateway().url()));
-            post(hosts.get(0), "", "{\"topic_name\":\"counters\",\"partitions_count\":2}");
+            post(
+                    hosts.get(0),
+                    "",
+                    "{\"topic_name\":\"counters\",\"partitions_count\":2,"
+                            + "\"configs\":[{\"name\":\"tidemark.key.index\",\"value\":\"true\"}]}");
 
             List<Future<Boolean>> writers = IntStream.range(0, WRITERS)
                     .mapToObj(writer -> threads.submit(() -> addAll(writer)))

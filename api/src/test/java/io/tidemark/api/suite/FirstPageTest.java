@@ -56,7 +56,8 @@ abstract class FirstPageTest {
 
         assertThat(ends(page)).containsExactly("0:3", "1:1", "2:0");
         assertThat(page.path("topic_id").asText()).isEqualTo(env.topic().id().toString());
-        assertThat(page.has("page_token")).isEqualTo(query.contains("follow") && !query.contains("latest"));
+        assertThat(page.has("page_token"))
+                .isEqualTo(query.contains("newest") || (query.contains("follow") && !query.contains("latest")));
     }
 
     @Test
@@ -108,9 +109,25 @@ abstract class FirstPageTest {
         assertThat(ends(api.get(RECORDS).json())).contains("0:4");
     }
 
-    @Test
-    void ownTokenGivesTheFirstPageAgainAndReportsWhatWasDeleted() {
-        String query = RECORDS + "?follow=true";
+    @ParameterizedTest
+    @ValueSource(strings = {"limit=2", "from=5", "from=6", "to=3", "partition=2"})
+    void ownTokenOfAReadBackwardsIgnoresNewRecords(String selection) {
+        String query = RECORDS + "?order=newest&" + selection;
+        JsonNode first = api.get(query).json();
+        api.post(RECORDS, "{\"partition_id\":0}{\"partition_id\":2}");
+
+        JsonNode again = api.get(
+                        query + "&page_token=" + first.required("page_token").asText())
+                .json();
+
+        assertThat(again.path("data")).isEqualTo(first.path("data"));
+        assertThat(again.has("next_page_token")).isEqualTo(first.has("next_page_token"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"follow=true", "order=newest"})
+    void ownTokenGivesTheFirstPageAgainAndReportsWhatWasDeleted(String kind) {
+        String query = RECORDS + "?" + kind;
         JsonNode first = api.get(query).json();
         String again = query + "&page_token=" + first.path("page_token").asText();
 
@@ -143,6 +160,13 @@ abstract class FirstPageTest {
 
         assertThat(ends(answer.json())).hasSize(1_000).endsWith("999:" + end);
         assertThat(GatewayResponse.sizeOf(answer.body()) + missingBytes).isLessThan(RangePageJson.MAX_PROGRESS_BYTES);
+        // The tokens of a read backwards are no longer, but for the ten bytes of their first time.
+        assertThat(api.get(TOPICS + "/wide/records?order=newest")
+                        .json()
+                        .required("page_token")
+                        .asText())
+                .hasSizeLessThanOrEqualTo(
+                        answer.json().path("page_token").asText().length() + 14);
     }
 
     private static List<String> ends(JsonNode page) {
