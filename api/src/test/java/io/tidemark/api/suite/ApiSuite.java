@@ -23,6 +23,9 @@ public abstract class ApiSuite {
     class FindRecords extends FindRecordsTest {}
 
     @Nested
+    class KeyIndexRoutes extends KeyIndexRoutesTest {}
+
+    @Nested
     class FollowRecords extends FollowRecordsTest {}
 
     @Nested
