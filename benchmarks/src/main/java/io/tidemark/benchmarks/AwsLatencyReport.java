@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.tidemark.Tidemark;
 import io.tidemark.TidemarkSettings;
 import io.tidemark.admin.NewTopic;
+import io.tidemark.layout.KeyFile;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.maintenance.MaintenanceStepName;
@@ -23,6 +25,7 @@ import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,6 +46,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -60,6 +64,12 @@ public final class AwsLatencyReport {
     private static final int TOPIC_BYTES = RECORDS * RECORD_BYTES;
     private static final int BLOCK_BYTES = 1_000_000;
     private static final int ANSWER_BYTES = 4_000_000;
+    private static final int KEYED_RECORDS = Integer.getInteger("keyed.records", 10_000_000);
+    private static final int KEYED_BYTES = 100;
+    private static final int KEYED_PARTITIONS = 4;
+    private static final int KEYED_BATCH_RECORDS = 1_000;
+    private static final int HISTORY = 20;
+    private static final int KEYS = KEYED_RECORDS / HISTORY;
     private static final int REQUESTS = 25;
     private static final int WARM_UP_ROUNDS = 2;
     private static final String BINARY = "application/octet-stream";
@@ -79,15 +89,19 @@ public final class AwsLatencyReport {
         void run() throws Exception;
     }
 
-    /** @param isRate whether the work reads a whole topic; otherwise it is one request */
-    private record Row(String name, boolean isRate, Work ours, Work limit) {
+    /** @param isRate whether the work reads a whole topic; otherwise its mean time counts */
+    private record Row(String name, boolean isRate, int times, Work ours, Work limit) {
+        Row(String name, boolean isRate, Work ours, Work limit) {
+            this(name, isRate, isRate ? 1 : REQUESTS, ours, limit);
+        }
+
         double measure(Work work) throws Exception {
             long start = System.nanoTime();
-            for (int i = 0; i < (isRate ? 1 : REQUESTS); i++) {
+            for (int i = 0; i < times; i++) {
                 work.run();
             }
             double ms = (System.nanoTime() - start) / 1e6;
-            return isRate ? TOPIC_BYTES / 1e3 / ms : ms / REQUESTS;
+            return isRate ? TOPIC_BYTES / 1e3 / ms : ms / times;
         }
     }
 
@@ -155,6 +169,7 @@ public final class AwsLatencyReport {
         Work unmerged = () -> bareRead(TOPIC_BYTES, ANSWER_BYTES, BATCH_BYTES);
         Work search = () -> bareRead(TOPIC_BYTES, TOPIC_BYTES, BLOCK_BYTES);
         String text = ",\"search\":\"" + label(RECORDS - 1) + "\"";
+        String history = String.format(Locale.ROOT, "%d records of a key among %,d", HISTORY, KEYED_RECORDS);
         Collections.addAll(
                 rows,
                 new Row(
@@ -169,14 +184,33 @@ public final class AwsLatencyReport {
                         append),
                 new Row("time lookup, HTTP", false, () -> lookUp(url), lookup),
                 new Row("time lookup, Kafka", false, () -> lookUp(consumer), lookup),
-                new Row("range read, merged, HTTP", true, () -> read(url + "merged", "", RECORDS), merged),
-                new Row("range read, merged, 8 partitions, HTTP", true, () -> read(url + "wide", "", RECORDS), merged),
-                new Row("range read, unmerged, HTTP", true, () -> read(url + "unmerged", "", RECORDS), unmerged),
-                new Row("search with one match, HTTP", true, () -> read(url + "merged", text, 1), search),
+                new Row(
+                        "range read, merged, HTTP",
+                        true,
+                        () -> read(url + "merged", "", RECORDS, RECORD_BYTES),
+                        merged),
+                new Row(
+                        "range read, merged, 8 partitions, HTTP",
+                        true,
+                        () -> read(url + "wide", "", RECORDS, RECORD_BYTES),
+                        merged),
+                new Row(
+                        "range read, unmerged, HTTP",
+                        true,
+                        () -> read(url + "unmerged", "", RECORDS, RECORD_BYTES),
+                        unmerged),
+                new Row("search with one match, HTTP", true, () -> read(url + "merged", text, 1, RECORD_BYTES), search),
                 new Row("fetch, merged, HTTP", true, () -> fetch(url + "merged"), merged),
                 new Row("fetch, merged, Kafka", true, () -> fetch(consumer, "merged"), merged),
                 new Row("fetch, unmerged, HTTP", true, () -> fetch(url + "unmerged"), unmerged),
-                new Row("fetch, unmerged, Kafka", true, () -> fetch(consumer, "unmerged"), unmerged));
+                new Row("fetch, unmerged, Kafka", true, () -> fetch(consumer, "unmerged"), unmerged),
+                new Row(history + ", key index, HTTP", false, () -> readKey(url + "indexed"), this::bareKeyRead),
+                new Row(
+                        history + ", scan, HTTP",
+                        false,
+                        1,
+                        () -> readKey(url + "scanned"),
+                        () -> bareRead(KEYED_RECORDS * KEYED_BYTES, TOPIC_BYTES, BLOCK_BYTES)));
     }
 
     /** Writes without the server, so that its cache of recent objects has nothing that the rows read. */
@@ -199,6 +233,44 @@ public final class AwsLatencyReport {
         var report =
                 new Tidemark(store.objects(), store.items(), environment, TidemarkSettings.DEFAULT).maintain(merge);
         check(report.failed().isEmpty() && report.done().getOrDefault(MaintenanceStepName.MERGE, 0) >= 9, report);
+        fillKeyed(writer, new TopicName("indexed"), true);
+        fillKeyed(writer, new TopicName("scanned"), false);
+    }
+
+    /** Spreads the records of each key evenly over one partition, and merges them. */
+    private void fillKeyed(Tidemark writer, TopicName topic, boolean hasIndex) {
+        check(KEYS % (KEYED_PARTITIONS * KEYED_BATCH_RECORDS) == 0, "keyed.records must be a multiple of 80,000");
+        writer.topics()
+                .create(new NewTopic(
+                        topic.value(), Optional.of(KEYED_PARTITIONS), Map.of(TopicConfig.KEY_INDEX, "" + hasIndex)));
+        Optional<Bytes> value = Optional.of(Bytes.wrap(new byte[KEYED_BYTES]));
+        for (int first = 0; first < KEYED_RECORDS; first += KEYED_BATCH_RECORDS) {
+            List<NewRecord> records = IntStream.range(first, first + KEYED_BATCH_RECORDS)
+                    .mapToObj(
+                            n -> new NewRecord(startMs + n, Optional.of(Bytes.utf8("k" + n % KEYS)), value, List.of()))
+                    .toList();
+            var partition = new io.tidemark.topic.TopicPartition(topic, first / KEYED_BATCH_RECORDS % KEYED_PARTITIONS);
+            writer.produce(new ProduceRequest(
+                    Optional.empty(),
+                    List.of(new PartitionBatch(partition, BatchWriter.plain(records, Optional.empty())))));
+        }
+        var steps = Set.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE, MaintenanceStepName.INDEX_KEYS);
+        var report = new Tidemark(store.objects(), store.items(), environment, TidemarkSettings.DEFAULT)
+                .maintain(new MaintenanceRequest(Duration.ofMinutes(10), steps, Set.of(topic)));
+        var lastStep = hasIndex ? MaintenanceStepName.INDEX_KEYS : MaintenanceStepName.MERGE;
+        check(report.failed().isEmpty() && report.done().getOrDefault(lastStep, 0) >= KEYED_PARTITIONS, report);
+    }
+
+    private void readKey(String topicUrl) throws IOException {
+        read(topicUrl, ",\"key\":\"k" + random.nextInt(KEYS) + "\"", HISTORY, KEYED_BYTES);
+    }
+
+    /** Gets the directory and a chunk of a key file, and a block for each record. */
+    private void bareKeyRead() {
+        objects.get("bare/block", 0, 2 * KeyFile.CHUNK_BYTES);
+        objects.get("bare/block", 0, KeyFile.CHUNK_BYTES);
+        int bytes = HISTORY * LogSegment.BLOCK_SIZE_BYTES;
+        bareRead(bytes, bytes, LogSegment.BLOCK_SIZE_BYTES);
     }
 
     /** Record n has the time {@code startMs + n}. Its value is its label, and then random letters. */
@@ -247,7 +319,7 @@ public final class AwsLatencyReport {
     }
 
     /** Reads all pages in their binary form; see {@code readRecords} in openapi.yaml. */
-    private void read(String topicUrl, String moreFields, int expectedRecords) throws IOException {
+    private void read(String topicUrl, String moreFields, int expectedRecords, int valueBytes) throws IOException {
         int records = 0;
         String token = "";
         do {
@@ -257,7 +329,7 @@ public final class AwsLatencyReport {
             token = next.find() ? ",\"" + next.group(1) : "";
             for (; page.hasRemaining(); records++) {
                 field(page.position(page.position() + Integer.BYTES + 2 * Long.BYTES + 1));
-                check(field(page).remaining() == RECORD_BYTES && page.getInt() == 0, "a changed record");
+                check(field(page).remaining() == valueBytes && page.getInt() == 0, "a changed record");
             }
         } while (!token.isEmpty());
         check(records == expectedRecords, records + " records");
