@@ -96,7 +96,7 @@ class MigrateCommandTest {
         CommandResult result = run(command, data);
 
         assertThat(result.status()).isNotZero();
-        assertThat(result.err()).contains("layout version 5").contains("Run the release that wrote it");
+        assertThat(result.err()).contains("layout version 6").contains("Run the release that wrote it");
         assertThat(DirectoryContent.of(data)).isEqualTo(killed);
     }
 
