@@ -4008,6 +4008,14 @@ components:
           type: integer
           format: int64
           minimum: 0
+        key_index:
+          description: Only with the config `tidemark.key.index=true`. Each offset of the partition counts in one of the fields.
+          type: object
+          required: [indexed, missing, recent]
+          properties:
+            indexed: {type: integer, format: int64, minimum: 0}
+            missing: {type: integer, format: int64, minimum: 0, description: "merged but not indexed, so a read by key scans them"}
+            recent: {type: integer, format: int64, minimum: 0, description: "not merged yet; until then they have small filters, or are scanned"}
         replicas: {$ref: "#/components/schemas/Related"}
         reassignment: {$ref: "#/components/schemas/Related"}
       additionalProperties: false

@@ -31,6 +31,7 @@ PLUMBING = (
     "memoryPools()",
     "userKeys()",
     "conditionalWrites()",
+    "keyIndexes()",
     "servers()",
     "quotas()",
     "internalTopicWriter()",

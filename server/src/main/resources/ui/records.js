@@ -59,6 +59,8 @@ export class RecordTable {
       h('option', { value: '' }, 'Export…'), h('option', { value: 'csv' }, 'CSV'), h('option', { value: 'jsonl' }, 'JSON Lines'));
     this.exportStatus = h('p', { class: 'caption export', 'aria-live': 'polite' });
     this.status = h('p', { class: 'caption', role: 'status' }, 'Loading…');
+    this.indexHint = h('p', { class: 'caption index-hint', hidden: true },
+      'This search for a key scans the topic. An index makes it faster: set ', h('code', {}, 'tidemark.key.index'), ' to true in Settings.');
     this.head = h('tr');
     this.body = h('tbody');
     this.more = button('', () => this.#reporting(() => this.#load()), { class: false, hidden: true });
@@ -67,6 +69,7 @@ export class RecordTable {
         h('div', { class: 'extra' }, this.search.ignoreCase, this.order, this.partition, this.offset, this.followButton, this.exportChoice,
           copyButton('Copy query as curl', () => this.command()))),
       this.search.hint,
+      this.indexHint,
       this.exportStatus,
       h('div', { class: 'above-records' }, this.status, this.columns.button),
       this.columns.panel,
@@ -146,6 +149,7 @@ export class RecordTable {
     this.order.disabled = isLive;
     this.#enableExport();
     this.more.hidden = true;
+    this.indexHint.hidden = true;
     this.shown = 0;
     this.isSorted = true;
     this.lastTime = undefined;
@@ -210,6 +214,9 @@ export class RecordTable {
       this.#learn(records);
       this.body.append(...records.map((record) => this.#row(record)));
       this.shown += records.length;
+      if (!isLast && records.length < PAGE && this.filter().key !== undefined) {
+        this.indexHint.hidden = Boolean(this.partitions[0].key_index);
+      }
       const found = `${count(this.shown, noun)}${isLast ? '' : ' so far'}, ${this.#orderWith(records, isLast)}`;
       const isFull = this.shown - before >= PAGE;
       if (isLast || isFull || requests === MAX_REQUESTS) {

@@ -3,20 +3,30 @@
 import { get, put, remove, topicPath } from './api.js';
 import { ask } from './dialog.js';
 import { ACTIONS, button, checkbox, field, h, redraw, table, textInput } from './dom.js';
-import { duration, size } from './format.js';
+import { duration, number, size } from './format.js';
 import { lacking, mayOnCluster } from './rights.js';
 import { configValue } from './units.js';
 
 const RETENTION = ['retention.ms', 'retention.bytes', 'cleanup.policy'];
 
+const KEY_INDEX = 'tidemark.key.index';
+
 /** The API lists Tidemark's own configs only if they are set. Those of a table have their own tab. */
 const OWN = ['tidemark.commit.immediate', 'tidemark.schema.validate'];
 
-export async function loadConfigs(topic) {
+/** @param isIndexed whether the partitions have a key index, which can also come from a server's defaults */
+export async function loadConfigs(topic, isIndexed) {
   const path = `${topicPath(topic)}/configs`;
   const [{ data: listed }, ...own] = await Promise.all([get(path), ...OWN.map((name) => get(`${path}/${name}`))]);
+  // The API of an earlier release would refuse a request for this config.
+  if (!listed.some((config) => config.name === KEY_INDEX)) {
+    own.push(isIndexed ? await get(`${path}/${KEY_INDEX}`)
+      : { name: KEY_INDEX, value: 'false', is_default: true, has_effect: true, synonyms: [] });
+  }
   return [...listed.filter((config) => !OWN.includes(config.name)), ...own];
 }
+
+export const hasKeyIndex = (configs) => configs?.some(({ name, value }) => name === KEY_INDEX && /true/i.test(value));
 
 function limits(configs) {
   const [ms, bytes, policy] = RETENTION.map((name) => configs.find((config) => config.name === name).value);
@@ -31,6 +41,17 @@ export function retention(configs) {
   return `${isCompacted ? 'newest record of each key' : 'records'} kept ${parts.join(' and ') || 'forever'}`;
 }
 
+/** Says how much is indexed, in the words of `topics describe`. */
+function keyIndex(partitions) {
+  if (!partitions.some((partition) => partition.key_index)) {
+    return 'off, so a search for a key scans the topic.';
+  }
+  const sum = (name) => partitions.reduce((total, partition) => total + (partition.key_index?.[name] ?? 0), 0);
+  const counts = ['indexed', 'missing', 'recent'].filter(sum).map((name) => `${number(sum(name))} ${name}`).join(', ');
+  return [sum('missing') ? 'not complete yet.' : 'up to date.', counts && `Offsets: ${counts}.`,
+    sum('recent') && 'Maintenance adds recent ones when it merges them.'].filter(Boolean).join(' ');
+}
+
 /**
  * Returns the content of the tab Settings.
  *
@@ -38,7 +59,7 @@ export function retention(configs) {
  * @param configs undefined if the user may not see them
  * @param after runs after a config has changed
  */
-export function settingsPanel(topic, allowed, configs, after, showsDefaults = false) {
+export function settingsPanel(topic, partitions, allowed, configs, after, showsDefaults = false) {
   const deletion = (allowed.includes('DELETE') || mayOnCluster('DELETE'))
     && h('div', { class: 'deletion' }, button('Delete topic…', () => askToDelete(topic), { class: 'quiet-button problem' }));
   if (!configs) {
@@ -51,11 +72,12 @@ export function settingsPanel(topic, allowed, configs, after, showsDefaults = fa
     [config.is_default ? 'default' : 'set', !config.has_effect && ', no effect'],
     mayEdit && button('Edit…', () => askToEdit(topic, config, configs, after), { 'aria-label': `Edit ${config.name}` }),
   ]), 'stack configs');
-  const isProminent = (config) => RETENTION.includes(config.name) || !config.is_default;
+  const isProminent = (config) => [...RETENTION, KEY_INDEX].includes(config.name) || !config.is_default;
   const others = configs.filter((config) => !isProminent(config));
   return [
     h('p', {}, `Retention: ${retention(configs)}.`, ' ',
       h('span', { class: 'quiet' }, 'The age of a record counts from its timestamp.')),
+    h('p', {}, `Key index: ${keyIndex(partitions)}`),
     configTable(configs.filter(isProminent)),
     h('details', { open: showsDefaults }, h('summary', {}, `${others.length} more with their defaults`), configTable(others)),
     !mayEdit && lacking('ALTER_CONFIGS', 'topic', 'A change'),
@@ -94,7 +116,7 @@ function askToEdit(topic, { name, value, is_default: isDefault, synonyms }, conf
 }
 
 function hintFor(name) {
-  const hint = { ms: 'such as 90s or 30d', bytes: 'such as 500MB or 2GiB' }[name.split('.').at(-1)];
+  const hint = { ms: 'such as 90s or 30d', bytes: 'such as 500MB or 2GiB', index: 'true or false' }[name.split('.').at(-1)];
   return name === 'retention.ms' ? `${hint}, or forever` : hint;
 }
 

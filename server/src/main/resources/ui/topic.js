@@ -4,7 +4,7 @@ import { h, redraw, title } from './dom.js';
 import { iso, number, size } from './format.js';
 import { RecordTable } from './records.js';
 import { lacking } from './rights.js';
-import { loadConfigs, retention, settingsPanel } from './settings.js';
+import { hasKeyIndex, loadConfigs, retention, settingsPanel } from './settings.js';
 import { fillTablePanel } from './tables.js';
 import { Timeline } from './timeline.js';
 import { withinApi } from './times.js';
@@ -19,7 +19,7 @@ export async function showTopic(main, isCurrent, topic, query) {
   const [{ data: partitions }, { authorized_operations: allowed }] = await Promise.all(
     [get(`${topicPath(topic)}/partitions`), get(`${topicPath(topic)}?include_authorized_operations=true`)]);
   const mayRead = allowed.includes('READ');
-  const readConfigs = async () => (allowed.includes('DESCRIBE_CONFIGS') ? loadConfigs(topic) : undefined);
+  const readConfigs = async () => (allowed.includes('DESCRIBE_CONFIGS') ? loadConfigs(topic, 'key_index' in partitions[0]) : undefined);
   let configs = await readConfigs();
   if (!isCurrent()) {
     return undefined;
@@ -40,7 +40,9 @@ export async function showTopic(main, isCurrent, topic, query) {
     remember(topic, chosen, table);
     await table.show(chosen);
   });
-  const settings = h('div', { class: 'settings' }, settingsPanel(topic, allowed, configs, reloadConfigs));
+  const settings = h('div', { class: 'settings' }, settingsPanel(topic, partitions, allowed, configs, reloadConfigs));
+  const settingsState = () => JSON.stringify([configs, partitions.map((partition) => partition.key_index)]);
+  let shownSettings = settingsState();
   const write = writeForm(topic, partitions, () => reload());
   const iceberg = h('div', {});
   const views = tabs([
@@ -54,18 +56,25 @@ export async function showTopic(main, isCurrent, topic, query) {
   redraw(main, title(topic, { up: ['', 'Topics'], subtitle }), mayRead && timeline.element, views);
 
   async function reloadConfigs() {
-    const fresh = await readConfigs();
-    if (JSON.stringify(fresh) !== JSON.stringify(configs)) {
-      configs = fresh;
-      redraw(settings, settingsPanel(topic, allowed, configs, reloadConfigs, settings.querySelector('details').open));
+    configs = await readConfigs();
+    if (hasKeyIndex(configs) || partitions[0].key_index) {
+      await reloadPartitions();
+    }
+    if (configs && settingsState() !== shownSettings) {
+      shownSettings = settingsState();
+      redraw(settings, settingsPanel(topic, partitions, allowed, configs, reloadConfigs, settings.querySelector('details').open));
       await summarize();
     }
   }
 
-  /** Reads the ends of the partitions again, so that a new record appears. */
-  async function reload() {
+  async function reloadPartitions() {
     const fresh = (await get(`${topicPath(topic)}/partitions`)).data;
     partitions.splice(0, partitions.length, ...fresh);
+  }
+
+  /** Reads the ends of the partitions again, so that a new record appears. */
+  async function reload() {
+    await reloadPartitions();
     timeline.element.hidden = false;
     await Promise.all([showRecords(undefined), summarize()]);
   }

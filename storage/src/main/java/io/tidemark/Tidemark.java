@@ -13,6 +13,7 @@ import io.tidemark.delivery.DeliveredRecord;
 import io.tidemark.delivery.DeliveryPools;
 import io.tidemark.delivery.RecordFilter;
 import io.tidemark.delivery.SubscriptionService;
+import io.tidemark.keyindex.KeyIndexStatusReader;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.DeleteRecordsService;
 import io.tidemark.log.FetchPrefetcher;
@@ -131,6 +132,7 @@ public final class Tidemark {
     private final FetchPrefetcher prefetcher;
     private final MultiPartitionFetcher multiPartitionFetch;
     private final PartitionOffsetsAndSizeReader descriptions;
+    private final KeyIndexStatusReader keyIndexes;
     private final ReadableRangeReader readableRanges;
     private final DeleteRecordsService deleteRecords;
     private final InternalTopicWriter internalTopicWriter;
@@ -202,6 +204,7 @@ public final class Tidemark {
         this.newRecords = new NewRecordsWatcher(partitions, heads, environment.clock());
         heads.setListener(newRecords::see);
         this.descriptions = new PartitionOffsetsAndSizeReader(partitions, heads, environment.clock());
+        this.keyIndexes = new KeyIndexStatusReader(heads);
         this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment, objects.isLocal());
         this.multiPartitionFetch = new MultiPartitionFetcher(prefetcher, descriptions, partitionReader, environment);
         this.readableRanges = new ReadableRangeReader(partitions, partitionReader, environment.executor());
@@ -337,6 +340,11 @@ public final class Tidemark {
     /** Returns the object that appends records on a condition. It is internal, and may change. */
     public ConditionalProduceService conditionalWrites() {
         return conditionalWrites;
+    }
+
+    /** Returns the object that says how much of a topic is indexed by key. It is internal, and may change. */
+    public KeyIndexStatusReader keyIndexes() {
+        return keyIndexes;
     }
 
     /**

@@ -136,7 +136,12 @@ final class TopicRoutes {
         List<TopicPartition> partitions = IntStream.range(0, topic.partitionCount())
                 .mapToObj(partition -> new TopicPartition(topic.name(), partition))
                 .toList();
-        return ApiReply.json(200, resources.partitions(topic, status(partitions)));
+        return ApiReply.json(
+                200,
+                resources.partitions(
+                        topic,
+                        status(partitions),
+                        service.tidemark().keyIndexes().read(topic, partitions)));
     }
 
     private ApiReply getPartition(ApiRequest request) {
@@ -149,7 +154,8 @@ final class TopicRoutes {
                             + topic.partitionCount() + "."));
         }
         PartitionOffsetsAndSize status = status(List.of(request.partition())).get(0);
-        return ApiReply.json(200, resources.partition(topic, partition, status));
+        var keyIndexes = service.tidemark().keyIndexes().read(topic, List.of(request.partition()));
+        return ApiReply.json(200, resources.partition(topic, partition, status, keyIndexes));
     }
 
     private ApiReply deleteRecords(ApiRequest request) {

@@ -3,11 +3,13 @@ package io.tidemark.api.json;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.PermissionChecker;
+import io.tidemark.keyindex.KeyIndexStatusReader;
 import io.tidemark.log.PartitionOffsetsAndSize;
 import io.tidemark.topic.DescribedTopicConfig;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -79,18 +81,23 @@ public final class TopicReplyJson {
                 .forEach(topic.putArray("authorized_operations")::add);
     }
 
-    public ObjectNode partitions(Topic topic, List<PartitionOffsetsAndSize> statuses) {
+    public ObjectNode partitions(
+            Topic topic, List<PartitionOffsetsAndSize> statuses, Map<Integer, KeyIndexStatusReader.Status> keyIndexes) {
         return RestResourcePathAndName.topic(clusterId, topic.name())
                 .list(
                         "partitions",
                         "KafkaPartitionList",
                         Optional.empty(),
                         IntStream.range(0, topic.partitionCount())
-                                .mapToObj(partition -> partition(topic, partition, statuses.get(partition)))
+                                .mapToObj(partition -> partition(topic, partition, statuses.get(partition), keyIndexes))
                                 .toList());
     }
 
-    public ObjectNode partition(Topic topic, int partition, PartitionOffsetsAndSize status) {
+    public ObjectNode partition(
+            Topic topic,
+            int partition,
+            PartitionOffsetsAndSize status,
+            Map<Integer, KeyIndexStatusReader.Status> keyIndexes) {
         RestResourcePathAndName resource = RestResourcePathAndName.topic(clusterId, topic.name())
                 .child("partitions", "partition", Integer.toString(partition));
         ObjectNode json = putNames(resource.describe("KafkaPartition"), topic)
@@ -99,6 +106,11 @@ public final class TopicReplyJson {
                 .put("last_stable_offset", status.offsets().lastStableOffset())
                 .put("high_watermark", status.offsets().highWatermark())
                 .put("size_bytes", status.sizeBytes());
+        Optional.ofNullable(keyIndexes.get(partition))
+                .ifPresent(index -> json.putObject("key_index")
+                        .put("indexed", index.indexed())
+                        .put("missing", index.missing())
+                        .put("recent", index.recent()));
         resource.putRelated(json, "replicas");
         resource.putRelated(json, "reassignment");
         return json;

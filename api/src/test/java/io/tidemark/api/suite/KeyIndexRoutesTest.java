@@ -12,6 +12,7 @@ import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,42 @@ abstract class KeyIndexRoutesTest {
                         .at("/data/0/at_least")
                         .asInt())
                 .isEqualTo(16);
+    }
+
+    @Test
+    void partitionSaysHowMuchIsIndexed() {
+        append(0, 10);
+        assertThat(status()).containsExactly(0, 0, 5);
+        maintain(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE);
+        assertThat(status()).containsExactly(0, 5, 0);
+        maintain();
+        append(10, 16);
+        assertThat(status()).containsExactly(5, 0, 3);
+        env.deleteBefore(new TopicPartition(topic.name(), 1), 1);
+        assertThat(status()).containsExactly(4, 0, 3);
+        env.deleteBefore(new TopicPartition(topic.name(), 1), 6);
+        assertThat(status()).containsExactly(0, 0, 2);
+    }
+
+    @Test
+    void eachPartitionHasAStatusButOnlyWithTheConfig() {
+        env.create("wide", 201, Map.of(TopicConfig.KEY_INDEX, "true"));
+        env.create("plain", 1, Map.of());
+
+        assertThat(api.get(TOPICS + "/wide/partitions").json().findValues("key_index"))
+                .hasSize(201);
+        assertThat(api.get(TOPICS + "/plain/partitions").text())
+                .contains("size_bytes")
+                .doesNotContain("key_index");
+    }
+
+    private List<Integer> status() {
+        JsonNode index = api.get(TOPIC + "/partitions/1").json().path("key_index");
+        assertThat(api.get(TOPIC + "/partitions").json().at("/data/1/key_index"))
+                .isEqualTo(index);
+        return Stream.of("indexed", "missing", "recent")
+                .map(name -> index.required(name).asInt())
+                .toList();
     }
 
     /** Each fifth record has the key tea: plain in partition 0, and as JSON with an escape in partition 1. */

@@ -10,8 +10,12 @@ import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,13 +49,13 @@ public final class TopicsCommand implements Runnable {
             @Parameters(paramLabel = "TOPIC") String topic,
             @Option(names = "--all", description = "also show configs that have their default") boolean all) {
         ApiClient api = connection.connect();
+        List<JsonNode> partitions = api.list(ApiCall.topicPath(topic) + "/partitions");
         listing.print(
-                api.list(ApiCall.topicPath(topic) + "/partitions"),
-                "partition_id",
-                "log_start_offset",
-                "last_stable_offset",
-                "high_watermark",
-                "size_bytes");
+                partitions, "partition_id", "log_start_offset", "last_stable_offset", "high_watermark", "size_bytes");
+        if (partitions.stream().anyMatch(partition -> partition.has("key_index"))) {
+            listing.note("");
+            listing.note(describeKeyIndex(partitions));
+        }
         listing.note("");
         List<JsonNode> configs = api.list(ApiCall.topicPath(topic) + "/configs").stream()
                 .filter(config -> all
@@ -59,6 +63,20 @@ public final class TopicsCommand implements Runnable {
                         || config.path("name").asText().equals("retention.ms"))
                 .toList();
         listing.print(configs, "name", "value", "is_default", "has_effect");
+    }
+
+    /** The web page has the same words, in settings.js. */
+    private static String describeKeyIndex(List<JsonNode> partitions) {
+        ToLongFunction<String> sum = name -> partitions.stream()
+                .mapToLong(partition -> partition.path("key_index").path(name).asLong())
+                .sum();
+        String counts = Stream.of("indexed", "missing", "recent")
+                .filter(name -> sum.applyAsLong(name) > 0)
+                .map(name -> String.format(Locale.ROOT, "%,d %s", sum.applyAsLong(name), name))
+                .collect(Collectors.joining(", "));
+        return "Key index: " + (sum.applyAsLong("missing") > 0 ? "not complete yet." : "up to date.")
+                + (counts.isEmpty() ? "" : " Offsets: " + counts + ".")
+                + (sum.applyAsLong("recent") > 0 ? " Maintenance adds recent ones when it merges them." : "");
     }
 
     @Command(description = "create a topic")

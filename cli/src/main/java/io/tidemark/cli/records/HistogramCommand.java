@@ -176,6 +176,10 @@ public final class HistogramCommand implements Runnable {
                 if (!histogram.has("next_page_token") || (!isSearch() && !exact)) {
                     return histogram;
                 }
+                if (!query.containsKey("page_token")) {
+                    KeyIndexHint.afterLongScan(api, range.source, conditions)
+                            .ifPresent(spec.commandLine().getErr()::println);
+                }
                 query.put("page_token", histogram.path("next_page_token").asText());
                 progress.show(() -> "counting: "
                         + histogram

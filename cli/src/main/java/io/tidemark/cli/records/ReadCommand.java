@@ -106,6 +106,7 @@ public final class ReadCommand implements Runnable {
     private long gaps;
     private Optional<ReadRecord> previous = Optional.empty();
     private boolean hasRisen;
+    private boolean hasScannedLong;
 
     @Override
     public void run() {
@@ -222,6 +223,11 @@ public final class ReadCommand implements Runnable {
                 progress.clear();
                 printer.print(records);
                 reportGaps(page.fields(), records);
+                if (!hasScannedLong && next.isPresent() && pause.isZero() && records.size() < PAGE_RECORDS) {
+                    hasScannedLong = true;
+                    KeyIndexHint.afterLongScan(api, range.source, conditions)
+                            .ifPresent(spec.commandLine().getErr()::println);
+                }
                 if (isBackward()) {
                     records.forEach(this::warnIfTimeRises);
                 }

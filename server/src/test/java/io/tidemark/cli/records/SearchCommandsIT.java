@@ -10,13 +10,19 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.UnreliableProxy;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
+import io.tidemark.store.ConditionWaiter;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -192,6 +198,40 @@ class SearchCommandsIT {
 
     private static CommandResult valueAtNoon(String topic) {
         return run("read", topic, "--key=4711", "--to=2026-05-20T12:00Z", "--newest", "-n1");
+    }
+
+    @Test
+    void longScanForAKeyNamesTheIndexUntilItIsOn() {
+        String hint = "tidemark topics configure bulk tidemark.key.index=true";
+        run("topics", "create", "bulk", "--partitions=1");
+        run("write", "bulk", "tea", "--key=a");
+        assertThat(onTerminal("read", "bulk", "--key=a").err()).isEmpty();
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", SERVER.bootstrapServers()),
+                new ByteArraySerializer(),
+                new ByteArraySerializer())) {
+            IntStream.range(0, 90)
+                    .mapToObj(i -> producer.send(new ProducerRecord<>("bulk", new byte[1_000_000])))
+                    .forEach(sent -> assertThat(sent).succeedsWithin(ConditionWaiter.PATIENCE));
+        }
+
+        assertThat(onTerminal("read", "bulk", "--key=a").err()).containsOnlyOnce(hint);
+        assertThat(onTerminal("histogram", "bulk", "--where=key=a").err()).containsOnlyOnce(hint);
+        assertThat(onTerminal("read", "bulk", "--grep=tea").err()).doesNotContain(hint);
+        assertThat(run("read", "bulk", "--key=a").err()).isEmpty();
+        run("topics", "configure", "bulk", "tidemark.key.index=true");
+        assertThat(onTerminal("read", "bulk", "--key=a").err()).doesNotContain(hint);
+        run("topics", "delete", "bulk", "--yes");
+    }
+
+    @Test
+    void newTopicHasAKeyIndexThatIsUpToDate() {
+        run("topics", "create", "accounts", "--partitions=2", "tidemark.key.index=true");
+        run("write", "accounts", "tea", "--key=a");
+
+        assertThat(run("topics", "describe", "accounts", "--format=table").out())
+                .contains("Key index: up to date. Offsets: 1 recent.");
+        assertThat(run("topics", "describe", "shop", "--format=table").out()).doesNotContain("Key index");
     }
 
     private static String offsets(CommandResult result) {

@@ -4,6 +4,7 @@ import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Nightly;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
@@ -88,6 +89,35 @@ class TopicsPageIT extends PageWithLogins {
         user.confirm("Save");
 
         user.sees(".configs", "tidemark.commit.immediate true set");
+    }
+
+    @Test
+    @Nightly
+    void longScanForAKeyNamesTheKeyIndex() throws IOException {
+        String record = "{'key':{'type':'STRING','data':'%s'},'value':{'type':'STRING','data':'%s'}}";
+        admin.json("POST", "topics/" + topic + "/records", record.formatted("a", "tea"));
+        for (int i = 0; i < 90; i++) {
+            admin.json("POST", "topics/" + topic + "/records", record.formatted("b", "x".repeat(1_000_000)));
+        }
+        open(ADMIN, "topics/" + topic + "?search=key%3Da");
+        user.sees(STATUS, "1 matching record");
+        user.sees(".index-hint:not([hidden])", "set tidemark.key.index to true");
+        user.looksAt("key-scan");
+        admin.send("DELETE", "topics/" + topic, "");
+    }
+
+    @Test
+    void keyIndexCanBeSwitchedOnAndSaysWhatItCovers() throws IOException {
+        admin.json("POST", "topics/" + topic + "/records", "{'partition_id':0}");
+        open(ADMIN, "topics/" + topic);
+        user.click("Settings");
+        user.sees(".settings", "Key index: off");
+        user.click("Edit tidemark.key.index");
+        browser.type("true");
+        user.confirm("Save");
+
+        user.sees(".settings", "Key index: up to date. Offsets: 1 recent.");
+        user.looksAt("key-index");
     }
 
     @Test
