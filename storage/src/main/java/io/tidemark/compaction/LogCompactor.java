@@ -65,10 +65,20 @@ public final class LogCompactor {
             return new CompactionOutcome.NotDue(Optional.empty());
         }
         try {
-            CompactionOutcome outcome = runForNewRecords(task);
-            boolean hasWaited =
-                    outcome instanceof CompactionOutcome.NotDue || outcome instanceof CompactionOutcome.Held;
-            return hasWaited && hasExpiredTombstones(task) ? runForTombstones(task) : outcome;
+            CompactionOutcome outcome = runForNewRecords(task, false);
+            if (!hasWaited(outcome) || task.head().offsets().merged() == 0 || !layout.allowsSwaps()) {
+                return outcome;
+            }
+            SwapItem.Passes passes = SwapItem.read(items, task.partition()).passes();
+            if (passes.unfinished()
+                    .filter(cursor -> cursor.scanEnd() > task.dirtyFrom())
+                    .isPresent()) {
+                outcome = runForNewRecords(task, true);
+            }
+            boolean isDue = passes.due(task.head().offsets(), task.config())
+                    .filter(due -> !due.isAfter(task.now()))
+                    .isPresent();
+            return isDue && hasWaited(outcome) ? runForTombstones(task) : outcome;
         } catch (SegmentsJoinedException e) {
             return new CompactionOutcome.Overtaken("segments were joined meanwhile");
         } catch (StalePartitionHeadException e) {
@@ -76,25 +86,19 @@ public final class LogCompactor {
         }
     }
 
-    private CompactionOutcome runForNewRecords(CompactionInput task) {
+    /** @param isBegun whether a pass has begun with them, so that the dirty ratio does not count */
+    private CompactionOutcome runForNewRecords(CompactionInput task, boolean isBegun) {
         if (task.dirtyFrom() >= task.compactableTo()) {
             return new CompactionOutcome.NotDue(Optional.empty());
         }
         return new TableHold(items, task.topic(), task.partition(), task.now())
                 .compactionEnd(task.head())
-                .map(end -> runUpToHold(task, end))
-                .orElseGet(() -> runIfDue(task, task.compactableTo()));
+                .map(end -> runUpToHold(task, end, isBegun))
+                .orElseGet(() -> runIfDue(task, task.compactableTo(), isBegun));
     }
 
-    private boolean hasExpiredTombstones(CompactionInput task) {
-        PartitionHead.Offsets offsets = task.head().offsets();
-        return offsets.low() < offsets.cleaned()
-                && layout.allowsSwaps()
-                && SwapItem.read(items, task.partition())
-                        .passes()
-                        .due(offsets, task.config())
-                        .filter(due -> !due.isAfter(task.now()))
-                        .isPresent();
+    private static boolean hasWaited(CompactionOutcome outcome) {
+        return outcome instanceof CompactionOutcome.NotDue || outcome instanceof CompactionOutcome.Held;
     }
 
     /** Passes only the compacted segments. The step must then run again, to learn when the others are due. */
@@ -115,18 +119,18 @@ public final class LogCompactor {
     }
 
     /** Never reports that all is done, so that the partition stays in the queue until the hold ends. */
-    private CompactionOutcome runUpToHold(CompactionInput task, long endOffset) {
+    private CompactionOutcome runUpToHold(CompactionInput task, long endOffset, boolean isBegun) {
         if (endOffset <= task.dirtyFrom()) {
             return new CompactionOutcome.Held();
         }
-        CompactionOutcome outcome = runIfDue(task, endOffset);
+        CompactionOutcome outcome = runIfDue(task, endOffset, isBegun);
         if (outcome instanceof CompactionOutcome.Completed completed) {
             return new CompactionOutcome.Completed(completed.head(), true);
         }
         return outcome instanceof CompactionOutcome.NotDue ? new CompactionOutcome.Held() : outcome;
     }
 
-    private CompactionOutcome runIfDue(CompactionInput task, long endOffset) {
+    private CompactionOutcome runIfDue(CompactionInput task, long endOffset, boolean isBegun) {
         PartitionHead.Offsets offsets = task.head().offsets();
         List<SegmentStatistics> segments = new ArrayList<>();
         List<LogSegment> dirty = new ArrayList<>();
@@ -140,7 +144,7 @@ public final class LogCompactor {
         UncompactedRange range = UncompactedRange.of(segments, task.dirtyFrom(), endOffset, task.config(), task.now());
         boolean hasMaxLag = task.config().maxCompactionLag().toMillis() < Long.MAX_VALUE;
         Optional<Long> oldestMs = hasMaxLag ? oldestMs(task.partition(), dirty) : Optional.empty();
-        if (!range.isDue(task.config(), oldestMs, task.now())) {
+        if (!(isBegun && range.to() > range.from()) && !range.isDue(task.config(), oldestMs, task.now())) {
             return new CompactionOutcome.NotDue(range.nextCheck(task.config(), oldestMs));
         }
         return pass(task, range);

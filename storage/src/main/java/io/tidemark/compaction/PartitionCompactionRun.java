@@ -131,8 +131,9 @@ final class PartitionCompactionRun {
         Iterator<LogSegment> segments = segments(startPoint.next(), keys.end());
         while (segments.hasNext()) {
             LogSegment segment = segments.next();
+            CompactionCursor before = cursorAt(keys, segment.beginOffset(), transactions);
             try {
-                rewrite(segment, filter).ifPresent(rewritten -> replace(segment, rewritten));
+                rewrite(segment, filter).ifPresent(rewritten -> replace(segment, rewritten, before));
             } catch (StalePartitionHeadException e) {
                 throw overtakenOrDamaged(segment, e);
             }
@@ -167,11 +168,12 @@ final class PartitionCompactionRun {
         }
     }
 
-    private void replace(LogSegment segment, LogSegment rewritten) {
+    /** A swap also stores the cursor. A stopped pass may have lowered the dirty ratio, and must go on all the same. */
+    private void replace(LogSegment segment, LogSegment rewritten, CompactionCursor before) {
         LogSegment.Swapped history =
                 segment.swapped().orElse(new LogSegment.Swapped(segment.beginOffset(), Long.MAX_VALUE));
         boolean isReplaced = swaps
-                ? swapper.swap(List.of(segment), rewritten.with(history), swapper.state())
+                ? swapper.swap(List.of(segment), rewritten.with(history), stateWith(before))
                 : items.put(key(segment), rewritten.encode(), List.of(segment.unchangedCondition()))
                         instanceof ConditionalWriteResult.Applied;
         if (!isReplaced) {
@@ -205,12 +207,20 @@ final class PartitionCompactionRun {
                 "the segment at offset " + segment.beginOffset() + " was replaced or removed meanwhile"));
     }
 
+    private CompactionCursor cursorAt(
+            KeyOffsetTableBuilder keys, long next, CompactionTransactionTracker transactions) {
+        return new CompactionCursor(task.head().offsets().cleaned(), keys.end(), next, transactions.openProducers());
+    }
+
+    private SwapItem stateWith(CompactionCursor cursor) {
+        return swapper.state().with(new SwapItem.Passes(Optional.of(cursor), horizonMs, 0));
+    }
+
     /** Saves the progress, so that the next maintenance run can resume this compaction. */
     private void saveCursor(KeyOffsetTableBuilder keys, long next, CompactionTransactionTracker transactions) {
-        CompactionCursor cursor =
-                new CompactionCursor(task.head().offsets().cleaned(), keys.end(), next, transactions.openProducers());
+        CompactionCursor cursor = cursorAt(keys, next, transactions);
         if (swaps) {
-            swapper.save(swapper.state().with(new SwapItem.Passes(Optional.of(cursor), horizonMs, 0)));
+            swapper.save(stateWith(cursor));
         } else {
             items.put(
                     CompactionCursor.key(task.partition()),

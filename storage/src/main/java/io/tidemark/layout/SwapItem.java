@@ -55,7 +55,7 @@ public record SwapItem(
 
         /** Returns from when the compacted segments need a pass even without new records. */
         public Optional<Instant> due(PartitionHead.Offsets offsets, TopicConfig config) {
-            if (!config.isCompacted() || offsets.low() >= offsets.cleaned()) {
+            if (!config.isCompacted() || (unfinished.isEmpty() && offsets.low() >= offsets.cleaned())) {
                 return Optional.empty();
             }
             if (unfinished.isPresent() || horizonEnd < offsets.cleaned()) {

@@ -257,6 +257,8 @@ final class IndexKeysStep implements MaintenanceStep {
                 KeyFile file = list.files().get(i);
                 if (file.end() == first
                         && !file.isGap()
+                        // A join with the rest of a rebuild would begin that again.
+                        && file.builtMs() != 0
                         && (end % KeyFile.MAX_OFFSETS == 0
                                 || file.entries() < Math.max(SMALL_ENTRIES, GROWTH * entries))) {
                     joined.add(0, file);

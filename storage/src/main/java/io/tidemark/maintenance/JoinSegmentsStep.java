@@ -143,9 +143,10 @@ final class JoinSegmentsStep implements MaintenanceStep {
             TopicConfig config = job.topic().config();
 
             if (state.passes().unfinished().isPresent()) {
-                // The pass would resume inside a joined segment.
+                // The pass would resume inside a joined segment. If it is still running, any write of the item stops
+                // it.
                 if (config.isCompacted()) {
-                    return idle(state);
+                    return MaintenanceStepResult.idleUntil(job.now().plusMillis(1));
                 }
                 state = state.with(SwapItem.Passes.NONE);
             }

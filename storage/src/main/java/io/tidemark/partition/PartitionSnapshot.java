@@ -119,13 +119,34 @@ public final class PartitionSnapshot {
         return ranges(LogIterator.of(items, partition, head, offset), offset);
     }
 
-    /** Returns the age of the first batch from an offset on; empty if there is none, or it has no timestamp. */
+    /**
+     * Returns the age of the first batch from an offset on, as the items show it; empty if there is none, or it has no timestamp.
+     */
     public Optional<Duration> ageAt(long offset, Instant now) {
-        Iterator<BatchByteRange> ranges = batchRangesFrom(Math.max(offset, logStartOffset()));
-        long timestampMs = ranges.hasNext() ? ranges.next().maxTimestampMs() : -1;
+        long timestampMs = timeAt(Math.max(offset, logStartOffset()));
         return timestampMs < 0
                 ? Optional.empty()
                 : Optional.of(Duration.ofMillis(Math.max(0, now.toEpochMilli() - timestampMs)));
+    }
+
+    /** A block of a joined segment can span months. Its times count as evenly spread over its offsets. */
+    private long timeAt(long offset) {
+        for (Iterator<SegmentOrPage> parts = LogIterator.of(items, partition, head, offset); parts.hasNext(); ) {
+            SegmentOrPage part = parts.next();
+            for (BatchByteRange range : BatchByteRange.of(partition, part)) {
+                if (range.lastOffset() >= offset) {
+                    long oldestMs = part instanceof LogSegment segment
+                            ? Math.max(segment.oldestMs(), range.minTimestampMs())
+                            : range.maxTimestampMs();
+                    double ahead = Math.min(
+                            1,
+                            (double) (range.lastOffset() - offset)
+                                    / Math.max(1, range.lastOffset() - range.baseOffset()));
+                    return range.maxTimestampMs() - (long) (ahead * Math.max(0, range.maxTimestampMs() - oldestMs));
+                }
+            }
+        }
+        return SegmentOrPage.NO_TIMESTAMP;
     }
 
     /**

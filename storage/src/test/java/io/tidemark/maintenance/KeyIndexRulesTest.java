@@ -35,6 +35,7 @@ import io.tidemark.store.SilencedLogger;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicConfigChange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -355,6 +356,33 @@ final class KeyIndexRulesTest {
         indexInSmallSteps(base + 25);
         assertThat(files()).extracting(KeyFile::entries).containsExactly(12, 10);
         assertThat(log.keyFiles()).hasSize(2);
+    }
+
+    @Test
+    void rebuildEndsAlthoughEachStepHasNewRecordsToIndex() {
+        index(IntStream.range(0, 12).mapToObj(i -> "k" + i + "=v@1").toArray(String[]::new));
+        log.setPolicy("compact");
+        log.append("k11=new@2");
+        log.merge();
+        log.compact();
+
+        List<Boolean> isRebuilding = new ArrayList<>();
+        for (int visit = 0; visit < 6; visit++) {
+            MaintenanceStepInput job = new MaintenanceStepInput(
+                    log.topic,
+                    log.partition,
+                    log.head(log.partition),
+                    log.now(),
+                    log.now().plusSeconds(1));
+            for (int step = 0; step < 2; step++) {
+                new IndexKeysStep(log.items(), log.objects(), log.environment(), 48, false).run(job);
+            }
+            isRebuilding.add(files().stream().anyMatch(file -> file.builtMs() == 0));
+            log.append("more=v@3");
+            log.merge();
+        }
+
+        assertThat(isRebuilding).containsSubsequence(true, false);
     }
 
     private void indexInSmallSteps(Long... offsetsOfK3) {

@@ -27,15 +27,18 @@ import io.tidemark.simulation.StoredPlaces;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.SilencedLogger;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -324,6 +327,39 @@ final class SwapRulesTest {
         passes.runUntilIdle(1);
         join();
         assertThat(begins()).hasSize(2);
+    }
+
+    @Test
+    void passThatIsOvertakenGoesOnAlthoughItHasLoweredTheDirtyRatio() {
+        log.configure("min.cleanable.dirty.ratio", "0.5");
+        replace("clean=" + "v".repeat(500) + "@1");
+        for (String record : List.of("a=" + "v".repeat(999) + "@2", "b=old@3", "a=new@4", "b=new@5")) {
+            log.append(record);
+            log.merge();
+        }
+        // As the sweep does.
+        Runnable renewRevision =
+                () -> SwapItem.read(log.items(), log.partition).write(log.items(), log.partition, new Random(9));
+        assertThat(log.run(new FaultInjector().beforeFirst(PUT_SEGMENT, renewRevision), MaintenanceStepName.COMPACT)
+                        .skipped())
+                .hasSize(1);
+
+        log.compact();
+
+        assertThat(log.existingOffsets()).containsExactly(0L, 3L, 4L);
+    }
+
+    @Test
+    void joinDoesNotMakeABacklogYounger() {
+        settled("delete");
+        join();
+
+        assertThat(Stream.of(0, 7, 14)
+                        .map(offset -> snapshot()
+                                .ageAt(offset, Instant.ofEpochMilli(100))
+                                .orElseThrow()
+                                .toMillis()))
+                .containsExactly(98L, 78L, 58L);
     }
 
     @Test
