@@ -49,6 +49,7 @@
         <include>localstack/*.sh</include>
         <include>localstack/stack/*.tf</include>
         <include>storage/src/test/releases/README.md</include>
+        <include>system-tests/README.md</include>
         <!-- The reading order in architecture.md links to the sources of the log. -->
         <include>storage/src/main/java/**/*.java</include>
       </includes>
