@@ -78,13 +78,13 @@ final class QueueCostTest {
         assertThat(used.objectWrites().puts()).isZero();
     }
 
-    /** The price of a million produce requests is from docs/cost.md. It includes their maintenance. */
+    /** The price of a million produce requests is from docs/cost.md. It includes their keys and maintenance. */
     @ParameterizedTest
     @CsvSource({
-        "1,   1,   3.84, 3.00, 6.84, 16.90",
-        "1,   10,  3.84, 0.36, 4.20, 9.80",
-        "10,  10,  8.50, 0.33, 1.18, 2.33",
-        "100, 100, 8.50, 0.03, 0.12, 0.23"
+        "1,   1,   5.34,  3.00, 8.34, 18.40",
+        "1,   10,  5.34,  0.36, 5.70, 11.30",
+        "10,  10,  10.00, 0.33, 1.33, 2.48",
+        "100, 100, 10.00, 0.03, 0.13, 0.25"
     })
     @Exhaustive
     void millionMessagesCostWhatTheGuideSays(
