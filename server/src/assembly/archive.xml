@@ -13,6 +13,7 @@
     </file>
     <file>
       <source>${project.build.directory}/archive/README.md</source>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>../LICENSE</source>
