@@ -27,7 +27,7 @@ const literally = (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
  */
 export function readSearch(typed, fields = new Map()) {
   const known = [...fields.keys()].flatMap((path) => [path, nameOf(path)]).filter((name) => name && typed.includes(name));
-  const unknown = typed.split(new RegExp(String.raw`(?:${AND}|${OR}(?<=[=<>].*))\s`, 'i'))
+  const unknown = typed.split(new RegExp(String.raw`(?:${AND}|${OR}(?<=[=<>].*)(?!\s+(?:and|or)\s))\s`, 'i'))
     .map((part) => new RegExp(String.raw`^[^=!<>"]+\s${PATH}(?= ?[=!<>])`, 'u').exec(part.trim())?.[0])
     .filter((name) => name && !known.some((end) => ` ${name}`.endsWith(` ${end}`)));
   const names = [STRING, PATH, ...[...known, ...unknown].map(literally)].join('|');

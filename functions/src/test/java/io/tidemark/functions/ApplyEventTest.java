@@ -111,6 +111,7 @@ final class ApplyEventTest {
             'configs':{'retention.ms':'999999999999'}    | lower_retention
             'configs':{'retention.bytes':0}              | lower_retention
             'configs':{'tidemark.table.retention.ms':86400000} | lower_retention
+            'configs':{'tidemark.table.max.hold.ms':0}   | lower_retention
             'configs':{'cleanup.policy':'delete,compact'} | other_cleanup_policy
             """)
     void riskyChangeNeedsItsConsent(String fields, String consent) {
@@ -130,6 +131,7 @@ final class ApplyEventTest {
         assertThat(apply("'t':{'subscriptions':{'a':{@},'z':{@,'paused':true}}}"))
                 .startsWith("topics.t.subscriptions.z: pause");
         assertThat(apply("'t':{'subscriptions':{'a':{@},'b':{@}}}")).hasSize(1);
+assertThatThrownBy(() -> apply("'t':{'subscriptions':{'z':{@,'paused':false}}}")).hasMessageContaining("twice");
     }
 
     @Exhaustive

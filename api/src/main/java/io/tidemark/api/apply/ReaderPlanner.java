@@ -116,7 +116,7 @@ final class ReaderPlanner {
         return !change.isEmpty();
     }
 
-    /** Plans a pause or its end, and notes an entry that gets a function which it does not have now. */
+    /** Plans a pause or its end, and notes an entry that will call a function which it does not call now. */
     private void addCalls(Entry entry, JsonNode current, List<Entry> newCallers) {
         entry.fields()
                 .flag("paused")
@@ -125,7 +125,8 @@ final class ReaderPlanner {
                     String verb = paused ? "pause" : "resume";
                     plan.add(paused ? Phase.PAUSE : Phase.RESUME, entry, verb, "POST", entry.path() + ":" + verb, NONE);
                 });
-        if (entry.fields().text(FUNCTION).isPresent() && !callSameFunction(entry, current)) {
+        boolean isResumed = entry.fields().flag("paused").equals(Optional.of(false)) && hasPause(current, true);
+        if (entry.fields().text(FUNCTION).isPresent() && (isResumed || !callSameFunction(entry, current))) {
             newCallers.add(entry);
         }
     }

@@ -25,8 +25,13 @@ final class TopicPlanner {
     private static final String OTHER_POLICY = "other_cleanup_policy";
     private static final String MORE_PARTITIONS = "more_partitions";
     private static final List<String> CONSENTS = List.of(LOWER_RETENTION, OTHER_POLICY, MORE_PARTITIONS);
-    private static final Set<String> RETENTIONS =
-            Set.of("retention.ms", "retention.bytes", "delete.retention.ms", TopicConfig.TABLE_RETENTION_MS);
+    private static final Set<String> RETENTIONS = Set.of(
+            "retention.ms",
+            "retention.bytes",
+            "delete.retention.ms",
+            "min.compaction.lag.ms",
+            TopicConfig.TABLE_MAX_HOLD_MS,
+            TopicConfig.TABLE_RETENTION_MS);
 
     private final ClusterApi api;
     private final ApplyPlan plan;

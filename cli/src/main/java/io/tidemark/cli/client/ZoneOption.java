@@ -35,6 +35,18 @@ public final class ZoneOption {
         return parse(option, text, Optional.empty());
     }
 
+    /** Works like {@link #parse(String, String)} for an option that deletes or skips all records before its time. */
+    public Instant parseCut(String option, String text) {
+        Instant time = parse(option, text);
+        if (text.strip().matches("\\d{4}") && time.isAfter(now)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    option + " takes a time, not an offset. If you mean that future year, write " + text.strip()
+                            + "-01.");
+        }
+        return time;
+    }
+
     /** Works like {@link #parse(String, String)}. A time without a date is on the same day as {@code sameDayAs}. */
     public Instant parse(String option, String text, Optional<Instant> sameDayAs) {
         try {

@@ -18,7 +18,7 @@ final class SeekTarget {
         }
         return typed.matches(TypedOffset.END_WORDS)
                 ? "latest"
-                : times.parse("--start", typed).toString();
+                : times.parseCut("--start", typed).toString();
     }
 
     /** Returns the time for the API. A reader that is moved to a time after all records goes to the end. */
@@ -28,6 +28,6 @@ final class SeekTarget {
         }
         return typed.matches(TypedOffset.END_WORDS)
                 ? "9999-12-31T23:59:59Z"
-                : times.parse("--to", typed).toString();
+                : times.parseCut("--to", typed).toString();
     }
 }

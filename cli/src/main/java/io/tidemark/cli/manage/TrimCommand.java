@@ -93,7 +93,7 @@ final class TrimCommand implements Runnable {
         if (before.isPresent() == offset.isPresent()) {
             throw new ParameterException(spec.commandLine(), "give either --before or --before-offset");
         }
-        Optional<Instant> time = before.map(text -> times.parse("--before", text));
+        Optional<Instant> time = before.map(text -> times.parseCut("--before", text));
         ApiClient api = topics.connection.connect();
         List<PartitionRange> ranges = PartitionRange.of(api, topic, partition);
         offset.filter(typed -> typed.isAbsolute() || typed.number() < 0)

@@ -86,6 +86,7 @@ public final class SearchCases {
         films   | title=Dead or Alive and state=OR  | 0
         films   | title=Dead or Alive or title=Dead | 0 1
         films   | state = OR or state = WA          | 0 1
+        films   | state = OR or absent = 1          | 0
         films   | state = OR and month<2022-05      | 0
         films   | month>=2022-05                    | 1
         odd     | speed= or speed=90                | 1 2

@@ -80,7 +80,8 @@ public final class Proxies {
         if (!text.matches("https?://([\\w.~%!$&'()*+,;=:-]+@)?([a-zA-Z\\d.-]+|\\[[\\da-fA-F:.]+])(:\\d{1,5})?/?")
                 || text.matches(".*%(?!\\p{XDigit}{2}).*")
                 || Endpoints.parse(text.replaceFirst("//.*@", "//"), "http").isEmpty()) {
-            throw new IllegalArgumentException(name + " must look like http://proxy:3128.");
+            throw new IllegalArgumentException(
+                    name + " must look like http://proxy:3128. To connect directly, put the host into NO_PROXY.");
         }
         return URI.create(text);
     }

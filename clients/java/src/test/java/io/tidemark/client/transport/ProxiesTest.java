@@ -64,6 +64,7 @@ final class ProxiesTest {
     @CsvSource({"ann:100%@p:1", "p:99999", "a..b", "socks5://p"})
     void wrongProxyIsRefusedWithoutItsPassword(String proxy) {
         assertThatThrownBy(() -> Proxies.forUrl(URI.create("https://api.example"), Map.of("HTTPS_PROXY", proxy)))
-                .hasMessage("HTTPS_PROXY must look like http://proxy:3128.");
+                .hasMessage(
+                        "HTTPS_PROXY must look like http://proxy:3128. To connect directly, put the host into NO_PROXY.");
     }
 }
