@@ -77,6 +77,7 @@ export class Timeline {
   async count(query) {
     if (JSON.stringify(query) !== JSON.stringify(this.query)) {
       this.query = query;
+      this.caption.textContent = 'Counting…';
       await (this.shown && Promise.all([this.#show(this.shown.from, this.shown.to), this.#countSelection()]));
     }
   }

@@ -131,7 +131,8 @@ final class ApplyEventTest {
         assertThat(apply("'t':{'subscriptions':{'a':{@},'z':{@,'paused':true}}}"))
                 .startsWith("topics.t.subscriptions.z: pause");
         assertThat(apply("'t':{'subscriptions':{'a':{@},'b':{@}}}")).hasSize(1);
-assertThatThrownBy(() -> apply("'t':{'subscriptions':{'z':{@,'paused':false}}}")).hasMessageContaining("twice");
+        assertThatThrownBy(() -> apply("'t':{'subscriptions':{'z':{@,'paused':false}}}"))
+                .hasMessageContaining("twice");
     }
 
     @Exhaustive
