@@ -5,9 +5,11 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.layout.BatchReference;
+import io.tidemark.layout.CompactionCursor;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.Places;
+import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TimeIndexEntry;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -134,6 +136,10 @@ final class OneRecordPageTest {
 
     /** Shows numbers first. Each packed list gets a line of its own. */
     private String describe(ItemKey key, Item item) {
+        if (key.equals(CompactionCursor.key(topic.partition(0)))) {
+            return "searchEnd="
+                    + SwapItem.decode(topic.partition(0), item).search().end() + " …";
+        }
         List<String> numbers = new ArrayList<>();
         List<String> lists = new ArrayList<>();
         new TreeMap<>(item.attributes()).forEach((name, value) -> {
