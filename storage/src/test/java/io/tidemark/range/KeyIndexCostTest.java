@@ -86,6 +86,26 @@ final class KeyIndexCostTest {
         assertThat(whole.gets() + whole.units()).isLessThanOrEqualTo(2 * (tenth.gets() + tenth.units()));
     }
 
+    /** One write a minute. */
+    @Test
+    @Nightly
+    void slowYear() {
+        KeyedLog log = new KeyedLog(4);
+        for (int day = 0; day < 365; day++) {
+            for (int partition = 0; partition < 4; partition++) {
+                log.append(partition, 1, 360, keys(partition, 365 * 360));
+            }
+            log.maintain();
+        }
+        for (int partition = 0; partition < 4; partition++) {
+            log.append(partition, 180, 1, offset -> "key " + offset);
+        }
+
+        assertCosts(log.history("wanted"), 20, 35, 61);
+        assertCosts(log.newest("wanted", 1), 1, 11, 37);
+        assertCosts(log.history("new"), 0, 10, 36);
+    }
+
     @Test
     void smallLogTakesTenRoundTripsAtMost() {
         KeyedLog log = filled(10_000, 104);
