@@ -245,9 +245,10 @@ public final class AwsLatencyReport {
                         topic.value(), Optional.of(KEYED_PARTITIONS), Map.of(TopicConfig.KEY_INDEX, "" + hasIndex)));
         Optional<Bytes> value = Optional.of(Bytes.wrap(new byte[KEYED_BYTES]));
         for (int first = 0; first < KEYED_RECORDS; first += KEYED_BATCH_RECORDS) {
+            // A topic refuses timestamps that are over an hour ahead.
             List<NewRecord> records = IntStream.range(first, first + KEYED_BATCH_RECORDS)
-                    .mapToObj(
-                            n -> new NewRecord(startMs + n, Optional.of(Bytes.utf8("k" + n % KEYS)), value, List.of()))
+                    .mapToObj(n ->
+                            new NewRecord(startMs + n / 100, Optional.of(Bytes.utf8("k" + n % KEYS)), value, List.of()))
                     .toList();
             var partition = new io.tidemark.topic.TopicPartition(topic, first / KEYED_BATCH_RECORDS % KEYED_PARTITIONS);
             writer.produce(new ProduceRequest(
