@@ -4,7 +4,7 @@
 #
 # usage: benchmarks/aws-latencies.sh [PAIRS]     default: 5. With NO_BUILD=1, it uses the last build.
 #
-# The reads by key need 8 GB of memory. KEYED_RECORDS, a multiple of 80000, gives them fewer than ten million records.
+# The reads by key need 11 GB of memory. KEYED_RECORDS, a multiple of 80000, gives them fewer than ten million records.
 set -euo pipefail
 pairs=${1:-5}
 if [[ ! $pairs =~ ^[1-9][0-9]*$ ]]; then
@@ -17,6 +17,6 @@ cd "$(dirname "$0")/.."
 [[ ${NO_BUILD:-} ]] || ./mvnw -q -B -DskipTests package -pl benchmarks -am >&2
 
 # These are the start script's options for a server, but the heap also holds the stores.
-java -Xmx8g -Xmn128m -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 "-Dkeyed.records=${KEYED_RECORDS:-10000000}" \
+java -Xmx11g -Xmn128m -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 "-Dkeyed.records=${KEYED_RECORDS:-10000000}" \
     -cp 'benchmarks/target/classes:benchmarks/target/lib/*' io.tidemark.benchmarks.AwsLatencyReport "$pairs" |
     table | sed '1s/| peer |/| bare store calls |/'
