@@ -342,11 +342,13 @@ public final class SubscriptionService {
                 existing.map(Subscription::incarnationId)
                         .orElseGet(() -> environment.random().nextLong()));
         long end = startFinder.find(letters, 0, Settings.LATEST);
-        return creation.complete(existing, wanted, letters).then(redrive -> {
-            store.changeCursor(
-                    redrive, letters.partition(0), cursor -> cleared(cursor).endingAt(end));
-            return resume(letters.name(), redrive.name().value());
-        });
+        // A call can begin as soon as the cursor has its end. A second write of the cursor would repeat that call.
+        return creation.complete(existing, wanted, letters)
+                .then(redrive -> change(
+                        letters.name(),
+                        redrive.name().value(),
+                        false,
+                        cursor -> cursor.with(State.ACTIVE, Attempts.NONE).endingAt(end)));
     }
 
     /**
