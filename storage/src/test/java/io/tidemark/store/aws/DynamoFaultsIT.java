@@ -58,7 +58,7 @@ class DynamoFaultsIT {
     @WithEachTemporaryFault
     void failedUpdateIsNotRetriedAndErrorSaysWhetherUpdateMayHaveApplied(AwsConnectionFault fault) {
         ItemKey key = given("update/" + fault);
-        ItemStore faulty = WIRE.stores(fault).items();
+        ItemStore faulty = WIRE.storesForOneRequest(fault).items();
         PROXY.injectOnce("UpdateItem", fault);
         if (fault == AwsConnectionFault.NONE) {
             assertThat(faulty.update(key, ADD_ONE)).isEqualTo(new ConditionalWriteResult.Applied<>(counted(6)));

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * HTTP proxy between the AWS SDK and S3 or DynamoDB. Tests use it to make requests fail, and to see which requests the
@@ -35,6 +36,7 @@ public final class FaultProxy implements AutoCloseable {
     private final List<ProxiedHttpRequest> sent = new CopyOnWriteArrayList<>();
     private final List<String> reached = new CopyOnWriteArrayList<>();
     private final AtomicInteger running = new AtomicInteger();
+    private volatile Predicate<String> holdsNext = operation -> false;
     private final AtomicReference<CountDownLatch> release = new AtomicReference<>(new CountDownLatch(1));
 
     public FaultProxy(URI store) {
@@ -57,6 +59,7 @@ public final class FaultProxy implements AutoCloseable {
      */
     void inject(Function<String, AwsConnectionFault> faultOfOperation) {
         faults.set(faultOfOperation);
+        holdsNext = operation -> false;
     }
 
     /**
@@ -66,6 +69,12 @@ public final class FaultProxy implements AutoCloseable {
     void injectOnce(String operation, AwsConnectionFault fault) {
         AtomicReference<AwsConnectionFault> next = new AtomicReference<>(fault);
         inject(asked -> asked.equals(operation) ? next.getAndSet(AwsConnectionFault.NONE) : AwsConnectionFault.NONE);
+        holdsNext = asked -> asked.equals(operation) && next.get().isLate();
+    }
+
+    /** Returns whether {@link #injectOnce} will delay the next request of this operation. */
+    boolean holdsNext(String operation) {
+        return holdsNext.test(operation);
     }
 
     /** Returns how many requests the SDK has sent for this operation, including retries. */

@@ -7,7 +7,9 @@ import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.aws.AwsSettings.AwsCallLimits;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Two connections to the same S3 bucket and DynamoDB table: a direct one, and one through a {@link FaultProxy}. */
 final class LossyAwsConnection implements AutoCloseable {
@@ -23,6 +25,7 @@ final class LossyAwsConnection implements AutoCloseable {
     private final AwsStores direct;
     private final AwsStores proxied;
     private final AwsStores proxiedWithShortTimeout;
+    private final AwsStores proxiedForHeldRequests;
 
     LossyAwsConnection(AwsSettings settings) {
         this.settings = settings;
@@ -31,6 +34,11 @@ final class LossyAwsConnection implements AutoCloseable {
         this.proxied = AwsTestEndpoint.open(settings.withEndpoint(proxy.uri()));
         this.proxiedWithShortTimeout =
                 AwsTestEndpoint.open(settings.withEndpoint(proxy.uri()).withLimits(SHORT_TIMEOUT));
+        this.proxiedForHeldRequests = new AwsStores(
+                settings.withEndpoint(proxy.uri()),
+                new SecureRandom(),
+                maxIdle -> new HeldRequestTimeouts(proxy),
+                Optional.empty());
     }
 
     FaultProxy proxy() {
@@ -51,14 +59,20 @@ final class LossyAwsConnection implements AutoCloseable {
         return proxied;
     }
 
-    /** Returns stores for testing the given fault. If the fault is a delay, they use a short timeout. */
+    /** Returns stores for testing the given fault. If the fault is a delay, the delayed request has a short timeout. */
     AwsStores stores(AwsConnectionFault fault) {
+        return fault.isLate() ? proxiedForHeldRequests : proxied;
+    }
+
+    /** Works like {@link #stores(AwsConnectionFault)}, but the timeout comes from the settings, so each request has it. */
+    AwsStores storesForOneRequest(AwsConnectionFault fault) {
         return fault.isLate() ? proxiedWithShortTimeout : proxied;
     }
 
     @Override
     public void close() {
         proxied.close();
+        proxiedForHeldRequests.close();
         proxiedWithShortTimeout.close();
         direct.close();
         proxy.close();

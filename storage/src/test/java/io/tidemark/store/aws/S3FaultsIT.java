@@ -62,9 +62,8 @@ class S3FaultsIT {
         assertThat(WIRE.stores(fault).objects().putIfAbsent("put/" + fault, CONTENT))
                 .isTrue();
         PROXY.releaseLate();
-        // Expected requests: 1 without a fault, and 2 with a fault (the attempt and its retry). Tests of delays use a
-        // short timeout, so the retry may also time out. That makes 3 requests.
-        assertThat(PROXY.sent("PutObject")).isBetween(fault == AwsConnectionFault.NONE ? 1 : 2, fault.isLate() ? 3 : 2);
+        // Expected requests: 1 without a fault, and 2 with a fault (the attempt and its retry).
+        assertThat(PROXY.sent("PutObject")).isEqualTo(fault == AwsConnectionFault.NONE ? 1 : 2);
         assertThat(objects.get("put/" + fault, 0, 99)).contains(CONTENT);
     }
 
