@@ -170,7 +170,7 @@ final class MonitorsIT {
         assertThat(listed).containsExactlyInAnyOrderElementsOf(IDS);
     }
 
-    /** These are the counts of {@code docs/cost.md}. */
+    /** These are the counts of {@code docs/internals/inner-costs.md}. */
     @Test
     void scrapeReadsEachHeadTwiceAndATopicForEachGroupWithOffsetsInIt() throws IOException {
         FaultInjector calls = new FaultInjector();

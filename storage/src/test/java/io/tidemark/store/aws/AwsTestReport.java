@@ -64,7 +64,7 @@ public final class AwsTestReport implements TestExecutionListener {
             if (!skippedTests.isEmpty()) {
                 System.out.println("Skipped, because there is no AWS endpoint: " + String.join(", ", skippedTests)
                         + ". To run them, use .ci/run or -Plocalstack, or set " + AwsTestEndpoint.VARIABLE
-                        + ", see CONTRIBUTING.md.");
+                        + ", see system-tests/README.md.");
                 skippedTests.clear();
             }
         }
