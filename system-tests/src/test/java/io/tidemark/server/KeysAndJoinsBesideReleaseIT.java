@@ -128,6 +128,10 @@ class KeysAndJoinsBesideReleaseIT {
         String orphan = log.putOrphan();
 
         String report = PublishedRelease.maintain(oldUrl, SWEEP);
+        // On a busy machine, a run ends before it has listed all objects.
+        while (report.contains("\"finished\":false")) {
+            report = PublishedRelease.maintain(oldUrl, SWEEP);
+        }
 
         assertThat(keyFiles).hasSize(2);
         assertThat(objects()).as(report).containsAll(keyFiles).doesNotContain(orphan);
