@@ -11,7 +11,8 @@ tar -xzf server/target/tidemark-*.tar.gz --strip-components=1 -C "$directory"
 ln -s "$PWD/functions/target" "$directory/functions/target"
 
 check=$PWD/system-tests/deployments/localstack-check.py
-git archive -o "$directory/0.6.0.tar" "$(.ci/release-commit 0.6.0)" localstack
+alarms=infra/modules/tidemark/alarms.tf
+git archive -o "$directory/0.6.0.tar" "$(.ci/release-commit 0.6.0)" localstack "$alarms"
 cd "$directory"
 # 123456789012 is moto's account.
 export TF_VAR_subscriber_functions='["arn:aws:lambda:us-east-1:123456789012:function:billing"]'
@@ -20,11 +21,12 @@ deploy_and_check() {
     "$check" "$TIDEMARK_TEST_ENDPOINT" "$(sed -n '$s/^export TIDEMARK_URL=//p' deployed)"
 }
 deploy_and_check
-terraform -chdir=localstack/stack output -raw api_execution_arn | grep -E '^arn:aws:execute-api:us-east-1:[0-9]{12}:\w+/live$'
+CHECKPOINT_DISABLE=1 terraform -chdir=localstack/stack output -raw api_execution_arn |
+    grep -E '^arn:aws:execute-api:us-east-1:[0-9]{12}:\w+/live$'
 localstack/smoke.sh "$TIDEMARK_TEST_ENDPOINT" local
 
 # The stack of release 0.6.0 has alarms. They must go without being read, because on LocalStack that would hang.
-tar -cf today.tar localstack/deploy.sh localstack/stack/*.tf
+tar -cf today.tar localstack/deploy.sh localstack/stack/*.tf "$alarms"
 tar -xf 0.6.0.tar
 localstack/deploy.sh "$TIDEMARK_TEST_ENDPOINT"
 tar -xf today.tar
