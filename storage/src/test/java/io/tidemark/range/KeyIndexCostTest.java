@@ -83,7 +83,7 @@ final class KeyIndexCostTest {
                 .isLessThanOrEqualTo(2L * 4 * log.files().size());
         RemoteProcess.Cost tenth = filled(25_000, 504).history("wanted").cost();
         RemoteProcess.Cost whole = log.history("wanted").cost();
-        assertThat(whole.gets() + whole.units()).isLessThanOrEqualTo(2 * (tenth.gets() + tenth.units()));
+        assertThat(whole.requests()).isLessThanOrEqualTo(2 * tenth.requests());
     }
 
     /** One write a minute. */

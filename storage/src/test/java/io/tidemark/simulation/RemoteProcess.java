@@ -22,8 +22,8 @@ public final class RemoteProcess {
     private final Waits waits = new Waits();
     private final StoreUsageCounter meter = new StoreUsageCounter();
 
-    /** The bytes are those from the bucket. */
-    public record Cost(int roundTrips, Duration time, double units, long gets, long bytes) {}
+    /** The bytes are those from the bucket. The requests are all reads of both stores. */
+    public record Cost(int roundTrips, Duration time, double units, long gets, long bytes, long requests) {}
 
     public RemoteProcess(TimedLog log) {
         this(log.bucket(), log.items(), log.clock());
@@ -46,6 +46,10 @@ public final class RemoteProcess {
                 count.time(),
                 used.itemReads().chargedUnits(),
                 used.objectReads().gets(),
-                used.objectReads().bytes());
+                used.objectReads().bytes(),
+                used.itemReads().gets()
+                        + used.itemReads().queries()
+                        + used.objectReads().gets()
+                        + used.objectReads().lists());
     }
 }
