@@ -89,7 +89,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.answer(response.status, body, retry, len(body) // 2 if fate == CUT_REPLY else None)
         self.close_connection = fate != PASS
 
-    do_GET = do_POST = do_PUT = do_DELETE = forward
+    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = forward
 
     def answer(self, status, body, headers, cut=None):
         self.send_response_only(status)

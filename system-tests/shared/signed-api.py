@@ -80,7 +80,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         with answer:
             self.answer(answer.status, answer.headers.get("Content-Type"), answer.read())
 
-    do_GET = do_POST = do_PUT = do_DELETE = handle_request
+    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = handle_request
 
     def answer(self, status, content_type, body):
         self.send_response(status)
