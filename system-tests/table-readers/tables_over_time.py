@@ -229,8 +229,9 @@ def check_kills(server: Server) -> None:
     def kill_and_compare(moment: str, number: int, operation: str, oldest_ms: float = 0) -> None:
         nonlocal kills
         kills += server.kill_at(topic, moment, number)
-        # On a busy machine, the time of a run can end before its merge.
-        wait_for(lambda: last_change_of_a_run() == operation)
+        # On a busy machine, the time of a run can end before its merge, or between the files of an expiry.
+        expired = f"FROM {topic} WHERE epoch_ms(kafka_timestamp) <= {oldest_ms} LIMIT 1"
+        wait_for(lambda: last_change_of_a_run() == operation and not server.sql(topic, expired))
         server.assert_rows(topic, [each for each in server.consume(topic) if each.timestamp()[1] > oldest_ms], orders.decode)
 
     for version, moment in enumerate(moments):
