@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -52,6 +53,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
@@ -64,6 +66,8 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
@@ -75,6 +79,7 @@ import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Crc32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -336,6 +341,31 @@ final class BadInputIT {
             client.send(new ProduceRequest(
                     new ProduceRequestData().setAcks((short) 1).setTopicData(topics), (short) 9));
             assertThat(client.isClosedByServer()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(shorts = {3, 6, 7, 12})
+    void unknownCodecFailsOnlyItsOwnBatch(short version) throws Exception {
+        TopicProduceData topic = new TopicProduceData().setName("codec-" + version);
+        try (Admin admin = server.admin()) {
+            NewTopic created = new NewTopic(topic.name(), 2, (short) 1);
+            admin.createTopics(List.of(created)).all().get();
+        }
+        for (int partition = 0; partition < 2; partition++) {
+            MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+            int checksum = 17;
+            int attributes = 21;
+            ByteBuffer batch = records.buffer().putShort(attributes, (short) (7 * partition));
+            batch.putInt(checksum, (int) Crc32C.compute(batch, attributes, batch.limit() - attributes));
+            PartitionProduceData data = new PartitionProduceData().setIndex(partition);
+            topic.partitionData().add(data.setRecords(records));
+        }
+        ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(60_000);
+        request.topicData().add(topic);
+        try (RawClient client = client()) {
+            assertThat(client.call(new ProduceRequest(request, version)).errorCounts())
+                    .containsOnlyKeys(Errors.NONE, Errors.INVALID_RECORD);
         }
     }
 

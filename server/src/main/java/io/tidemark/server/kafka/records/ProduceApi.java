@@ -172,6 +172,9 @@ public final class ProduceApi {
         } catch (ApiException e) {
             KafkaError error = KafkaError.valueOf(Errors.forException(e).name());
             return ResultOrError.failure(error, String.valueOf(e.getMessage()));
+        } catch (IllegalArgumentException e) {
+            // Before version 7, Kafka's check reads the codec, and throws this for an unknown one.
+            return ResultOrError.failure(KafkaError.INVALID_RECORD, String.valueOf(e.getMessage()));
         }
         return ResultOrError.of(new PartitionBatch(partition, shared(records.buffer())));
     }
