@@ -208,7 +208,7 @@ public final class Tidemark {
         this.prefetcher = new FetchPrefetcher(fetch, partitions, heads, environment, objects.isLocal());
         this.multiPartitionFetch = new MultiPartitionFetcher(prefetcher, descriptions, partitionReader, environment);
         this.readableRanges = new ReadableRangeReader(partitions, partitionReader, environment.executor());
-        this.deleteRecords = new DeleteRecordsService(partitions, heads, tails, environment.executor());
+        this.deleteRecords = new DeleteRecordsService(partitions, heads, tails, objects, environment.executor());
         this.servers = new ServerRegistry(table);
         this.quotas = new QuotaStore(items);
         this.registryStore = new RegistryStore(items, environment);

@@ -1,5 +1,7 @@
 package io.tidemark.log;
 
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.FullDisk;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.LogStartUpdateBuilder;
 import io.tidemark.partition.ParallelTaskRunner;
@@ -31,13 +33,15 @@ public final class DeleteRecordsService {
     private final TopicAndPartitionFinder partitions;
     private final TailWriter tails;
     private final PartitionHeadStore heads;
+    private final ObjectStore objects;
     private final Executor executor;
 
     public DeleteRecordsService(
-            TopicAndPartitionFinder partitions, PartitionHeadStore heads, TailWriter tails, Executor executor) {
+            TopicAndPartitionFinder partitions, PartitionHeadStore heads, TailWriter tails, ObjectStore objects, Executor executor) {
         this.partitions = partitions;
         this.tails = tails;
         this.heads = heads;
+        this.objects = objects;
         this.executor = executor;
     }
 
@@ -99,6 +103,9 @@ public final class DeleteRecordsService {
             ConditionalWriteResult<PartitionHead> outcome = heads.update(
                     partition, LogStartUpdateBuilder.move(head, newLow).build());
             if (outcome instanceof ConditionalWriteResult.Applied<PartitionHead> applied) {
+                if (FullDisk.blocks(objects)) {
+                    tails.freeSpaceInNextRun(topic.name(), partition, applied.item());
+                }
                 return ResultOrError.of(applied.item().offsets().low());
             }
             current = ((ConditionalWriteResult.ConditionFailed<PartitionHead>) outcome).current();

@@ -1,5 +1,6 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.store.FullDisk;
 import io.tidemark.compaction.SegmentSwapper;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
@@ -120,7 +121,7 @@ final class JoinSegmentsStep implements MaintenanceStep {
                     Math.min(first.newestObjectMs(), first.object().timeMs()),
                     state.followUp().trimmedMs());
             // A time far in the future comes from a wrong clock, and must not keep the records.
-            if (Math.abs(job.now().toEpochMilli() - sinceMs) < TRIM_INTERVAL.toMillis()) {
+            if (Math.abs(job.now().toEpochMilli() - sinceMs) < TRIM_INTERVAL.toMillis() && !FullDisk.blocks(objects)) {
                 due.add(Instant.ofEpochMilli(sinceMs).plus(TRIM_INTERVAL));
                 return Optional.empty();
             }

@@ -1,5 +1,7 @@
 package io.tidemark.maintenance;
 
+import java.util.Set;
+import io.tidemark.store.FullDisk;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.sweep.DeletedTopicPurge;
@@ -27,6 +29,9 @@ final class PurgeAndSweepRunner {
 
     private static final int SWEEPS_FOR_SPACE = 2;
 
+    private static final Set<MaintenanceStepName> LEAVE_ORPHANS =
+            Set.of(MaintenanceStepName.REMOVE, MaintenanceStepName.COMPACT, MaintenanceStepName.JOIN);
+
     private static final Logger LOG = LoggerFactory.getLogger(PurgeAndSweepRunner.class);
 
     private final RuntimeEnvironment environment;
@@ -44,6 +49,14 @@ final class PurgeAndSweepRunner {
      * share the stores, because a sweep then keeps new objects for at least an hour.
      */
     private volatile int sweepsLeft;
+
+    /**
+     * Whether a sweep, or an erase, could free space. On a full disk they then run at once. They must not run without a
+     * cause, because their own writes use up the journal's reserve. An earlier process may have left such work.
+     */
+    private volatile boolean mayHaveOrphans = true;
+
+    private volatile boolean hasDeletedSinceErase;
 
     PurgeAndSweepRunner(RuntimeEnvironment environment, MaintenanceSettings settings) {
         this.environment = environment;
@@ -64,14 +77,17 @@ final class PurgeAndSweepRunner {
         if (request.includes(MaintenanceStepName.PURGE) && !time.isOver()) {
             purge(stores.items(), time, report);
         }
-        if (settings.isOnlyProcess() && report.hasDone(MaintenanceStepName.MERGE)) {
+        mayHaveOrphans |= LEAVE_ORPHANS.stream().anyMatch(report::hasDone);
+        if (settings.isOnlyProcess() && (report.hasDone(MaintenanceStepName.MERGE) || (mayHaveOrphans && FullDisk.blocks(stores.objects())))) {
+            mayHaveOrphans = false;
             sweepsLeft = SWEEPS_FOR_SPACE;
         }
         if (request.includes(MaintenanceStepName.SWEEP) && !time.isOver()) {
             sweep(!runsAllSteps || sweepsLeft > 0, stores, time, report);
             sweepsLeft = Math.max(0, sweepsLeft - 1);
         }
-        if (request.includes(MaintenanceStepName.SWEEP) && (!runsAllSteps || isEraseDue(time.start()))) {
+        boolean needsSpace = hasDeletedSinceErase && FullDisk.blocks(stores.objects());
+        if (request.includes(MaintenanceStepName.SWEEP) && (!runsAllSteps || needsSpace || isEraseDue(time.start()))) {
             // This also runs if the time is over. Otherwise a backlog would keep deleted records on the disk.
             erase(stores.items(), time, report);
         }
@@ -95,6 +111,7 @@ final class PurgeAndSweepRunner {
     private void erase(ItemStore items, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
         try {
             nextErase = time.start().plus(ERASE_RETRY);
+            hasDeletedSinceErase = false;
             items.eraseDeleted();
             nextErase = time.start().plus(ERASE_INTERVAL);
         } catch (RuntimeException e) {
@@ -131,6 +148,7 @@ final class PurgeAndSweepRunner {
                 return;
             }
             LOG.info("swept, {}", result.get());
+            hasDeletedSinceErase |= result.get().objectsDeleted() > 0;
             report.swept(result.get());
             if (result.get().finished()) {
                 report.done(MaintenanceStepName.SWEEP);

@@ -194,6 +194,11 @@ public final class SizeRoutingObjectStore implements ObjectStore {
     }
 
     @Override
+    public void checkFreeSpace() {
+        objects.checkFreeSpace();
+    }
+
+    @Override
     public boolean isLocal() {
         return objects.isLocal();
     }

@@ -1,5 +1,7 @@
 package io.tidemark.partition;
 
+import io.tidemark.layout.PartitionMaintenanceTask;
+import java.util.List;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.store.Backoff;
@@ -190,6 +192,15 @@ public final class TailWriter {
      */
     public void scheduleMaintenance(TopicName topic, PartitionId partition) {
         scheduler.schedule(topic, partition);
+    }
+
+    /** Lets the next run of maintenance remove what lies below the log start, also the batches of the tail. */
+    public void freeSpaceInNextRun(TopicName topic, PartitionId partition, PartitionHead head) {
+        if (head.offsets().low() > head.offsets().sealed()) {
+            seal(partition, head);
+        }
+        PartitionMaintenanceTask now = PartitionMaintenanceTask.exactly(topic, partition, environment.clock().instant());
+        heads.items().put(now.key(), now.encode(), List.of());
     }
 
     /**

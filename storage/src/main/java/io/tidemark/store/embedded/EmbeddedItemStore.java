@@ -143,10 +143,7 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
                 return;
             }
             try {
-                rewrite(files.get());
-                if (files.get().objects().isPresent()) {
-                    files.get().objects().get().eraseDeleted(() -> mayErase);
-                }
+                erase(files.get());
             } catch (IOException | UncheckedIOException | MVStoreException e) {
                 throw new StoreUnavailableException(
                         Effect.NONE,
@@ -158,11 +155,22 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
         }
     }
 
+    /** Tries both kinds of files, because a full disk may have room for the copy of only one. */
+    private void erase(Files opened) throws IOException {
+        try {
+            rewrite(opened);
+        } finally {
+            if (opened.objects().isPresent()) {
+                opened.objects().get().eraseDeleted(() -> mayErase);
+            }
+        }
+    }
+
     private void rewrite(Files opened) throws IOException {
         MVStore old = store;
         try (DatabaseDraft copy = beginDraft(opened.items())) {
             while (mayErase && read(copy::copyStep)) {
-                opened.objects().ifPresent(DiskObjectStore::checkFreeSpace);
+                opened.objects().ifPresent(objects -> objects.checkRoomToCopy(DatabaseDraft.STEP_BYTES));
             }
             replaceBy(copy, opened.items());
         } finally {

@@ -1,5 +1,6 @@
 package io.tidemark.store.embedded.objects;
 
+import java.util.function.LongSupplier;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
@@ -49,10 +50,13 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
     /** Disk space reserved for the item store, so that users can still delete topics when the disk is almost full. */
     static final long RESERVED_BYTES = 64 << 20;
 
+    /** The part of the reserve that a copy leaves to the writes beside it. */
+    private static final long LEFT_BY_COPIES = 8 << 20;
+
     private static final int LOCKS = 1_024;
 
     private final Path directory;
-    private final long reservedBytes;
+    private final LongSupplier freeBytes;
     private final SmallObjectDiskStore packed;
     private final FilePerObjectStore files;
 
@@ -68,9 +72,9 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
      */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
-    private DiskObjectStore(Path directory, long reservedBytes, SmallObjectDiskStore packed, FilePerObjectStore files) {
+    private DiskObjectStore(Path directory, LongSupplier freeBytes, SmallObjectDiskStore packed, FilePerObjectStore files) {
         this.directory = directory;
-        this.reservedBytes = reservedBytes;
+        this.freeBytes = freeBytes;
         this.packed = packed;
         this.files = files;
     }
@@ -81,12 +85,17 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
      * @throws DamagedFileException if a shared file is missing or too short
      */
     public static DiskObjectStore read(Path directory, Manifest manifest) throws IOException {
+        return read(directory, manifest, directory.toFile()::getUsableSpace);
+    }
+
+    /** Opens the store on a disk whose free space {@code freeBytes} measures. */
+    public static DiskObjectStore read(Path directory, Manifest manifest, LongSupplier freeBytes) throws IOException {
         return read(
                 directory,
                 manifest,
                 UninterruptibleFile::new,
                 SmallObjectDiskStore.CapacityLimits.DEFAULT,
-                RESERVED_BYTES);
+                freeBytes);
     }
 
     static DiskObjectStore read(
@@ -94,11 +103,11 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
             Manifest manifest,
             FileOpener opener,
             SmallObjectDiskStore.CapacityLimits limits,
-            long reservedBytes)
+            LongSupplier freeBytes)
             throws IOException {
         FilePerObjectStore files = new FilePerObjectStore(directory.resolve(FILES), directory.resolve(TEMPORARY_FILES));
         SmallObjectDiskStore packed = SmallObjectDiskStore.read(directory.resolve(PACKED), manifest, opener, limits);
-        return new DiskObjectStore(directory, reservedBytes, packed, files);
+        return new DiskObjectStore(directory, freeBytes, packed, files);
     }
 
     /** Removes what a crash has left unfinished, and allows writes. */
@@ -117,10 +126,12 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
     /** Replaces the shared files that still hold bytes of deleted objects, as long as {@code goesOn} is true. */
     public void eraseDeleted(BooleanSupplier goesOn) throws IOException {
         checkWritable();
-        packed.eraseDeleted(() -> {
-            checkFreeSpace();
-            return goesOn.getAsBoolean();
-        });
+        packed.eraseDeleted(goesOn, this::checkRoomToCopy);
+    }
+
+    /** Throws unless this much live data fits into a new file. It may use the reserve, because the old file then goes. */
+    public void checkRoomToCopy(long bytes) {
+        checkFree(bytes + LEFT_BY_COPIES, "To erase deleted data, the copy of the live data needs another ");
     }
 
     /** Reads all shared files, and describes each damaged place. */
@@ -159,13 +170,16 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
 
     @Override
     public void checkFreeSpace() {
-        long freeBytes = directory.toFile().getUsableSpace();
-        if (freeBytes < reservedBytes) {
+        checkFree(RESERVED_BYTES, "New records need ");
+    }
+
+    private void checkFree(long bytes, String whoNeeds) {
+        long free = freeBytes.getAsLong();
+        if (free < bytes) {
             throw new StoreUnavailableException(
                     Effect.NONE,
                     Kind.DISK,
-                    "the disk of " + directory + " has only " + freeBytes + " free bytes. New records need "
-                            + reservedBytes);
+                    "the disk of " + directory + " has only " + free + " free bytes. " + whoNeeds + bytes);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.store.embedded.objects;
 
+import java.util.function.LongConsumer;
+import java.util.Comparator;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 
@@ -317,12 +319,14 @@ final class SmallObjectDiskStore implements Closeable {
     }
 
     /** Moves the live objects out of each file that has deleted ones, and removes it. A damaged file stays. */
-    void eraseDeleted(BooleanSupplier goesOn) throws IOException {
+    void eraseDeleted(BooleanSupplier goesOn, LongConsumer checkRoom) throws IOException {
         for (ObjectPackFile file : retireFilesWithDeletedObjects()) {
             while (true) {
                 if (!goesOn.getAsBoolean()) {
                     return;
                 }
+                // Half a copy would only take more space.
+                checkRoom.accept(file.usedBytes());
                 // This search needs no lock, so writes get their turn.
                 List<PackedObject> live = index.values().stream()
                         .filter(object -> object.file().equals(file))
@@ -334,11 +338,12 @@ final class SmallObjectDiskStore implements Closeable {
         }
     }
 
-    /** Returns these files, which get no more objects. */
+    /** Returns these files, which get no more objects. Small copies come first, and make room for larger ones. */
     private synchronized List<ObjectPackFile> retireFilesWithDeletedObjects() throws IOException {
         List<ObjectPackFile> found = files.stream()
                 .filter(file -> file.usedBytes() < file.sizeBytes())
                 .filter(file -> !file.hasLostObjects() && !file.hasDamagedObjects())
+                .sorted(Comparator.comparingLong(ObjectPackFile::usedBytes))
                 .toList();
         if (newest.filter(found::contains).isPresent()) {
             startFile();

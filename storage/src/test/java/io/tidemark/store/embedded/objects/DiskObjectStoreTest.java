@@ -33,13 +33,13 @@ class DiskObjectStoreTest extends ObjectStoreContract {
 
     @BeforeEach
     void open() throws IOException {
-        store = open(directory, SmallObjectDiskStore.CapacityLimits.DEFAULT, 0);
+        store = open(directory, SmallObjectDiskStore.CapacityLimits.DEFAULT, Long.MAX_VALUE);
     }
 
-    private DiskObjectStore open(Path path, SmallObjectDiskStore.CapacityLimits limits, long reservedBytes)
+    private DiskObjectStore open(Path path, SmallObjectDiskStore.CapacityLimits limits, long freeBytes)
             throws IOException {
         DiskObjectStore opened =
-                DiskObjectStore.read(path, Manifest.read(path, diskFiles), diskFiles, limits, reservedBytes);
+                DiskObjectStore.read(path, Manifest.read(path, diskFiles), diskFiles, limits, () -> freeBytes);
         opened.startWriting();
         return opened;
     }
@@ -83,7 +83,7 @@ class DiskObjectStoreTest extends ObjectStoreContract {
     @Test
     void smallObjectGetsItsOwnFileIfSharedFilesAreFull() throws IOException {
         SmallObjectDiskStore.CapacityLimits limits = new SmallObjectDiskStore.CapacityLimits(1, 9, 9);
-        try (DiskObjectStore full = open(directory.resolve("full"), limits, 0)) {
+        try (DiskObjectStore full = open(directory.resolve("full"), limits, Long.MAX_VALUE)) {
             full.putIfAbsent("a", Bytes.utf8("1"));
             full.sync();
             full.putIfAbsent("b", Bytes.utf8("2"));
@@ -140,7 +140,7 @@ class DiskObjectStoreTest extends ObjectStoreContract {
     @Test
     void checkFreeSpaceThrowsIfTheDiskIsAlmostFull() throws IOException {
         SmallObjectDiskStore.CapacityLimits limits = SmallObjectDiskStore.CapacityLimits.DEFAULT;
-        try (DiskObjectStore full = open(directory.resolve("full"), limits, Long.MAX_VALUE)) {
+        try (DiskObjectStore full = open(directory.resolve("full"), limits, DiskObjectStore.RESERVED_BYTES - 1)) {
             assertThatThrownBy(full::checkFreeSpace)
                     .isInstanceOfSatisfying(
                             StoreUnavailableException.class,
