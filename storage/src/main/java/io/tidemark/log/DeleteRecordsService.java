@@ -1,7 +1,5 @@
 package io.tidemark.log;
 
-import io.tidemark.store.ObjectStore;
-import io.tidemark.store.FullDisk;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.partition.LogStartUpdateBuilder;
 import io.tidemark.partition.ParallelTaskRunner;
@@ -13,6 +11,8 @@ import io.tidemark.partition.TopicAndPartitionFinder.ResolvedPartition;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.FullDisk;
+import io.tidemark.store.ObjectStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
@@ -37,7 +37,11 @@ public final class DeleteRecordsService {
     private final Executor executor;
 
     public DeleteRecordsService(
-            TopicAndPartitionFinder partitions, PartitionHeadStore heads, TailWriter tails, ObjectStore objects, Executor executor) {
+            TopicAndPartitionFinder partitions,
+            PartitionHeadStore heads,
+            TailWriter tails,
+            ObjectStore objects,
+            Executor executor) {
         this.partitions = partitions;
         this.tails = tails;
         this.heads = heads;

@@ -1,6 +1,5 @@
 package io.tidemark.maintenance;
 
-import io.tidemark.store.FullDisk;
 import io.tidemark.compaction.SegmentSwapper;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
@@ -11,6 +10,7 @@ import io.tidemark.partition.LogIterator;
 import io.tidemark.partition.SegmentsJoinedException;
 import io.tidemark.partition.StalePartitionHeadException;
 import io.tidemark.record.CorruptBatchException;
+import io.tidemark.store.FullDisk;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;

@@ -1,6 +1,5 @@
 package io.tidemark.maintenance;
 
-import java.util.Set;
 import io.tidemark.store.FullDisk;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.RuntimeEnvironment;
@@ -11,6 +10,7 @@ import io.tidemark.sweep.TopicPurgeResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +78,9 @@ final class PurgeAndSweepRunner {
             purge(stores.items(), time, report);
         }
         mayHaveOrphans |= LEAVE_ORPHANS.stream().anyMatch(report::hasDone);
-        if (settings.isOnlyProcess() && (report.hasDone(MaintenanceStepName.MERGE) || (mayHaveOrphans && FullDisk.blocks(stores.objects())))) {
+        if (settings.isOnlyProcess()
+                && (report.hasDone(MaintenanceStepName.MERGE)
+                        || (mayHaveOrphans && FullDisk.blocks(stores.objects())))) {
             mayHaveOrphans = false;
             sweepsLeft = SWEEPS_FOR_SPACE;
         }

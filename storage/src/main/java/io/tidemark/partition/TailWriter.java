@@ -1,8 +1,7 @@
 package io.tidemark.partition;
 
-import io.tidemark.layout.PartitionMaintenanceTask;
-import java.util.List;
 import io.tidemark.layout.PartitionHead;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.partition.PartitionHeadStore.CachedHead;
 import io.tidemark.store.Backoff;
 import io.tidemark.store.ConditionalWriteResult;
@@ -13,6 +12,7 @@ import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -199,7 +199,8 @@ public final class TailWriter {
         if (head.offsets().low() > head.offsets().sealed()) {
             seal(partition, head);
         }
-        PartitionMaintenanceTask now = PartitionMaintenanceTask.exactly(topic, partition, environment.clock().instant());
+        PartitionMaintenanceTask now = PartitionMaintenanceTask.exactly(
+                topic, partition, environment.clock().instant());
         heads.items().put(now.key(), now.encode(), List.of());
     }
 

@@ -171,7 +171,9 @@ final class FullDiskTest {
     private void maintain(int minutes) {
         for (int run = 0; run < 2 * minutes; run++) {
             clock.advance(Duration.ofSeconds(30));
-            assertThat(log.maintain(MaintenanceRequest.due(Duration.ofMinutes(1))).failed()).isEmpty();
+            assertThat(log.maintain(MaintenanceRequest.due(Duration.ofMinutes(1)))
+                            .failed())
+                    .isEmpty();
         }
     }
 
@@ -192,6 +194,8 @@ final class FullDiskTest {
 
     private static long size(File file) {
         File[] children = file.listFiles();
-        return children == null ? file.length() : Stream.of(children).mapToLong(FullDiskTest::size).sum();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(FullDiskTest::size).sum();
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.store.embedded.objects;
 
-import java.util.function.LongSupplier;
 import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
@@ -27,6 +26,7 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -72,7 +72,8 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
      */
     private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
-    private DiskObjectStore(Path directory, LongSupplier freeBytes, SmallObjectDiskStore packed, FilePerObjectStore files) {
+    private DiskObjectStore(
+            Path directory, LongSupplier freeBytes, SmallObjectDiskStore packed, FilePerObjectStore files) {
         this.directory = directory;
         this.freeBytes = freeBytes;
         this.packed = packed;
@@ -91,11 +92,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
     /** Opens the store on a disk whose free space {@code freeBytes} measures. */
     public static DiskObjectStore read(Path directory, Manifest manifest, LongSupplier freeBytes) throws IOException {
         return read(
-                directory,
-                manifest,
-                UninterruptibleFile::new,
-                SmallObjectDiskStore.CapacityLimits.DEFAULT,
-                freeBytes);
+                directory, manifest, UninterruptibleFile::new, SmallObjectDiskStore.CapacityLimits.DEFAULT, freeBytes);
     }
 
     static DiskObjectStore read(
