@@ -3,6 +3,7 @@ package io.tidemark.lake;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.store.embedded.files.FileModes;
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -164,7 +165,10 @@ class DirectoryFiles implements SupportsPrefixOperations {
     private void write(Path file, String text) {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         try {
+            Files.deleteIfExists(next);
+            FileModes.prepare(next, file);
             try (OutputStream output = open(next, StandardOpenOption.CREATE)) {
+                FileModes.copy(next, file);
                 output.write(text.getBytes(UTF_8));
             }
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

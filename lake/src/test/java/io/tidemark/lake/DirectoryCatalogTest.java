@@ -7,7 +7,9 @@ import io.tidemark.Exhaustive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +26,27 @@ class DirectoryCatalogTest {
 
     private LakeReport run(DirectoryCatalog catalog) {
         return new Lake(lake.log, catalog, lake.clock).run(() -> true);
+    }
+
+    @Test
+    void replacedFilesKeepTheirModes() throws IOException {
+        run(new DirectoryCatalog(lake.root));
+        Path table = lake.root.resolve("orders");
+        Map<String, String> modes =
+                Map.of("current", "rw-------", "view.sql", "r--r-----", "metadata/version-hint.text", "rw-rw-r--");
+        for (Map.Entry<String, String> file : modes.entrySet()) {
+            Files.setPosixFilePermissions(
+                    table.resolve(file.getKey()), PosixFilePermissions.fromString(file.getValue()));
+        }
+        Files.writeString(table.resolve("current.new"), "left by a crash");
+        lake.declare("price decimal(18,2), id long");
+        lake.append(0, "{\"id\":2}");
+
+        assertThat(run(new DirectoryCatalog(lake.root)).failedTables()).isEmpty();
+
+        assertThat(modes.entrySet())
+                .allSatisfy(file -> assertThat(Files.getPosixFilePermissions(table.resolve(file.getKey())))
+                        .isEqualTo(PosixFilePermissions.fromString(file.getValue())));
     }
 
     @Test

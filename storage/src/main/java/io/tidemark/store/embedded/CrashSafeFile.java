@@ -2,6 +2,7 @@ package io.tidemark.store.embedded;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.store.embedded.files.DamagedFileException;
+import io.tidemark.store.embedded.files.FileModes;
 import io.tidemark.store.embedded.files.FileOpener;
 import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
@@ -88,6 +89,7 @@ final class CrashSafeFile extends FileBaseDefault {
      * manifest has no checksum, so a start after a crash accepts either file.
      */
     void takeOver(Path path) throws IOException {
+        FileModes.copy(file.path(), path);
         journal.erase();
         manifest.remove(ItemFiles.DATABASE);
         Files.move(file.path(), path, StandardCopyOption.ATOMIC_MOVE);

@@ -8,8 +8,10 @@ import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.embedded.EmbeddedDatabaseSerializers.EncodedItem;
 import io.tidemark.store.embedded.files.DamagedFileException;
 import io.tidemark.store.embedded.files.DirectorySync;
+import io.tidemark.store.embedded.files.FileModes;
 import io.tidemark.store.embedded.files.FileOpener;
 import io.tidemark.store.embedded.files.Manifest;
+import io.tidemark.store.embedded.objects.DiskObjectStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * can delete topics.
  */
 final class ItemFiles {
-    static final String DATABASE = "items.mv";
+    static final String DATABASE = DiskObjectStore.ITEM_FILE;
     static final String DATABASE_JOURNAL = "items.mv.journal";
     static final String WRITES = "items.mv.writes";
     static final String DRAFT = "items.mv.new";
@@ -258,6 +260,7 @@ final class ItemFiles {
         checkWritable();
         Path path = directory.resolve(DRAFT);
         Files.deleteIfExists(path);
+        FileModes.prepare(path, path());
         CrashSafeFile file = CrashSafeFile.draft(path, directory.resolve(DATABASE_JOURNAL), manifest, opener);
         return new DatabaseDraft(path, CrashSafeMvStoreFile.open(path(), file), format());
     }

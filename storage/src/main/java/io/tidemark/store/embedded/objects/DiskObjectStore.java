@@ -37,6 +37,9 @@ import java.util.stream.Stream;
  * <p>New small objects stay in memory until {@link #sync}, so that many of them share one fsync.
  */
 public final class DiskObjectStore implements ObjectStore, Closeable {
+    /** The database beside the objects. New files get its mode, because maintenance moves its records into them. */
+    public static final String ITEM_FILE = "items.mv";
+
     private static final String PACKED = "packed";
     private static final String FILES = "objects";
     private static final String TEMPORARY_FILES = "side";
@@ -141,8 +144,8 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
         String shared = packed.filesWithLostObjects().stream()
                 .map(file -> ", or the object was in the damaged part of file " + file)
                 .collect(Collectors.joining());
-        return Optional.of("Object " + key + " is lost: file " + files.path(key) + " is missing" + shared + ". "
-                + DamagedFileException.RESTORE);
+        return Optional.of("Object " + key + " is lost: file " + files.path(key) + " is missing" + shared
+                + ". `tidemark audit` lists all that is missing. " + DamagedFileException.RESTORE);
     }
 
     @Override

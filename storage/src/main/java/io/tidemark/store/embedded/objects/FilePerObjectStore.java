@@ -9,6 +9,7 @@ import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.files.DirectorySync;
+import io.tidemark.store.embedded.files.FileModes;
 import io.tidemark.store.embedded.files.UninterruptibleFile;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
@@ -47,6 +48,7 @@ final class FilePerObjectStore implements ObjectStore, Closeable {
 
     private final Path root;
     private final Path temporary;
+    private final Path model;
     private final AtomicLong temporaryFiles = new AtomicLong();
     private final IdleFiles idleFiles = new IdleFiles();
 
@@ -59,6 +61,7 @@ final class FilePerObjectStore implements ObjectStore, Closeable {
     /** @param temporary directory for temporary files. It must be in the same file system as {@code root}. */
     FilePerObjectStore(Path root, Path temporary) {
         this.root = root;
+        this.model = root.resolveSibling(DiskObjectStore.ITEM_FILE);
         this.temporary = temporary;
     }
 
@@ -277,6 +280,7 @@ final class FilePerObjectStore implements ObjectStore, Closeable {
         private FileObjectWriter(Path target, Path file) throws IOException {
             this.target = target;
             this.file = file;
+            FileModes.prepare(file, model);
             this.output = new FileOutputStream(file.toFile());
         }
 
@@ -295,6 +299,7 @@ final class FilePerObjectStore implements ObjectStore, Closeable {
             checkNotCommitted();
             committed = true;
             try {
+                FileModes.copy(file, model);
                 output.getFD().sync();
             } catch (IOException e) {
                 throw unavailable(Effect.NONE, Kind.DISK, "cannot sync object " + target, e);

@@ -11,6 +11,7 @@ import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.StoredObject;
 import io.tidemark.store.embedded.files.DamagedFileException;
 import io.tidemark.store.embedded.files.DirectorySync;
+import io.tidemark.store.embedded.files.FileModes;
 import io.tidemark.store.embedded.files.FileOpener;
 import io.tidemark.store.embedded.files.Manifest;
 import io.tidemark.store.embedded.objects.ObjectPackFile.PackedObject;
@@ -214,19 +215,22 @@ final class SmallObjectDiskStore implements Closeable {
      */
     synchronized void put(Map<String, Bytes> contents) {
         try {
-            add(contents);
+            add(contents, Optional.empty());
         } catch (IOException e) {
             throw unavailable(Effect.NONE, Kind.DISK, "cannot write objects", e);
         }
     }
 
     /** Appends objects to the newest file. If a key already exists, reads return the new content from now on. */
-    private void add(Map<String, Bytes> contents) throws IOException {
+    private void add(Map<String, Bytes> contents, Optional<ObjectPackFile> movedFrom) throws IOException {
         if (contents.isEmpty()) {
             return;
         }
         if (newest.isEmpty() || newest.get().sizeBytes() >= limits.fileBytes()) {
             startFile();
+        }
+        if (movedFrom.isPresent()) {
+            FileModes.narrow(newest.get().path(), movedFrom.get().path());
         }
         newest.get().add(contents).forEach(object -> index.put(object.key(), object));
     }
@@ -235,6 +239,7 @@ final class SmallObjectDiskStore implements Closeable {
         if (closed) {
             throw new IOException("the store is closed");
         }
+        Path model = newest.map(ObjectPackFile::path).orElse(directory.resolveSibling(DiskObjectStore.ITEM_FILE));
         if (newest.isPresent()) {
             // A failed write may have left incomplete data at the end of the current file. Remove it before starting
             // the next file: at startup, only the newest file may end with incomplete data.
@@ -242,8 +247,10 @@ final class SmallObjectDiskStore implements Closeable {
             newest = Optional.empty();
         }
         newestNumber++;
+        FileModes.prepare(directory.resolve(Long.toString(newestNumber)), model);
         ObjectPackFile file = openFile(newestNumber);
         file.create();
+        FileModes.copy(file.path(), model);
         newest = Optional.of(file);
     }
 
@@ -314,7 +321,7 @@ final class SmallObjectDiskStore implements Closeable {
                 }
             }
         }
-        add(contents);
+        add(contents, Optional.of(file));
         file.setUnused();
     }
 
@@ -370,7 +377,7 @@ final class SmallObjectDiskStore implements Closeable {
                 bytes += object.sizeBytes();
             }
         }
-        add(contents);
+        add(contents, Optional.of(file));
         deleteFromFiles(moved);
         return !file.hasDamagedObjects();
     }
