@@ -11,6 +11,8 @@ const RETENTION = ['retention.ms', 'retention.bytes', 'cleanup.policy'];
 
 const KEY_INDEX = 'tidemark.key.index';
 
+const PROTECTION = 'tidemark.delete.protection';
+
 /** The API lists Tidemark's own configs only if they are set. Those of a table have their own tab. */
 const OWN = ['tidemark.commit.immediate', 'tidemark.schema.validate'];
 
@@ -18,15 +20,17 @@ const OWN = ['tidemark.commit.immediate', 'tidemark.schema.validate'];
 export async function loadConfigs(topic, isIndexed) {
   const path = `${topicPath(topic)}/configs`;
   const [{ data: listed }, ...own] = await Promise.all([get(path), ...OWN.map((name) => get(`${path}/${name}`))]);
-  // The API of an earlier release would refuse a request for this config.
-  if (!listed.some((config) => config.name === KEY_INDEX)) {
-    own.push(isIndexed ? await get(`${path}/${KEY_INDEX}`)
-      : { name: KEY_INDEX, value: 'false', is_default: true, has_effect: true, synonyms: [] });
+  // The API of an earlier release would refuse a request for these configs.
+  for (const name of [KEY_INDEX, PROTECTION].filter((each) => !listed.some((config) => config.name === each))) {
+    own.push(name === KEY_INDEX && isIndexed ? await get(`${path}/${name}`)
+      : { name, value: 'false', is_default: true, has_effect: true, synonyms: [] });
   }
   return [...listed.filter((config) => !OWN.includes(config.name)), ...own];
 }
 
-export const hasKeyIndex = (configs) => configs?.some(({ name, value }) => name === KEY_INDEX && /true/i.test(value));
+const isOn = (configs, flag) => configs?.some(({ name, value }) => name === flag && /true/i.test(value));
+
+export const hasKeyIndex = (configs) => isOn(configs, KEY_INDEX);
 
 function limits(configs) {
   const [ms, bytes, policy] = RETENTION.map((name) => configs.find((config) => config.name === name).value);
@@ -61,7 +65,8 @@ function keyIndex(partitions) {
  */
 export function settingsPanel(topic, partitions, allowed, configs, after, showsDefaults = false) {
   const deletion = (allowed.includes('DELETE') || mayOnCluster('DELETE'))
-    && h('div', { class: 'deletion' }, button('Delete topic…', () => askToDelete(topic), { class: 'quiet-button problem' }));
+    && h('div', { class: 'deletion' }, isOn(configs, PROTECTION) ? `This topic cannot be deleted while ${PROTECTION} is true.`
+      : button('Delete topic…', () => askToDelete(topic), { class: 'quiet-button problem' }));
   if (!configs) {
     return [lacking('DESCRIBE_CONFIGS'), deletion];
   }

@@ -8,6 +8,8 @@ import io.tidemark.layout.TopicItem;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.ItemValue;
@@ -15,6 +17,7 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.subscription.SubscriptionStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicId;
 import io.tidemark.topic.TopicName;
 import java.time.Clock;
@@ -57,13 +60,34 @@ final class TopicDeleter {
             if (!isExpected.test(found.topic().id())) {
                 return ResultOrError.failure(KafkaError.UNKNOWN_TOPIC_ID, "There is no topic with this id.");
             }
-            putPurgeEntry(found.topic());
-            if (!markAsDeleting(found.topic())) {
-                return UncachedTopicReader.unknown(name);
-            }
-            remove(found.topic());
-            return ResultOrError.of(found.topic());
+            return delete(found, TopicConfigUpdater.MAX_TRIES);
         });
+    }
+
+    private ResultOrError<Topic> delete(TopicItem found, int triesLeft) {
+        Topic topic = found.topic();
+        // An earlier release ignores the protection, and may have begun to delete the topic.
+        if (topic.config().hasDeleteProtection() && !topic.deleting()) {
+            return ResultOrError.failure(
+                    KafkaError.POLICY_VIOLATION,
+                    "The topic " + topic.name() + " is protected. To delete it, first set its config "
+                            + TopicConfig.DELETE_PROTECTION + "=false.");
+        }
+        if (triesLeft == 0) {
+            return ResultOrError.failure(
+                    KafkaError.REQUEST_TIMED_OUT,
+                    "Other requests keep changing the topic " + topic.name() + ". Try again.");
+        }
+        putPurgeEntry(topic);
+        if (markAsDeleting(found) instanceof ConditionalWriteResult.ConditionFailed<Item> changed) {
+            return changed.current()
+                    .map(item -> TopicItem.decode(TopicItem.key(topic.name()), item))
+                    .filter(current -> current.topic().id().equals(topic.id()))
+                    .map(current -> delete(current, triesLeft - 1))
+                    .orElseGet(() -> UncachedTopicReader.unknown(topic.name()));
+        }
+        remove(topic);
+        return ResultOrError.of(topic);
     }
 
     /** Finishes the deletion of a topic that is already marked as deleting. */
@@ -82,12 +106,14 @@ final class TopicDeleter {
         items.put(PendingTopicPurge.key(topic.id()), entry.encode(), List.of());
     }
 
-    /** Marks the topic as deleting. Returns false if another request has already deleted the topic. */
-    private boolean markAsDeleting(Topic topic) {
-        ItemUpdate.Builder update = ItemUpdate.builder();
+    /** Marks the topic as deleting, unless another request has deleted or changed it, for example to protect it. */
+    private ConditionalWriteResult<Item> markAsDeleting(TopicItem found) {
+        Topic topic = found.topic();
+        ItemUpdate.Builder update =
+                ItemUpdate.builder().when(ItemCondition.equal(TopicItem.REVISION, ItemValue.of(found.revision())));
         TopicItem.sameTopicConditions(topic.id()).forEach(update::when);
         update.set(TopicItem.DELETING, ItemValue.of(1));
-        return items.update(TopicItem.key(topic.name()), update.build()) instanceof ConditionalWriteResult.Applied;
+        return items.update(TopicItem.key(topic.name()), update.build());
     }
 
     /**

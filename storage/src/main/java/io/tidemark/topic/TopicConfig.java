@@ -51,6 +51,9 @@ public final class TopicConfig {
     /** The name of the config with which the topic's records and commits never wait for the commit interval. */
     public static final String COMMIT_IMMEDIATE = "tidemark.commit.immediate";
 
+    /** The name of the config with which the topic cannot be deleted. */
+    public static final String DELETE_PROTECTION = "tidemark.delete.protection";
+
     /** The name of the config with which a read by key needs no scan. */
     public static final String KEY_INDEX = "tidemark.key.index";
 
@@ -188,6 +191,10 @@ public final class TopicConfig {
 
     public boolean isCommitImmediate() {
         return Boolean.parseBoolean(value(TopicConfigKeys.COMMIT_IMMEDIATE));
+    }
+
+    public boolean hasDeleteProtection() {
+        return Boolean.parseBoolean(value(TopicConfigKeys.DELETE_PROTECTION));
     }
 
     public boolean hasKeyIndex() {

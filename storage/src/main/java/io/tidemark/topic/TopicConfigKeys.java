@@ -89,6 +89,7 @@ final class TopicConfigKeys {
     }
 
     static final TopicConfigKey COMMIT_IMMEDIATE = own(TopicConfig.COMMIT_IMMEDIATE, new Flag(), "false", 4);
+    static final TopicConfigKey DELETE_PROTECTION = own(TopicConfig.DELETE_PROTECTION, new Flag(), "false", 4);
     static final TopicConfigKey KEY_INDEX = own(TopicConfig.KEY_INDEX, new Flag(), "false", 4);
     static final TopicConfigKey SCHEMA_VALIDATE = own(TopicConfig.SCHEMA_VALIDATE, new Flag(), "false", 4);
     static final TopicConfigKey TABLE_COLUMNS = own(TopicConfig.TABLE_COLUMNS, new Columns(), "", 3);
@@ -102,6 +103,7 @@ final class TopicConfigKeys {
     /** The configs that Kafka does not have, sorted by name. */
     static final List<TopicConfigKey> OWN = List.of(
             COMMIT_IMMEDIATE,
+            DELETE_PROTECTION,
             KEY_INDEX,
             SCHEMA_VALIDATE,
             TABLE_COLUMNS,

@@ -79,6 +79,19 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    void protectedTopicSaysWhyItCannotBeDeleted() {
+        open(ADMIN, "topics/" + topic);
+        user.click("Settings");
+        browser.click(".settings summary");
+        user.click("Edit tidemark.delete.protection");
+        browser.type("true");
+
+        user.confirm("Save");
+
+        user.sees(".deletion", "cannot be deleted while tidemark.delete.protection is true");
+    }
+
+    @Test
     void configThatKafkaDoesNotHaveCanBeSet() {
         open(ADMIN, "topics/" + topic);
         user.click("Settings");

@@ -67,6 +67,12 @@ public final class DescribeConfigsApi {
                         ConfigDef.Importance.MEDIUM,
                         "The records and commits of the topic never wait for the commit interval.")
                 .define(
+                        TopicConfig.DELETE_PROTECTION,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.MEDIUM,
+                        "The topic cannot be deleted.")
+                .define(
                         TopicConfig.KEY_INDEX,
                         ConfigDef.Type.BOOLEAN,
                         false,
