@@ -241,7 +241,9 @@ paths:
       operationId: deleteTopic
       tags: [admin]
       summary: Delete a topic with all its records
-      description: After the answer, the topic cannot be read or written any more, and its name can be used again.
+      description: |
+        After the answer, the topic cannot be read or written any more, and its name can be used again. A topic with
+        `tidemark.delete.protection=true` stays, and the status is 400.
       responses:
         "204":
           description: the topic was deleted
@@ -536,6 +538,7 @@ paths:
           description: |
             From the page before; only `limit`, `max_wait_ms` and the formats may differ from the first request. A read
             that follows can begin with `latest`, to get only the records that are appended from now on.
+            A token above the end of a restored log gets status 400.
           schema: {type: string}
         - name: key_format
           in: query

@@ -73,6 +73,8 @@ final class PageToken {
                 return refuse("is for another query. Only the size of a page may change during a read");
             }
             return ResultOrError.of(progress.apply(buffer));
+        } catch (RestoredLogException e) {
+            return e.refusal();
         } catch (IllegalArgumentException | BufferUnderflowException | UnreadableItemException e) {
             return refuse("is damaged or incomplete. Send it exactly as the last page gave it");
         }

@@ -69,6 +69,7 @@ final class PartitionCounter {
 
     /** @param estimating limits the reading of items, which goes on when the budget for counting is used up */
     Result count(PartitionSnapshot snapshot, PartitionCursor cursor, ReadBudget estimating, KeySearch keys) {
+        cursor.checked(snapshot);
         Offsets offsets = Offsets.forward(cursor.next(), cursor.end())
                 .within(
                         snapshot.logStartOffset(),

@@ -1,6 +1,7 @@
 package io.tidemark.range;
 
 import io.tidemark.layout.Varints;
+import io.tidemark.partition.PartitionSnapshot;
 import io.tidemark.topic.Topic;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,6 +21,15 @@ record PartitionCursor(int partition, long next, long end, long timeMs) {
 
     boolean isFinished() {
         return next >= end;
+    }
+
+    /** Returns the snapshot, whose head must have been read during this request, unless it ends below this cursor. */
+    PartitionSnapshot checked(PartitionSnapshot snapshot) {
+        if (end > snapshot.highWatermark()) {
+            throw new RestoredLogException(
+                    "offset " + end + " of partition " + partition + ", which ends at " + snapshot.highWatermark());
+        }
+        return snapshot;
     }
 
     /** @param cursors in the order of their partitions */
@@ -43,8 +53,11 @@ record PartitionCursor(int partition, long next, long end, long timeMs) {
             long next = Varints.getSigned(buffer);
             long end = next + Varints.getSigned(buffer);
             long timeMs = previous.timeMs() + Varints.getSigned(buffer);
-            if (partition <= previous.partition() || !topic.hasPartition(partition) || next < 0 || end < next) {
+            if (partition <= previous.partition() || next < 0 || end < next) {
                 throw new IllegalArgumentException("not a cursor");
+            }
+            if (!topic.hasPartition(partition)) {
+                throw new RestoredLogException("partition " + partition + ", which the topic does not have");
             }
             previous = new PartitionCursor(partition, next, end, timeMs);
             cursors.add(previous);

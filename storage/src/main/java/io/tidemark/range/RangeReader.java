@@ -137,7 +137,8 @@ final class RangeReader {
                 keys.usesIndex() ? limits.maxRecords() : (limits.maxRecords() - 1) / sharing + 1,
                 Math.min(limits.maxBytes(), WAITING_BYTES / sharing),
                 emptyRecordBytes);
-        Supplier<PartitionSnapshot> fresh = () -> read(cursor.partition(), Function.identity());
+        Supplier<PartitionSnapshot> fresh = () -> read(cursor.partition(), cursor::checked);
+        snapshot.ifPresent(cursor::checked);
         return new PartitionScanner(
                 cursor, snapshot, fresh, query, matcher, limits, share, budget, forecast, snapshots.downloads(), keys);
     }

@@ -127,13 +127,16 @@ public final class TimeRangeService {
                                         .orElseGet(() -> ResultOrError.failure(topics.missingHead(topic))))));
     }
 
-    private <T> Optional<T> callUnlessDeleted(RangeSelection selection, Topic topic, Function<TopicSnapshots, T> call) {
+    private <T> Optional<ResultOrError<T>> callUnlessDeleted(
+            RangeSelection selection, Topic topic, Function<TopicSnapshots, ResultOrError<T>> call) {
         try {
             return Optional.of(reader.downloadingEarly(
                     selection.partitionsOf(topic).size(),
                     environment.sleeper(),
                     (early, downloads) ->
                             call.apply(new TopicSnapshots(topic, early, downloads, environment.executor()))));
+        } catch (RestoredLogException e) {
+            return Optional.of(e.refusal());
         } catch (TopicSnapshots.MissingHeadException e) {
             return Optional.empty();
         }

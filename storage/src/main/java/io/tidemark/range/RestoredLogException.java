@@ -1,0 +1,19 @@
+package io.tidemark.range;
+
+import io.tidemark.record.KafkaError;
+import io.tidemark.record.ResultOrError;
+
+/** An intact page token names more than the log has. A log never gets shorter, except by a restore. */
+final class RestoredLogException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    RestoredLogException(String place) {
+        super("The cursor or page token is above the log's end: it reaches " + place + ". The log was probably restored"
+                + " from a backup, and new records use these offsets again. Leave it out, and start again at a time"
+                + " before the backup.");
+    }
+
+    <T> ResultOrError<T> refusal() {
+        return ResultOrError.failure(KafkaError.INVALID_REQUEST, String.valueOf(getMessage()));
+    }
+}
