@@ -34,14 +34,18 @@ final class EventStreamPart {
         try {
             return HttpErrorConverter.valueOf(next.get());
         } catch (HttpErrorException e) {
-            return e.problem().status() == 503 ? pause(retry) : new EventStreamPart().reply();
+            return e.problem().status() == 503 ? pause(e.problem().message(), retry) : new EventStreamPart().reply();
         } catch (StoreUnavailableException e) {
-            return pause(retry);
+            return pause(e.advice(), retry);
         }
     }
 
-    private static ApiReply pause(Supplier<ApiReply> retry) {
-        return new EventStreamPart().comment().thenAfter(RETRY_PAUSE, retry);
+    /** Sends the reason as a comment, because the failure can last. */
+    private static ApiReply pause(String reason, Supplier<ApiReply> retry) {
+        EventStreamPart part = new EventStreamPart();
+        part.pieces.add(oneLine(Bytes.utf8(": " + reason)));
+        part.pieces.add(END_OF_EVENT);
+        return part.thenAfter(RETRY_PAUSE, retry);
     }
 
     /** @param fields the lines before the data, each with its line break */

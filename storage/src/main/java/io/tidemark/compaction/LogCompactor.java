@@ -15,7 +15,6 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.table.TableHold;
 import io.tidemark.topic.PartitionId;
 import java.util.ArrayList;
@@ -182,7 +181,7 @@ public final class LogCompactor {
                 .filter(head -> head.offsets().low() == logStart)
                 .isPresent();
         if (isUnmoved) {
-            throw new StoreUnavailableException(Effect.NONE, String.valueOf(missing.getMessage()), missing);
+            throw missing.lasting(task.partition().partition());
         }
         return new CompactionOutcome.Overtaken("segments were removed meanwhile");
     }

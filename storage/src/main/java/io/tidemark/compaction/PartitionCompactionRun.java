@@ -19,7 +19,6 @@ import io.tidemark.store.ItemValue;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -197,7 +196,7 @@ final class PartitionCompactionRun {
                 .filter(current -> current.object().equals(segment.object()))
                 .isPresent();
         if (isUnchanged) {
-            return new StoreUnavailableException(Effect.NONE, String.valueOf(missing.getMessage()), missing);
+            return missing.lasting(task.partition().partition());
         }
         return overtaken(segment);
     }

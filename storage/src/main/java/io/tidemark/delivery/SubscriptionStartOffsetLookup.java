@@ -6,7 +6,6 @@ import io.tidemark.log.ListOffsetsRequest;
 import io.tidemark.log.ListOffsetsService;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
 import java.util.List;
@@ -29,7 +28,7 @@ record SubscriptionStartOffsetLookup(ListOffsetsService listOffsets) {
                 .findOffsetsOrEnd(new ListOffsetsRequest(IsolationLevel.READ_COMMITTED, false, List.of(entry)))
                 .get(0);
         if (answer instanceof ResultOrError.Failure<Long> refused) {
-            throw new StoreUnavailableException(Effect.NONE, refused.details().message());
+            throw StoreUnavailableException.withAdvice(refused.details().message());
         }
         return ((ResultOrError.Success<Long>) answer).value();
     }

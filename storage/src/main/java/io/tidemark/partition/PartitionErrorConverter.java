@@ -65,8 +65,7 @@ public final class PartitionErrorConverter {
         }
         if (failure instanceof StoreUnavailableException e) {
             LOG.warn("store unavailable, topic={} partition={} reason={}", topic, number, e.toString());
-            return new KafkaErrorDetails(
-                    KafkaError.KAFKA_STORAGE_ERROR, e.kind().advice());
+            return new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, e.advice());
         }
         LOG.error("unexpected failure, topic={} partition={}", topic, number, failure);
         return new KafkaErrorDetails(

@@ -7,7 +7,6 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment.Sleeper;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Effect;
 import io.tidemark.topic.PartitionId;
 import java.util.List;
 import java.util.Map;
@@ -124,8 +123,7 @@ public final class PartitionReader {
      * @throws CorruptBatchException instead, if the object store knows that this data is lost
      */
     public <T> Optional<T> read(PartitionId partition, Function<PartitionSnapshot, T> query) {
-        String reason = "";
-        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+        for (int attempt = 1; ; attempt++) {
             Optional<PartitionHead> head = heads.read(partition);
             if (head.isEmpty()) {
                 return Optional.empty();
@@ -133,14 +131,12 @@ public final class PartitionReader {
             try {
                 return Optional.of(query.apply(snapshot(partition, head.get())));
             } catch (StalePartitionHeadException e) {
-                if (attempt == MAX_ATTEMPTS && e.getCause() instanceof CorruptBatchException loss) {
-                    throw loss;
+                if (attempt == MAX_ATTEMPTS) {
+                    throw e.getCause() instanceof CorruptBatchException loss ? loss : e.lasting(partition.partition());
                 }
-                reason = String.valueOf(e.getMessage());
-                LOG.debug("data has moved, partition={} attempt={} reason={}", partition, attempt, reason);
+                LOG.debug("data has moved, partition={} attempt={} reason={}", partition, attempt, e.getMessage());
             }
         }
-        throw new StoreUnavailableException(Effect.NONE, "partition " + partition + " could not be read: " + reason);
     }
 
     private PartitionSnapshot snapshot(PartitionId partition, PartitionHead head) {

@@ -11,7 +11,6 @@ import io.tidemark.range.RecordFilter.Verdict;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
-import io.tidemark.store.StoreUnavailableException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -298,9 +297,7 @@ final class PartitionScanner {
             }
             closeStretch();
             if (++staleSnapshots == PartitionReader.MAX_ATTEMPTS) {
-                throw new StoreUnavailableException(
-                        StoreUnavailableException.Effect.NONE,
-                        "partition " + partition + " could not be read: " + e.getMessage());
+                throw e.lasting(partition);
             }
         }
     }
@@ -321,7 +318,7 @@ final class PartitionScanner {
     private void open() {
         PartitionSnapshot snapshot = unusedSnapshot.orElseGet(snapshots);
         unusedSnapshot = Optional.empty();
-        // Only a token that was made for a table before its restore can end above the log.
+        // After a restore, a transaction below the end of a token can be open again.
         unread = unread.within(0, LogStretch.endOf(snapshot, query.selection().isolation()));
         Offsets deleted = unread.within(0, snapshot.logStartOffset());
         if (deleted.contains(unread.next())) {

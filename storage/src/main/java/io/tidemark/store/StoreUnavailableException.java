@@ -49,6 +49,7 @@ public final class StoreUnavailableException extends RuntimeException {
 
     private final Effect effect;
     private final Kind kind;
+    private boolean isMessageForClients;
 
     public StoreUnavailableException(Effect effect, Kind kind, String message, Throwable cause) {
         super(message, cause);
@@ -70,6 +71,18 @@ public final class StoreUnavailableException extends RuntimeException {
     /** Creates an exception for a store that does not answer, of kind {@link Kind#OUTAGE}. */
     public StoreUnavailableException(Effect effect, String message) {
         this(effect, Kind.OUTAGE, message);
+    }
+
+    /** Creates an {@link Kind#OUTAGE} without effect, whose message also goes to clients. */
+    public static StoreUnavailableException withAdvice(String message) {
+        StoreUnavailableException failure = new StoreUnavailableException(Effect.NONE, message);
+        failure.isMessageForClients = true;
+        return failure;
+    }
+
+    /** Returns the error message for clients. */
+    public String advice() {
+        return isMessageForClients ? String.valueOf(getMessage()) : kind.advice();
     }
 
     /** Returns whether this failure only means that the store has too many requests. */

@@ -163,8 +163,7 @@ public final class HttpApi {
         }
         if (failure instanceof StoreUnavailableException e) {
             LOG.log(Level.WARNING, "A store is unavailable, path=" + head.path(), e);
-            return HttpErrorConverter.problem(new KafkaErrorDetails(
-                    KafkaError.KAFKA_STORAGE_ERROR, e.kind().advice()));
+            return HttpErrorConverter.problem(new KafkaErrorDetails(KafkaError.KAFKA_STORAGE_ERROR, e.advice()));
         }
         LOG.log(Level.ERROR, "Unexpected error, api_request_id=" + head.id() + ", path=" + head.path(), failure);
         return new HttpError(50000, "Unexpected error. It was logged with request id " + head.id() + ".");

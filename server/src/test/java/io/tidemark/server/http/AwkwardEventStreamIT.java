@@ -25,6 +25,28 @@ class AwkwardEventStreamIT {
     private final ServerApiHost server = new ServerApiHost();
 
     @Test
+    void streamThatMeetsAMissingObjectNamesItInAComment() throws Exception {
+        EmbeddedStore store = EmbeddedStore.inMemory();
+        Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());
+        server.start(new HandlerDependencies(tidemark, "test", Clock.systemUTC()));
+        AwkwardRecords.createTopic(tidemark, "t");
+        AwkwardRecords.append(tidemark, "t", "first");
+        AwkwardRecords.append(tidemark, "t", "x".repeat(100_000));
+        String object = store.objects().list("data/", "", 1).get(0).key();
+        store.objects().delete(List.of(object));
+        HttpRequest request = HttpRequest.newBuilder(server.url().resolve("/v3/clusters/test/topics/t/records?limit=1"))
+                .header("Accept", "text/event-stream")
+                .build();
+
+        try (Stream<String> lines = HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            assertThat(lines.filter(line -> line.startsWith(":")).findFirst().orElseThrow())
+                    .contains(object, "tidemark audit");
+        }
+    }
+
+    @Test
     void streamGoesOnAfterRecordsThatCannotBeSentAsJson() throws Exception {
         EmbeddedStore store = EmbeddedStore.inMemory();
         Tidemark tidemark = new Tidemark(store.objects(), store.items(), ProductionRuntimeEnvironment.create());

@@ -268,6 +268,7 @@ class DamagedDirectoryTest {
     void directoryWithoutItsManifestStartsWithWhatIsLeft() throws IOException {
         try (EmbeddedStore store =
                 EmbeddedStore.open(write(stopped.without(PACKED).without("manifest")))) {
+            assertThat(failedReads(store, "tidemark audit")).isEqualTo(RECORDS * 3 / 8);
             assertThat(failedReads(store, "is lost")).isEqualTo(RECORDS * 3 / 8);
         }
     }

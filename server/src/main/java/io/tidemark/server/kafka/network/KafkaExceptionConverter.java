@@ -31,8 +31,7 @@ public final class KafkaExceptionConverter {
         }
         if (cause instanceof StoreUnavailableException unavailable) {
             LOG.warn("store unavailable, request={} reason={}", context.header.apiKey(), unavailable.toString());
-            return RetriedErrors.of(context.header.apiKey(), unavailable.kind())
-                    .exception(unavailable.kind().advice());
+            return RetriedErrors.of(context.header.apiKey(), unavailable.kind()).exception(unavailable.advice());
         }
         if (cause instanceof CpuLimitException limit) {
             String message = String.valueOf(limit.getMessage());
