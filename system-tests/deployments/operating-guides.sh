@@ -12,10 +12,20 @@ export TF_VAR_package_file=$PWD/infra/modules/tidemark/tests/function.zip
 
 . system-tests/deployments/guide-tools.sh
 
-# Writes records, and deletes all objects. One object can be restored only from the copy, the others only from versions.
-lose_objects() {
-    local bucket key version padding
-    bucket=$(output bucket_name)
+table=$(output table_name) bucket=$(output bucket_name)
+
+past_days() {
+    "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -cp 'storage/target/test-classes:server/target/local/lib/*' \
+        system-tests/deployments/PastDays.java "$TIDEMARK_TEST_ENDPOINT" "$table" "$bucket" "$1"
+}
+
+payments() {
+    ./tidemark read payments --url "$api" | sed 's/"partition_id":[0-9]*,"offset":[0-9]*,//' | sort
+}
+
+# Writes records, and sets key and version to those of the last object.
+write_orders() {
+    local padding
     curl -sS -X DELETE "$api/v3/clusters/local/topics/orders" >/dev/null
     curl -fsS "$api/v3/clusters/local/topics" -H 'Content-Type: application/json' -d '{"topic_name":"orders"}' >/dev/null
     # Up to 4,000 bytes are stored in the table. A long, random key sends each record to the bucket.
@@ -26,6 +36,10 @@ lose_objects() {
     done
     read -r key version < <(aws s3api list-object-versions --bucket "$bucket" --output text \
         --query 'sort_by(Versions, &LastModified)[-1].[Key, VersionId]')
+}
+
+# Deletes all objects. One object can be restored only from the copy, the others only from versions.
+lose_objects() {
     aws s3 mb s3://orders-copy >/dev/null
     aws s3 cp "s3://$bucket/$key" "s3://orders-copy/$key" >/dev/null
     aws s3 rm --recursive "s3://$bucket" >/dev/null
@@ -41,8 +55,28 @@ lose_objects() {
 serve
 start_gateway
 
+write_orders
+past_days before
+payments >"$directory/payments"
+[ "$(wc -l <"$directory/payments")" = 4000 ] || fail "the topic payments lacks records"
+# The emulator ignores the time of a restore. So the guide restores from a copy of this moment.
+aws dynamodb restore-table-to-point-in-time --source-table-name "$table" --target-table-name earlier \
+    --use-latest-restorable-time >/dev/null
+from_earlier='s/--source-table-name .table/--source-table-name earlier/'
+past_days after
+./tidemark topics delete payments --yes --url "$api" >/dev/null
+curl -fsS "$api/2015-03-31/functions/maintenance/invocations" -d '{"steps":["purge","sweep"]}' |
+    grep '"failed":\[]' >/dev/null || fail "the sweep after the deletion has failed"
+
+# Without steps 3 and 4, the defaults must be enough.
+free_port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
+run_page docs/backup-and-restore.md "$from_earlier; /^\*\*3\./,/^\*\*5\./d; /^\*\*6\./,/^## /d
+    s/8089/$free_port/; s|/tmp/\([op][la]\)|$directory/\1|; s/--url .live/& --sign/"
+payments | cmp - "$directory/payments" || fail "the deleted topic has other records after its restore"
+
 lose_objects
-run_page docs/backup-and-restore.md
+run_page docs/backup-and-restore.md "$from_earlier; /^## Restore one/,/^## /d"
+aws dynamodb delete-table --table-name earlier >/dev/null
 aws s3 rb --force s3://orders-copy >/dev/null
 
 kill "$server"
@@ -50,6 +84,10 @@ wait "$server" 2>/dev/null || true
 serve
 curl -fsS "$api/v3/clusters/local/topics/orders/partitions/0/records?offset=0&value_format=json" |
     grep '"data":1}.*"data":2}.*"data":3}' >/dev/null || fail "the restored records cannot be read"
+payments | cmp - "$directory/payments" || fail "the table from before the join has other records"
+curl -fsS "$api/2015-03-31/functions/maintenance/invocations" -d '{}' |
+    grep '"failed":\[]' >/dev/null || fail "maintenance fails with the restored table"
+./tidemark topics delete payments --yes --url "$api" >/dev/null
 run_page docs/operations.md
 AWS_ACCESS_KEY_ID=AKIAUSER AWS_SESSION_TOKEN='' run_page docs/operations.md
 AWS_ACCESS_KEY_ID=AKIAUSER AWS_SESSION_TOKEN='' docs/examples/request.py POST "$(output api_url)/v3/clusters/local/offsets:list" \

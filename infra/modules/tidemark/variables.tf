@@ -399,7 +399,7 @@ variable "bucket_force_destroy" {
 }
 
 variable "bucket_versioning" {
-  description = "Keep deleted objects for some time. A table that is restored to an earlier time needs them."
+  description = "Keep deleted objects for some time. A table that is restored to more than 24 hours ago can need them."
   type        = bool
   default     = false
 }
@@ -697,7 +697,7 @@ variable "merge_max_age_minutes" {
 }
 
 variable "sweep_grace_minutes" {
-  description = "Minutes until an object that no item refers to is deleted. A producer may still commit a new object."
+  description = "Minutes for which an unused object is kept, so that a restored table can read it. The bucket keeps it for at least 24 hours."
   type        = number
   default     = 60
 

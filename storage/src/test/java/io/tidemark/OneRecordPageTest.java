@@ -63,10 +63,10 @@ final class OneRecordPageTest {
         maintainFor(Duration.ofMinutes(30));
         listStores();
         assertThat(lookUp("09:05")).isEqualTo(1);
-        maintainFor(Duration.ofHours(25));
+        maintainFor(Duration.ofHours(50));
         listStores();
         assertThat(lookUp("09:05")).isEqualTo(1);
-        maintainFor(Duration.ofDays(6));
+        maintainFor(Duration.ofHours(180));
         listStores();
 
         assertThat(String.join("\n", find("(?s)```text\n(.*?)```"))).isEqualTo(String.join("\n", listings));

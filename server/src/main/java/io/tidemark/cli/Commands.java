@@ -56,6 +56,7 @@ final class Commands {
             QuotasCommand.class,
             AuditCommand.class,
             MigrateCommand.class,
+            AdoptBucketCommand.class,
             CompletionCommand.class);
 
     private Commands() {}

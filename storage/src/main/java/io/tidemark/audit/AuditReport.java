@@ -1,6 +1,7 @@
 package io.tidemark.audit;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * @param orphanObjects number of objects that no item refers to. Such objects are not errors: maintenance deletes them
  *     later.
  * @param orphanBytes total size of the objects that no item refers to
+ * @param orphanRemark why orphans stay, if the audit knows that
  */
 public record AuditReport(
         List<AuditFinding> findings,
@@ -22,10 +24,11 @@ public record AuditReport(
         long batches,
         long indexEntries,
         long orphanObjects,
-        long orphanBytes) {
+        long orphanBytes,
+        Optional<String> orphanRemark) {
     public static final int MAX_FINDINGS = 1_000;
 
-    public static final AuditReport NOTHING_CHECKED = new AuditReport(List.of(), 0, 0, 0, 0, 0, 0);
+    public static final AuditReport NOTHING_CHECKED = new AuditReport(List.of(), 0, 0, 0, 0, 0, 0, Optional.empty());
 
     public AuditReport {
         findings = List.copyOf(findings);
@@ -50,6 +53,7 @@ public record AuditReport(
                 batches,
                 indexEntries,
                 orphanObjects,
-                orphanBytes);
+                orphanBytes,
+                orphanRemark);
     }
 }

@@ -18,6 +18,7 @@ final class AuditReportBuilder {
     private long indexEntries;
     private long orphanObjects;
     private long orphanBytes;
+    private Optional<String> orphanRemark = Optional.empty();
 
     void add(AuditRule rule, String where, String detail) {
         if (listed.size() < AuditReport.MAX_FINDINGS) {
@@ -62,11 +63,16 @@ final class AuditReportBuilder {
         orphanBytes += sizeBytes;
     }
 
+    void explainOrphans(String remark) {
+        orphanRemark = Optional.of(remark);
+    }
+
     boolean isEmpty() {
         return listed.isEmpty();
     }
 
     AuditReport report() {
-        return new AuditReport(listed, more, partitions, batches, indexEntries, orphanObjects, orphanBytes);
+        return new AuditReport(
+                listed, more, partitions, batches, indexEntries, orphanObjects, orphanBytes, orphanRemark);
     }
 }

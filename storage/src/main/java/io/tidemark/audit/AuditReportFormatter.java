@@ -30,13 +30,16 @@ final class AuditReportFormatter {
         return """
             checked   %,d partitions, %,d batches or blocks of segments, %,d time-index entries
             orphans   %,d objects, %,d bytes
-            findings  %s
+            %sfindings  %s
             """.formatted(
                         report.partitions(),
                         report.batches(),
                         report.indexEntries(),
                         report.orphanObjects(),
                         report.orphanBytes(),
+                        report.orphanRemark()
+                                .map(remark -> "          " + remark + "\n")
+                                .orElse(""),
                         wrong == 0 ? "none" : "%,d%s".formatted(wrong, shown));
     }
 }

@@ -84,7 +84,7 @@ public enum AuditRule {
     ORPHANS_ARE_DELETED(
             "An old object still exists, although no item refers to it, and no recent sweep could delete it. This costs"
                     + " storage, but does no other harm.",
-            "Check that maintenance runs and that its sweeps finish. The next sweep deletes the object.");
+            "Check that maintenance runs and that its sweeps finish. They delete the object when no restore needs it.");
 
     private final String meaning;
     private final String advice;

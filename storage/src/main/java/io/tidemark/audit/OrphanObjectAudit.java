@@ -7,6 +7,7 @@ import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.SwapItem;
+import io.tidemark.layout.TableIdItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.store.ItemIterator;
@@ -14,21 +15,28 @@ import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.StoredObject;
+import io.tidemark.sweep.BucketOwnership;
+import io.tidemark.sweep.OrphanNotes;
 import io.tidemark.sweep.OrphanObjectSweep;
 import io.tidemark.sweep.ReferencedObjectIds;
+import io.tidemark.sweep.RestoreWindow;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Counts orphans: objects that no item refers to. Not thread-safe.
  *
  * <p>Orphans are normal. For example, a merge copies batches into a segment, and then no item needs the old objects. A
  * periodic cleanup, the {@code OrphanObjectSweep}, deletes orphans. So the audit reports old orphans as a problem only
- * if no sweep has started recently.
+ * if no sweep has started recently, and it does not keep them for a restore. A restored table has an old sweep, and does not
+ * know the newer objects. So orphans are no problem while the bucket belongs to another table.
  */
 final class OrphanObjectAudit {
     private static final int OBJECTS_PER_LIST = 1_000;
@@ -39,6 +47,9 @@ final class OrphanObjectAudit {
     private final long oldestAllowedMs;
     private final ReferencedObjectIds referenced =
             new ReferencedObjectIds(ReferencedObjectIds.MAX_IDS, 0, ObjectId.PREFIX_COUNT);
+    private String tableId = "";
+    private long keptObjects;
+    private long keptBytes;
 
     OrphanObjectAudit(ObjectStore objects, ItemStore items, Instant now, Duration maxAge) {
         this.objects = objects;
@@ -52,15 +63,22 @@ final class OrphanObjectAudit {
      */
     void check(AuditReportBuilder findings) {
         try {
+            tableId = TableIdItem.read(items).orElse("");
             new ItemIterator(items, TopicItem.range(Optional.empty(), ITEMS_PER_QUERY))
                     .forEachRemaining(this::addObjectsOfTopic);
         } catch (UnreadableItemException e) {
             findings.add(AuditRule.ITEM_IS_READABLE, "orphan objects", "not counted: " + e.getMessage());
             return;
         }
-        boolean sweepIsLate = isSweepLate();
+        Optional<String> otherOwner = new BucketOwnership(objects, items).otherOwner();
+        boolean sweepIsLate = otherOwner.isEmpty() && isSweepLate();
         checkObjects(ObjectId.KEY_PREFIX, sweepIsLate, findings);
         checkObjects(LogSegment.KEY_PREFIX, sweepIsLate, findings);
+        if (otherOwner.isPresent()) {
+            findings.explainOrphans("the bucket belongs to " + otherOwner.get());
+        } else if (keptObjects > 0) {
+            findings.explainOrphans("%,d of them, %,d bytes, are kept for a restore".formatted(keptObjects, keptBytes));
+        }
     }
 
     private void addObjectsOfTopic(ItemQueryResult.ItemWithKey entry) {
@@ -105,23 +123,39 @@ final class OrphanObjectAudit {
     }
 
     private void checkObjects(String prefix, boolean sweepIsLate, AuditReportBuilder findings) {
+        String after = prefix;
         List<StoredObject> listed = objects.list(prefix, "", OBJECTS_PER_LIST);
         while (!listed.isEmpty()) {
-            listed.forEach(object -> checkObject(object, sweepIsLate, findings));
-            listed = objects.list(prefix, listed.get(listed.size() - 1).key(), OBJECTS_PER_LIST);
+            String last = listed.get(listed.size() - 1).key();
+            Map<StoredObject, ObjectId> orphans = new LinkedHashMap<>();
+            listed.forEach(object -> idIfOrphan(object.key()).ifPresent(id -> orphans.put(object, id)));
+            if (!orphans.isEmpty()) {
+                OrphanNotes notes = OrphanNotes.read(items, tableId, after, last, Set.copyOf(orphans.values()));
+                orphans.forEach((object, id) -> checkOrphan(object, id, notes, sweepIsLate, findings));
+            }
+            after = last;
+            listed = objects.list(prefix, after, OBJECTS_PER_LIST);
         }
     }
 
-    private void checkObject(StoredObject object, boolean sweepIsLate, AuditReportBuilder findings) {
-        Optional<ObjectId> segment = LogSegment.objectOfKey(object.key());
-        Optional<ObjectId> id = segment.or(() -> ObjectId.ofKey(object.key()));
-        if (id.isEmpty() || !referenced.covers(id.get()) || referenced.contains(id.get())) {
-            return;
-        }
+    private Optional<ObjectId> idIfOrphan(String key) {
+        return LogSegment.objectOfKey(key)
+                .or(() -> ObjectId.ofKey(key))
+                .filter(id -> referenced.covers(id) && !referenced.contains(id));
+    }
+
+    private void checkOrphan(
+            StoredObject object, ObjectId id, OrphanNotes notes, boolean sweepIsLate, AuditReportBuilder findings) {
         findings.countOrphan(object.sizeBytes());
-        long graceMs = segment.isPresent() ? OrphanObjectSweep.SEGMENT_GRACE.toMillis() : 0;
-        if (sweepIsLate && id.get().timeMs() < oldestAllowedMs - graceMs) {
+        long graceMs = object.key().startsWith(LogSegment.KEY_PREFIX) ? OrphanObjectSweep.SEGMENT_GRACE.toMillis() : 0;
+        long dueMs = notes.of(id)
+                .map(note -> RestoreWindow.SHORTEST.endOf(note).toEpochMilli())
+                .orElse(id.timeMs() + graceMs);
+        if (sweepIsLate && dueMs < oldestAllowedMs) {
             findings.add(AuditRule.ORPHANS_ARE_DELETED, object.key(), "no item refers to this object");
+        } else if (notes.of(id).isPresent()) {
+            keptObjects++;
+            keptBytes += object.sizeBytes();
         }
     }
 }

@@ -59,6 +59,16 @@ public final class ItemsByCause implements ItemStore {
     }
 
     @Override
+    public Optional<String> tableName() {
+        return store(CostCause.TABLE_READS).tableName();
+    }
+
+    @Override
+    public boolean isDirectory() {
+        return store(CostCause.TABLE_READS).isDirectory();
+    }
+
+    @Override
     public void eraseDeleted() {
         store(CostCause.OTHER_WRITES).eraseDeleted();
     }

@@ -12,6 +12,7 @@
  * <tr><td>{@code T}</td><td>topic name, '.' as '_'</td><td>{@link io.tidemark.layout.TopicItem}</td></tr>
  * <tr><td>{@code N}</td><td>{@code purge#<topic id>}</td><td>{@link io.tidemark.layout.PendingTopicPurge}</td></tr>
  * <tr><td>same</td><td>{@code sweep}</td><td>{@link io.tidemark.layout.OrphanSweepCursor}</td></tr>
+ * <tr><td>same</td><td>{@code id}</td><td>{@link io.tidemark.layout.TableIdItem}</td></tr>
  * <tr><td>same</td><td>{@code run}</td><td>{@link io.tidemark.layout.LastMaintenanceRun}</td></tr>
  * <tr><td>same</td><td>{@code layout}</td><td>{@link io.tidemark.layout.StoreLayout}</td></tr>
  * <tr><td>same</td><td>{@code sweeping}</td><td>{@link io.tidemark.layout.SweepClaim}</td></tr>
@@ -39,6 +40,7 @@
  * <td>{@link io.tidemark.layout.Subscription}</td></tr>
  * <tr><td>{@code W}</td><td>{@code <time>#<topic id>#<partition>#<subscription>}</td>
  * <td>{@link io.tidemark.layout.DeliveryRetryTimer}</td></tr>
+ * <tr><td>{@code O}</td><td>object key</td><td>{@link io.tidemark.layout.OrphanNotesItem}</td></tr>
  * <tr><td>{@code L}</td><td>table name</td><td>{@link io.tidemark.layout.TableItem}</td></tr>
  * <tr><td>{@code G}</td><td>group id</td><td>{@link io.tidemark.layout.GroupItem}</td></tr>
  * <tr><td>{@code U}</td><td>{@code user#<name>}</td><td>{@link io.tidemark.layout.UserItem}</td></tr>

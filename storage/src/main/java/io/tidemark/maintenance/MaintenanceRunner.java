@@ -14,6 +14,7 @@ import io.tidemark.partition.TopicCache;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.sweep.BucketOwnership;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicName;
@@ -62,6 +63,9 @@ public final class MaintenanceRunner {
     private final PurgeAndSweepRunner globalSteps;
     private final LastMaintenanceRun lastRun;
     private final LruCache<PartitionId, Instant> nextReadsOfOffloaded = new LruCache<>(MAX_PARTITIONS_REMEMBERED);
+
+    /** The result of the last check. A run without work relies on it, so that an idle log pays for no check. */
+    private volatile boolean ownedBucket;
 
     public MaintenanceRunner(ObjectStore objects, ItemStore items, RuntimeEnvironment environment) {
         this(objects, items, environment, MaintenanceSettings.USUAL);
@@ -117,8 +121,16 @@ public final class MaintenanceRunner {
         Consumer<List<PartitionMaintenanceTask>> visit = entries -> runner.run(
                 QueuedPartition.of(queue.within(time), entries), () -> globalSteps.freeSpace(stores, time, report));
         DueEntries due = queue.due(time.start(), report.failures());
+        List<PartitionMaintenanceTask> first =
+                request.topics().isEmpty() || request.includes(MaintenanceStepName.END_TRANSACTIONS)
+                        ? beginQueue(due, request, time, report)
+                        : List.of();
+        boolean isIdle = request.isScheduled() && first.isEmpty() && !due.hasNextPortion();
+        if (!(isIdle && ownedBucket) && !checkOwnership(stores, report)) {
+            return report.build(time, sinceLastRun);
+        }
         if (request.topics().isEmpty()) {
-            visit.accept(beginQueue(due, request, time, report));
+            visit.accept(first);
             while (due.hasNextPortion() && !time.isOverForPartitions()) {
                 List<MaintenanceQueueEntry> portion = due.nextPortion();
                 if (due.canLookAhead()) {
@@ -130,14 +142,23 @@ public final class MaintenanceRunner {
             due.waitingPartitions().forEach(report::leftDue);
             globalSteps.run(request, stores, time, report);
         } else {
-            if (request.includes(MaintenanceStepName.END_TRANSACTIONS)) {
-                beginQueue(due, request, time, report);
-            }
             visit.accept(request.topics().stream()
                     .flatMap(topic -> partitionsOf(topic, time, report))
                     .toList());
         }
         return report.build(time, sinceLastRun);
+    }
+
+    private boolean checkOwnership(MaintenanceStores stores, MaintenanceReportBuilder report) {
+        try {
+            new BucketOwnership(stores.objects(), stores.items()).require(environment.random());
+            ownedBucket = true;
+            return true;
+        } catch (RuntimeException e) {
+            ownedBucket = false;
+            report.failures().failed(Optional.empty(), "owner of the bucket", e);
+            return false;
+        }
     }
 
     /**

@@ -10,7 +10,8 @@ import java.time.Duration;
  *
  * @param mergeMaxAge age at which pages are merged even if they do not fill a segment; at least
  *     {@link #MIN_MERGE_MAX_AGE}
- * @param sweepGrace grace period before an unused object is deleted; at least {@link #MIN_SWEEP_GRACE}
+ * @param sweepGrace grace period before an unused object is deleted; at least {@link #MIN_SWEEP_GRACE}. A
+ *     bucket keeps it for at least 24 hours after its last use, for a restore of the table.
  * @param parallel number of partitions maintained at once, 1 to {@link #MAX_PARALLEL}. Each can need 100 MiB of memory.
  * @param isOnlyProcess true if no other process uses the stores. The grace period is then only a few seconds, instead
  *     of {@code sweepGrace}. So maintenance runs execute one at a time. Otherwise a sweep could delete a segment that a

@@ -1,11 +1,11 @@
 package io.tidemark.migration;
 
-import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.PartitionItemKeys;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.SweepItem;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.Backoff;
@@ -146,15 +146,15 @@ public final class Migration {
      * again, and queues the partitions that have segments to join.
      */
     private ConditionalWriteResult<Item> restartSweep() {
-        Optional<Instant> begun;
+        Optional<SweepItem> last;
         try {
-            begun = items.get(OrphanSweepCursor.key())
-                    .map(item -> OrphanSweepCursor.decode(item).begunAt());
+            last = SweepItem.read(items);
         } catch (UnreadableItemException e) {
-            begun = Optional.empty();
+            last = Optional.empty();
         }
-        Item cursor = OrphanSweepCursor.begin(begun.orElse(Instant.EPOCH)).encode();
-        return items.put(OrphanSweepCursor.key(), ItemFormatVersion.forSwaps(cursor), List.of());
+        Instant begun = last.map(item -> item.cursor().begunAt()).orElse(Instant.EPOCH);
+        SweepItem next = new SweepItem(OrphanSweepCursor.begin(begun), last.flatMap(SweepItem::notedMs), true);
+        return items.put(OrphanSweepCursor.key(), next.encode(), List.of());
     }
 
     private <T> T retry(Supplier<T> call) {

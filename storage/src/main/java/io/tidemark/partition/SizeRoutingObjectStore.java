@@ -66,7 +66,12 @@ public final class SizeRoutingObjectStore implements ObjectStore {
 
     /** Works like {@link #of}, but uses {@code items} also if {@code objects} already has an item store. */
     public static ObjectStore through(ObjectStore objects, ItemStore items, Executor executor) {
-        return of(objects instanceof SizeRoutingObjectStore routing ? routing.objects : objects, items, executor);
+        return of(bucketOf(objects), items, executor);
+    }
+
+    /** Returns the store without the small objects. */
+    public static ObjectStore bucketOf(ObjectStore objects) {
+        return objects instanceof SizeRoutingObjectStore routing ? routing.objects : objects;
     }
 
     @Override

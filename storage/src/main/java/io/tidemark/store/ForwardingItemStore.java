@@ -34,6 +34,16 @@ public class ForwardingItemStore implements ItemStore {
     }
 
     @Override
+    public Optional<String> tableName() {
+        return items.tableName();
+    }
+
+    @Override
+    public boolean isDirectory() {
+        return items.isDirectory();
+    }
+
+    @Override
     public void eraseDeleted() {
         items.eraseDeleted();
     }

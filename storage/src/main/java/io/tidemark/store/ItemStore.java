@@ -86,6 +86,16 @@ public interface ItemStore {
      */
     default void eraseDeleted() {}
 
+    /** Returns the name of the table, if it has one. A restored copy has the same items, but another name. */
+    default Optional<String> tableName() {
+        return Optional.empty();
+    }
+
+    /** Returns whether the items are in one directory with their objects, so that each backup has both. */
+    default boolean isDirectory() {
+        return false;
+    }
+
     /** Throws if there are more than {@link #MAX_KEYS} keys. Implementations of {@link #getAll} call this first. */
     static void checkKeys(Set<ItemKey> keys) {
         if (keys.size() > MAX_KEYS) {

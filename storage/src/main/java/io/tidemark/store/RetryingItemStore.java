@@ -58,6 +58,16 @@ public final class RetryingItemStore implements ItemStore {
     }
 
     @Override
+    public Optional<String> tableName() {
+        return items.tableName();
+    }
+
+    @Override
+    public boolean isDirectory() {
+        return items.isDirectory();
+    }
+
+    @Override
     public void eraseDeleted() {
         items.eraseDeleted();
     }

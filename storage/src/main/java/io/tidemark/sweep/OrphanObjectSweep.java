@@ -3,11 +3,11 @@ package io.tidemark.sweep;
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
+import io.tidemark.layout.OrphanNotesItem;
 import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SweepClaim;
-import io.tidemark.layout.UnreadableItemException;
-import io.tidemark.partition.ParallelTaskRunner;
+import io.tidemark.layout.SweepItem;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -16,18 +16,13 @@ import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.store.StoredObject;
-import io.tidemark.topic.PartitionId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,8 +60,6 @@ public final class OrphanObjectSweep {
     /** Maximum number of objects that the sweep lists, and then deletes, with one request. */
     static final int MAX_LISTED = 1_000;
 
-    private static final int PARTITIONS_AT_ONCE = 16;
-
     private static final Logger LOG = LoggerFactory.getLogger(OrphanObjectSweep.class);
 
     private final ObjectStore objects;
@@ -74,8 +67,8 @@ public final class OrphanObjectSweep {
     private final RuntimeEnvironment environment;
     private final StoreLayout layout;
     private final ReferencedObjectFinder finder;
-    private final Duration grace;
-    private final Duration segmentGrace;
+    private final OrphanDeleter.Rules rules;
+    private final boolean isOnlyProcess;
     private final int maxIds;
 
     /** @param grace how long the sweep keeps an object that no item refers to; at least {@link #MIN_GRACE} */
@@ -94,8 +87,11 @@ public final class OrphanObjectSweep {
         this.environment = environment;
         this.layout = new StoreLayout(items, environment.clock());
         this.finder = new ReferencedObjectFinder(objects, items, environment.executor(), layout);
-        this.grace = grace;
-        this.segmentGrace = SEGMENT_GRACE;
+        this.rules = new OrphanDeleter.Rules(
+                grace,
+                grace.plus(SEGMENT_GRACE),
+                items.isDirectory() ? Optional.empty() : Optional.of(RestoreWindow.of(grace)));
+        this.isOnlyProcess = false;
         this.maxIds = maxIds;
     }
 
@@ -105,8 +101,8 @@ public final class OrphanObjectSweep {
         this.environment = environment;
         this.layout = new StoreLayout(items, environment.clock());
         this.finder = new ReferencedObjectFinder(objects, items, environment.executor(), layout);
-        this.grace = GRACE_OF_ONLY_PROCESS;
-        this.segmentGrace = Duration.ZERO;
+        this.rules = new OrphanDeleter.Rules(GRACE_OF_ONLY_PROCESS, GRACE_OF_ONLY_PROCESS, Optional.empty());
+        this.isOnlyProcess = true;
         this.maxIds = ReferencedObjectIds.MAX_IDS;
     }
 
@@ -131,7 +127,7 @@ public final class OrphanObjectSweep {
      */
     public Optional<OrphanSweepResult> run(Instant now, boolean atOnce, BooleanSupplier isOver) {
         SweepRun run = new SweepRun(now, isOver);
-        if (atOnce || segmentGrace.isZero() || run.begin(false).isEmpty()) {
+        if (atOnce || isOnlyProcess || run.begin(false).isEmpty()) {
             return run.begin(atOnce).map(run::sweep);
         }
         return SweepClaim.take(items, now).flatMap(claim -> {
@@ -168,7 +164,10 @@ public final class OrphanObjectSweep {
         private final BooleanSupplier isOver;
         private final boolean isStoredForSwaps;
         private Optional<OrphanSweepCursor> stored;
-        private volatile Optional<UnreadableItemException> damage = Optional.empty();
+
+        /** The next sweep begins a day after this time, so that it finds all notes due; see {@link SweepItem#notedMs}. */
+        private long notedMs;
+
         private long partitionsRead;
         private long listed;
         private long deleted;
@@ -177,10 +176,11 @@ public final class OrphanObjectSweep {
 
         SweepRun(Instant now, BooleanSupplier isOver) {
             this.now = now;
-            this.objectCutoffMs = now.minus(grace).toEpochMilli();
-            Optional<Item> item = items.get(OrphanSweepCursor.key());
-            this.stored = item.map(OrphanSweepCursor::decode);
-            this.isStoredForSwaps = item.filter(ItemFormatVersion::isForSwaps).isPresent();
+            this.objectCutoffMs = now.minus(rules.commitTime()).toEpochMilli();
+            Optional<SweepItem> item = SweepItem.read(items);
+            this.stored = item.map(SweepItem::cursor);
+            this.notedMs = item.flatMap(SweepItem::notedMs).orElse(0L);
+            this.isStoredForSwaps = item.filter(SweepItem::isForSwaps).isPresent();
             this.isOver = isOver;
         }
 
@@ -189,7 +189,14 @@ public final class OrphanObjectSweep {
             if (stored.isPresent() && !stored.get().done()) {
                 return stored;
             }
-            return atOnce || stored.isEmpty() || isDue(stored.get().begunAt(), now)
+            boolean isDue = stored.isEmpty()
+                    || isDue(
+                            notedMs > 0
+                                    ? Instant.ofEpochMilli(notedMs)
+                                    : stored.get().begunAt(),
+                            now);
+            notedMs = isDue ? 0 : notedMs;
+            return atOnce || isDue
                     ? Optional.of(OrphanSweepCursor.begin(now.truncatedTo(ChronoUnit.MILLIS)))
                     : Optional.empty();
         }
@@ -200,22 +207,23 @@ public final class OrphanObjectSweep {
          */
         OrphanSweepResult sweep(OrphanSweepCursor begin) {
             OrphanSweepCursor cursor = begin;
+            OrphanDeleter deleter = new OrphanDeleter(objects, items, environment, rules, now);
             try {
-                cursor = sweepRanges(begin);
+                cursor = sweepRanges(begin, deleter);
             } catch (StoreUnavailableException e) {
                 if (e.kind() != StoreUnavailableException.Kind.THROTTLED) {
                     throw e;
                 }
                 LOG.warn("the sweep is throttled, and the next run continues it, reason={}", e.getMessage());
             }
-            if (damage.isPresent()) {
-                throw damage.get();
+            if (deleter.damage().isPresent()) {
+                throw deleter.damage().get();
             }
             return new OrphanSweepResult(
                     cursor.done(), partitionsRead, listed, deleted, bytesDeleted, restored, stored.orElse(cursor));
         }
 
-        private OrphanSweepCursor sweepRanges(OrphanSweepCursor begin) {
+        private OrphanSweepCursor sweepRanges(OrphanSweepCursor begin, OrphanDeleter deleter) {
             OrphanSweepCursor cursor = begin;
             while (!cursor.done() && !isOver.getAsBoolean()) {
                 ReferencedObjectIds referenced =
@@ -229,7 +237,7 @@ public final class OrphanObjectSweep {
                     break;
                 }
                 cursor = cursor.narrowedTo(referenced.toPrefix());
-                Optional<OrphanSweepCursor> next = deleteOrphans(cursor, referenced);
+                Optional<OrphanSweepCursor> next = deleteOrphans(cursor, referenced, deleter);
                 if (next.isEmpty()) {
                     break;
                 }
@@ -263,18 +271,23 @@ public final class OrphanObjectSweep {
          *
          * @return the position after that range; empty if time runs out, or if another process has taken over the sweep
          */
-        private Optional<OrphanSweepCursor> deleteOrphans(OrphanSweepCursor begin, ReferencedObjectIds referenced) {
+        private Optional<OrphanSweepCursor> deleteOrphans(
+                OrphanSweepCursor begin, ReferencedObjectIds referenced, OrphanDeleter deleter) {
             OrphanSweepCursor cursor = begin;
             while (!isOver.getAsBoolean()) {
                 List<StoredObject> found = list(cursor);
-                delete(found.stream()
-                        .filter(object -> isOrphan(object.key(), referenced))
-                        .toList());
-                delete(orphanSegments(found));
-                listed += found.size();
+                String after = positionOf(cursor);
                 cursor = found.isEmpty()
                         ? cursor.nextRange()
                         : cursor.listedTo(found.get(found.size() - 1).key());
+                List<StoredObject> gone = deleter.sweep(after, positionOf(cursor), found, referenced);
+                listed += found.size();
+                deleted += gone.size();
+                bytesDeleted += gone.stream().mapToLong(StoredObject::sizeBytes).sum();
+                // A sweep that an operator starts in between must not delay the notes of the last one.
+                if (notedMs == 0 || notedMs >= cursor.begunAt().toEpochMilli()) {
+                    notedMs = Math.max(notedMs, deleter.lastNoteMs());
+                }
                 if (!save(cursor)) {
                     return Optional.empty();
                 }
@@ -287,7 +300,7 @@ public final class OrphanObjectSweep {
 
         /** Lists the next objects to check: first those under {@code data/}, then those under {@code segments/}. */
         private List<StoredObject> list(OrphanSweepCursor cursor) {
-            String after = cursor.after().isEmpty() ? ObjectId.keyPrefix(cursor.fromPrefix()) : cursor.after();
+            String after = positionOf(cursor);
             if (isInSegments(cursor)) {
                 return listSegments(cursor, after);
             }
@@ -308,67 +321,16 @@ public final class OrphanObjectSweep {
             return cursor.after().startsWith(LogSegment.KEY_PREFIX);
         }
 
-        private List<StoredObject> orphanSegments(List<StoredObject> found) {
-            long cutoffMs = objectCutoffMs - segmentGrace.toMillis();
-            Map<PartitionId, List<SegmentOrphanFinder.Listed>> old = found.stream()
-                    .flatMap(object -> SegmentOrphanFinder.Listed.of(object).stream())
-                    .filter(object -> object.id().timeMs() < cutoffMs)
-                    .collect(Collectors.groupingBy(
-                            SegmentOrphanFinder.Listed::partition, LinkedHashMap::new, Collectors.toList()));
-            return ParallelTaskRunner.map(
-                            environment.executor(),
-                            PARTITIONS_AT_ONCE,
-                            List.copyOf(old.values()),
-                            own -> orphansOfPartition(own, cutoffMs))
-                    .stream()
-                    .flatMap(List::stream)
-                    .map(SegmentOrphanFinder.Listed::object)
-                    .toList();
-        }
-
-        /** A partition with a damaged item keeps its objects, and fails the run at its end. */
-        private List<SegmentOrphanFinder.Listed> orphansOfPartition(
-                List<SegmentOrphanFinder.Listed> own, long cutoffMs) {
-            try {
-                PartitionId partition = own.get(0).partition();
-                List<SegmentOrphanFinder.Listed> segments =
-                        own.stream().filter(object -> !object.isKeyFile()).toList();
-                List<SegmentOrphanFinder.Listed> keyFiles = own.stream()
-                        .filter(SegmentOrphanFinder.Listed::isKeyFile)
-                        .toList();
-                return Stream.concat(
-                                new KeyFileSweep(items, objects, partition)
-                                        .orphansAmong(keyFiles, environment.clock()).stream(),
-                                new SegmentOrphanFinder(items, partition, cutoffMs)
-                                        .orphansAmong(segments, environment.random()).stream())
-                        .toList();
-            } catch (UnreadableItemException e) {
-                damage = Optional.of(e);
-                return List.of();
+        /** Returns the key up to which all objects are handled. */
+        private static String positionOf(OrphanSweepCursor cursor) {
+            if (cursor.done()) {
+                return OrphanNotesItem.END;
             }
+            return cursor.after().isEmpty() ? ObjectId.keyPrefix(cursor.fromPrefix()) : cursor.after();
         }
 
         private static boolean isBefore(String key, int toPrefix) {
             return toPrefix == ObjectId.PREFIX_COUNT || key.compareTo(ObjectId.keyPrefix(toPrefix)) < 0;
-        }
-
-        /**
-         * Returns whether a batch object may be deleted: no item refers to it, and its grace period is over. Returns false
-         * if the key is not in Tidemark's format.
-         */
-        private boolean isOrphan(String key, ReferencedObjectIds referenced) {
-            return ObjectId.ofKey(key)
-                    .filter(id -> id.timeMs() < objectCutoffMs && referenced.covers(id) && !referenced.contains(id))
-                    .isPresent();
-        }
-
-        private void delete(List<StoredObject> orphans) {
-            if (orphans.isEmpty()) {
-                return;
-            }
-            objects.delete(orphans.stream().map(StoredObject::key).toList());
-            deleted += orphans.size();
-            bytesDeleted += orphans.stream().mapToLong(StoredObject::sizeBytes).sum();
         }
 
         /**
@@ -378,9 +340,7 @@ public final class OrphanObjectSweep {
         private boolean save(OrphanSweepCursor cursor) {
             List<ItemCondition> asRead = stored.map(OrphanSweepCursor::unchangedConditions)
                     .orElseGet(() -> List.of(ItemFormatVersion.absentCondition()));
-            Item item = isStoredForSwaps || layout.allowsSwaps()
-                    ? ItemFormatVersion.forSwaps(cursor.encode())
-                    : cursor.encode();
+            Item item = new SweepItem(cursor, Optional.of(notedMs), isStoredForSwaps || layout.allowsSwaps()).encode();
             if (items.put(OrphanSweepCursor.key(), item, asRead) instanceof ConditionalWriteResult.ConditionFailed) {
                 return false;
             }

@@ -63,7 +63,7 @@ final class SegmentOrphanFinder {
         }
     }
 
-    /** @param cutoffMs the objects are older than this */
+    /** @param cutoffMs a reservation from before this time is given up */
     SegmentOrphanFinder(ItemStore items, PartitionId partition, long cutoffMs) {
         this.items = items;
         this.partition = partition;

@@ -15,6 +15,10 @@
  *       others, and save the position.
  * </ol>
  *
+ * <p>A table can be restored to an earlier time, and then refers to objects that are orphans today. So a sweep only notes an
+ * orphan in the bucket. A later sweep deletes it, if it is still one and its {@link io.tidemark.sweep.RestoreWindow} has ended.
+ * Only the table that {@linkplain io.tidemark.sweep.BucketOwnership owns the bucket} sweeps.
+ *
  * <p>Changes during the sweep are safe:
  *
  * <ul>

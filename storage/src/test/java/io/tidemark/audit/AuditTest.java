@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,7 +52,7 @@ final class AuditTest extends AuditTestLog {
 
         AuditReport deep = env.audit(DEEP);
 
-        assertThat(deep).isEqualTo(new AuditReport(List.of(), 0, 2, 1 + 16 + 4, 2, 0, 0));
+        assertThat(deep).isEqualTo(new AuditReport(List.of(), 0, 2, 1 + 16 + 4, 2, 0, 0, Optional.empty()));
     }
 
     @Test

@@ -32,6 +32,7 @@ import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.TransactionWritingProcess;
 import io.tidemark.sweep.SweepEnvironment;
 import io.tidemark.topic.PartitionId;
@@ -250,6 +251,11 @@ final class CompactedTopicEnvironment extends SweepEnvironment {
     List<StoredRecord> sentRecords() {
         long low = offsets().low();
         return sent.stream().filter(record -> record.offset() >= low).toList();
+    }
+
+    /** Returns the committed records that a new process reads from this table or a copy of it. */
+    List<StoredRecord> readFrom(TestEnvironment table) {
+        return recordsOf(readPages(table.process(), RangeQuery.Order.TIME, 20));
     }
 
     List<String> keyFiles() {

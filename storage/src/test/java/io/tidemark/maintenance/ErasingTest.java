@@ -2,6 +2,7 @@ package io.tidemark.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Exhaustive;
 import io.tidemark.layout.KeyFile;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.producer.ProducerEpoch;
@@ -61,6 +62,45 @@ final class ErasingTest {
 
         assertThat(storedBytes()).contains("public", hashOf("b")).doesNotContain("secret", hashOf("secret"));
         log.assertConsistent("trimmed");
+    }
+
+    /** The record is merged a day after its deletion. The sweep comes at each time of that day, and an operator adds one. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 12, 20, 21, 22, 23})
+    @Exhaustive
+    void largeRecordIsGoneAfterFourDaysWheneverTheSweepComes(int hoursAfterSweep) {
+        log.live(Duration.ofHours(1 + hoursAfterSweep));
+        log.append("a=" + "secret".repeat(999) + "@2", "b=public@3");
+        log.deleteBefore(1);
+
+        for (int hour = 1; hour <= 80; hour++) {
+            log.live(Duration.ofHours(1));
+            if (hour == 70) {
+                log.swept();
+            }
+        }
+
+        assertThat(storedBytes()).contains("public").doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"trim", "compact", "delete"})
+    void segmentsThatAreKeptAfterAJoinGoWithTheirRecords(String removal) {
+        for (int day = 0; day < 4; day++) {
+            log.append("k=" + (day == 1 ? "secret" : "public") + "@1", "other=v@1");
+            log.merge();
+        }
+        log.live(Duration.ofDays(3));
+        assertThat(log.audit().orphanObjects()).isEqualTo(4);
+
+        switch (removal) {
+            case "trim" -> log.deleteBefore(3);
+            case "compact" -> log.setPolicy("compact");
+            default -> log.process().topics().delete(log.topic.name());
+        }
+        log.live(Duration.ofDays(4));
+
+        assertThat(storedBytes()).doesNotContain("secret");
     }
 
     @Test

@@ -53,7 +53,7 @@ final class MaintenanceSettingsTest {
     void orphanObjectsAreDeletedAfterTheConfiguredGracePeriod() {
         SweepEnvironment env = new SweepEnvironment(31);
         env.create("orders", 1);
-        String garbage = env.garbage(Duration.ofHours(5));
+        String garbage = env.smallGarbage(Duration.ofHours(5));
         MaintenanceSettings settings = new MaintenanceSettings(HOUR, Duration.ofHours(5), 1);
 
         run(env, settings, MaintenanceStepName.SWEEP);

@@ -102,7 +102,7 @@ final class PendingMaintenanceEnvironment extends SweepEnvironment {
         }
         swept();
         passes(DAY);
-        swept();
+        sweepAllOrphans();
         assertAuditedAfterSweep(where);
         assertThat(audit().orphanObjects()).as(where).isZero();
         assertThat(items().query(PendingTopicPurge.range(1)).entries())

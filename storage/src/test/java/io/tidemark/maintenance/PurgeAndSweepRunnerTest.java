@@ -40,7 +40,7 @@ final class PurgeAndSweepRunnerTest {
         env.append(topic, 0, 5);
         env.process().topics().delete(topic.name());
         env.passes(Duration.ofDays(1));
-        String garbage = env.garbage(Duration.ofHours(2));
+        String garbage = env.smallGarbage(Duration.ofHours(2));
 
         MaintenanceReport report = maintenance.run(MaintenanceRequest.due(BUDGET));
 
@@ -63,7 +63,7 @@ final class PurgeAndSweepRunnerTest {
         maintenance.run(MaintenanceRequest.due(BUDGET));
         Topic topic = env.create("orders", 1);
         env.append(topic, 0, 5);
-        String garbage = env.garbage(Duration.ofHours(2));
+        String garbage = env.smallGarbage(Duration.ofHours(2));
 
         assertThat(maintenance.run(MaintenanceRequest.due(BUDGET)).swept()).isEmpty();
         assertThat(maintenance

@@ -424,6 +424,8 @@ final class SwapRulesTest {
         settled("delete");
         Runnable frozen = delay(COMMIT, 1, JOIN);
         log.passes(Duration.ofDays(3));
+        log.swept();
+        log.passes(Duration.ofDays(36));
         FaultInjector sweep = new FaultInjector()
                 .beforeFirst(
                         call -> call.kind() == StoreCall.CallType.DELETE_OBJECTS
@@ -456,6 +458,7 @@ final class SwapRulesTest {
                             key -> log.objects().get(key, 0, 1 << 20).orElseThrow()));
             log.deleteBefore(4);
             log.live(Duration.ofDays(3));
+            log.sweepAllOrphans();
             assertThat(versions.keySet()).noneMatch(log::exists);
 
             log.itemsOf(log.partition).forEach(entry -> log.items().delete(entry.key(), List.of()));

@@ -6,24 +6,30 @@ import io.tidemark.Exhaustive;
 import io.tidemark.audit.AuditRule;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SwapItem;
+import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.producer.ProducerEpoch;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeQuery;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.simulation.run.ActorScheduler;
 import io.tidemark.simulation.run.SimulatedProcess;
+import io.tidemark.store.ObjectStore;
 import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.StoredObject;
 import io.tidemark.topic.TopicConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -35,6 +41,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /**
  * Three processes maintain one partition, with crashes, lost replies and late writes, while others read it. The clock jumps
  * by hours and days, so a stalled process is one that was frozen. Half of the reads are by key, mostly with a key index.
+ * The table is copied at random moments. Until a copy is 24 hours old, it is read again whenever an object has been deleted.
  */
 @ResourceLock(SilencedLogger.LOCK)
 @Exhaustive
@@ -63,6 +70,8 @@ final class SwapSimulationTest {
         private final Set<StoredRecord> seen = new HashSet<>();
         private final Set<StoredRecord> gone = new HashSet<>();
         private List<LogSegment> segments = List.of();
+        private final Map<TestEnvironment, List<StoredRecord>> backups = new LinkedHashMap<>();
+        private List<String> objects = List.of();
         private boolean isOver;
         private int joins;
 
@@ -77,7 +86,10 @@ final class SwapSimulationTest {
                     random.nextBoolean() ? "0" : "0.3",
                     "segment.ms",
                     "60000");
-            this.scheduler = new ActorScheduler(random, this::observe);
+            this.scheduler = new ActorScheduler(random, () -> {
+                observe();
+                readBackups();
+            });
         }
 
         int run() throws InterruptedException {
@@ -89,6 +101,7 @@ final class SwapSimulationTest {
             actors.add(repeat(0, this::read));
             actors.add(repeat(0, this::read));
             actors.add(repeat(0, this::lookUp));
+            actors.add(repeat(0, process -> backUp()));
             scheduler.run(actors);
             observe();
             log.assertNoRecordLost("after the faults");
@@ -97,14 +110,17 @@ final class SwapSimulationTest {
                             || finding.detail().endsWith(".keys is damaged"));
             log.open().forEach(producer -> log.end(producer, true));
             for (int run = 0; run < 14; run++) {
+                backUp();
                 log.passes(Duration.ofHours(13));
                 assertThat(log.runDue(StoreInterceptor.NONE).failed()).isEmpty();
+                readBackups();
             }
             int joinsUnderFaults = joins;
             log.run(Set.of(MaintenanceStepName.INDEX_KEYS));
             observe();
             log.assertConsistent("at rest");
             log.assertRangesEqualAScan("at rest");
+            log.sweepAllOrphans();
             assertThat(log.audit().orphanObjects()).isZero();
             assertThat(SwapItem.read(log.items(), log.partition).swap()).isEmpty();
             assertThat(segments)
@@ -112,6 +128,25 @@ final class SwapSimulationTest {
                             || segment.hasRecordsBelow(log.offsets().low())
                             || isCovered(segment));
             return joinsUnderFaults;
+        }
+
+        private void backUp() {
+            if (isOver || random.nextInt(3) == 0) {
+                backups.put(log.copyOfTable(), log.visibleRecords());
+            }
+        }
+
+        private void readBackups() {
+            List<String> before = objects;
+            objects = SizeRoutingObjectStore.bucketOf(log.objects()).list("", "", ObjectStore.MAX_LISTED).stream()
+                    .map(StoredObject::key)
+                    .toList();
+            backups.keySet()
+                    .removeIf(copy -> !copy.now().plus(Duration.ofHours(24)).isAfter(log.now()));
+            if (!objects.equals(before) && !objects.containsAll(before)) {
+                backups.forEach(
+                        (copy, records) -> assertThat(log.readFrom(copy)).isEqualTo(records));
+            }
         }
 
         private boolean isCovered(LogSegment segment) {

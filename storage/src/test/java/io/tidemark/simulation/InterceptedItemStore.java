@@ -39,6 +39,16 @@ public final class InterceptedItemStore implements ItemStore {
     }
 
     @Override
+    public Optional<String> tableName() {
+        return items.tableName();
+    }
+
+    @Override
+    public boolean isDirectory() {
+        return items.isDirectory();
+    }
+
+    @Override
     public void eraseDeleted() {
         items.eraseDeleted();
     }

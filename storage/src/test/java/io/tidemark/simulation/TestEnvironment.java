@@ -29,13 +29,20 @@ import io.tidemark.produce.ProduceRequest;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.record.StoredBatch;
+import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ForwardingItemStore;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
+import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
+import io.tidemark.store.ItemRangeQuery;
 import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemUpdate;
 import io.tidemark.store.NewStores;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicPartition;
@@ -46,6 +53,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
@@ -61,6 +70,7 @@ public class TestEnvironment {
     private static final int MAX_ITEMS = 1_000;
 
     private final ManualClock clock = new ManualClock(START.toEpochMilli());
+    private final Set<String> partitionKeys = ConcurrentHashMap.newKeySet();
     private final ItemStore items;
     private final ObjectStore objects;
     private final RuntimeEnvironment environment;
@@ -74,7 +84,7 @@ public class TestEnvironment {
     }
 
     protected TestEnvironment(ItemStore items, ObjectStore objects, RandomGenerator random, Executor executor) {
-        this.items = new SharedClockItemStore(items, clock);
+        this.items = new SharedClockItemStore(new KeyRecorder(items, partitionKeys), clock);
         this.objects = objects;
         this.environment = new RuntimeEnvironment(clock, random, pause -> {}, executor);
     }
@@ -95,6 +105,40 @@ public class TestEnvironment {
         public Instant now(Clock processClock) {
             return clock.instant();
         }
+    }
+
+    /** Remembers all partition keys, because a store cannot list them. */
+    private static final class KeyRecorder extends ForwardingItemStore {
+        private final Set<String> keys;
+
+        KeyRecorder(ItemStore items, Set<String> keys) {
+            super(items);
+            this.keys = keys;
+        }
+
+        @Override
+        public ConditionalWriteResult<Item> put(ItemKey key, Item item, List<ItemCondition> conditions) {
+            keys.add(key.partitionKey());
+            return super.put(key, item, conditions);
+        }
+
+        @Override
+        public ConditionalWriteResult<Item> update(ItemKey key, ItemUpdate update) {
+            keys.add(key.partitionKey());
+            return super.update(key, update);
+        }
+    }
+
+    /** Returns an environment with a copy of all items, and the same bucket. Its clock stays at the time of the copy. */
+    public final TestEnvironment copyOfTable() {
+        TestEnvironment copy = new TestEnvironment(
+                EmbeddedStore.inMemory().items(), objects, new Random(clock.millis()), Runnable::run);
+        copy.passes(Duration.between(START, now()));
+        for (String key : partitionKeys) {
+            new ItemIterator(items, ItemRangeQuery.ascending(key, " ", "~", MAX_ITEMS))
+                    .forEachRemaining(entry -> copy.items.put(entry.key(), entry.item(), List.of()));
+        }
+        return copy;
     }
 
     public final ItemStore items() {

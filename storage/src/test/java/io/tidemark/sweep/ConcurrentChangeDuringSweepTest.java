@@ -113,7 +113,7 @@ final class ConcurrentChangeDuringSweepTest {
             env.assertAuditedAfterSweep(where + ", after another sweep");
             assertThat(env.audit().orphanObjects()).as(where).isZero();
         }
-        assertThat(deletes).as("failures after the deletion").isBetween(1, 7);
+        assertThat(deletes).as("failures after the deletion").isBetween(1, 9);
     }
 
     @Test
@@ -148,6 +148,7 @@ final class ConcurrentChangeDuringSweepTest {
         for (int i = 0; i < GARBAGE; i++) {
             env.garbage(Duration.ofHours(2));
         }
+        env.noteOrphans();
         return topic;
     }
 

@@ -54,6 +54,7 @@ final class DeletedTopicPurgeTest {
         assertThat(env.itemsOf(topic.partition(1))).isEmpty();
         assertThat(entry(topic).map(PendingTopicPurge::cause)).contains(Cause.PURGED);
         env.passes(Duration.ofDays(2));
+        env.noteOrphans();
         env.swept();
         assertThat(env.keys("segments/" + topic.id())).isEmpty();
         assertThat(env.readAll(other, 0)).isEqualTo(40);

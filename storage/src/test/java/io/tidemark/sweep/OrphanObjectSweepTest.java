@@ -34,10 +34,11 @@ final class OrphanObjectSweepTest {
     private final SweepEnvironment env = new SweepEnvironment(31);
 
     @Test
-    void orphanObjectOlderThanGracePeriodIsDeleted() {
+    void orphanObjectOlderThanAnHourIsNotedAndDeletedADayLater() {
         String older = env.garbage(HOUR.plus(MILLI));
         String asOld = env.garbage(HOUR);
         String younger = env.garbage(HOUR.minus(MILLI));
+        env.noteOrphans();
 
         OrphanSweepResult swept = env.swept();
 
@@ -59,6 +60,7 @@ final class OrphanObjectSweepTest {
         }
         env.passes(DAY);
         env.garbage(DAY);
+        env.noteOrphans();
 
         OrphanSweepResult swept = env.swept();
 
@@ -67,10 +69,11 @@ final class OrphanObjectSweepTest {
     }
 
     @Test
-    void orphanSegmentIsKeptOneDayLongerThanOtherObjects() {
-        Topic topic = env.create("orders", 1);
-        String older = env.segmentGarbage(topic.partition(0), HOUR.plus(DAY).plus(MILLI));
-        String asOld = env.segmentGarbage(topic.partition(0), HOUR.plus(DAY));
+    void orphanSegmentIsKeptForMoreThanADayAndAnHour() {
+        Topic topic = env.create("orders", 1, Map.of("cleanup.policy", "compact"));
+        String older = env.segmentGarbage(topic.partition(0), HOUR.plus(MILLI));
+        String asOld = env.segmentGarbage(topic.partition(0), HOUR);
+        env.noteOrphans();
 
         assertThat(env.swept().objectsDeleted()).isEqualTo(1);
 
@@ -147,7 +150,7 @@ final class OrphanObjectSweepTest {
             env.objects().putIfAbsent(key, Bytes.utf8("x"));
         }
 
-        assertThat(env.swept().objectsDeleted()).isZero();
+        env.sweepAllOrphans();
         assertThat(env.keys("")).hasSize(4);
     }
 
@@ -170,8 +173,8 @@ final class OrphanObjectSweepTest {
                 .hasMessageContaining("PT1H or more");
         OrphanObjectSweep patient =
                 new OrphanObjectSweep(env.objects(), env.items(), env.environment(), HOUR.plus(MILLI));
-        String kept = env.garbage(HOUR.plus(MILLI));
-        String swept = env.garbage(HOUR.plus(MILLI).plus(MILLI));
+        String kept = env.smallGarbage(HOUR.plus(MILLI));
+        String swept = env.smallGarbage(HOUR.plus(MILLI).plus(MILLI));
 
         patient.run(env.now(), false, () -> false);
 
@@ -185,6 +188,7 @@ final class OrphanObjectSweepTest {
         env.append(topic, 0, 5);
         env.passes(DAY);
         IntStream.range(0, 2_500).forEach(i -> env.garbage(HOUR.plus(MILLI)));
+        env.noteOrphans();
         int runs = 0;
         long deleted = 0;
         boolean finished = false;
@@ -210,7 +214,7 @@ final class OrphanObjectSweepTest {
         Topic topic = env.create("orders", 1);
         env.append(topic, 0, 5);
         env.passes(DAY);
-        env.garbage(DAY);
+        env.smallGarbage(DAY);
         int[] asked = {0};
 
         OrphanSweepResult swept = env.sweep()
@@ -236,6 +240,9 @@ final class OrphanObjectSweepTest {
         List<String> segments = new ArrayList<>();
         IntStream.range(0, 50).forEach(i -> segments.add(env.segmentGarbage(topic.partition(0), DAY.multipliedBy(2))));
         OrphanObjectSweep narrow = new OrphanObjectSweep(env.objects(), env.items(), env.environment(), HOUR, 100);
+        assertThat(narrow.run(env.now(), false, () -> false).orElseThrow().objectsDeleted())
+                .isZero();
+        env.passes(DAY.multipliedBy(36));
 
         OrphanSweepResult swept = narrow.run(env.now(), false, () -> false).orElseThrow();
 
@@ -249,6 +256,7 @@ final class OrphanObjectSweepTest {
     void sweepFailsIfPartitionHeadIsMissing() {
         Topic topic = env.create("orders", 2);
         String garbage = env.garbage(DAY);
+        env.noteOrphans();
         env.items().delete(PartitionHead.key(topic.partition(1)), List.of());
 
         assertThatThrownBy(env::swept).isInstanceOf(IllegalStateException.class).hasMessageContaining("no head");
@@ -261,7 +269,7 @@ final class OrphanObjectSweepTest {
         env.append(topic, 1, 5);
         env.passes(DAY);
         FaultInjector watched = new FaultInjector();
-        watched.beforeCall(3, () -> {
+        watched.beforeCall(4, () -> {
             env.process().topics().delete(topic.name());
         });
         OrphanObjectSweep sweep =
@@ -296,6 +304,7 @@ final class OrphanObjectSweepTest {
     @Test
     void sweepDeletesNothingIfItsSavedProgressHasANewerFormatVersion() {
         String garbage = env.garbage(DAY);
+        env.noteOrphans();
         env.items().put(OrphanSweepCursor.key(), new Item(Map.of("v", ItemValue.of(6))), List.of());
 
         assertThatThrownBy(env::swept).hasMessageContaining("layout version 6");
@@ -328,6 +337,7 @@ final class OrphanObjectSweepTest {
                 IntStream.range(0, 2_000).mapToObj(i -> env.garbage(DAY)).toList();
         assertThat(all.stream().map(key -> key.substring(5, 7)).distinct()).contains("00", "ff");
         assertThat(all).allMatch(key -> ObjectId.ofKey(key).isPresent());
+        env.noteOrphans();
 
         assertThat(env.swept().objectsDeleted()).isEqualTo(2_000);
         assertThat(env.keys("data/")).isEmpty();

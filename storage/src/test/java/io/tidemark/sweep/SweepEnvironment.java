@@ -94,9 +94,27 @@ public class SweepEnvironment extends TestEnvironment {
         return swept;
     }
 
+    /** Lets a sweep note the orphans, and moves the clock to when these notes are due. */
+    public final void noteOrphans() {
+        swept();
+        passes(RestoreWindow.SHORTEST.length());
+    }
+
+    /** Deletes all orphans, also the segments that are kept after a join. Moves the clock by 36 days. */
+    public final void sweepAllOrphans() {
+        swept();
+        passes(Duration.ofDays(36));
+        swept();
+    }
+
     /** Stores an orphan batch object of this age, and returns its key. */
     public final String garbage(Duration age) {
         return put(newObjectId(age).objectKey());
+    }
+
+    /** Stores an orphan batch object of this age in the table, where it needs no note. Returns its key. */
+    public final String smallGarbage(Duration age) {
+        return put(newObjectId(age).forSize(1).objectKey());
     }
 
     /** Stores an orphan segment object of this age, and returns its key. */

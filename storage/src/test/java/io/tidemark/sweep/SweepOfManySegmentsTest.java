@@ -50,6 +50,8 @@ final class SweepOfManySegmentsTest {
             live.add(store(offset));
         }
         env.passes(Duration.ofDays(2));
+        env.swept();
+        env.passes(Duration.ofDays(36));
     }
 
     private String store(long offset) {

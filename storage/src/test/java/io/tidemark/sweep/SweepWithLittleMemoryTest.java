@@ -29,6 +29,8 @@ final class SweepWithLittleMemoryTest {
         env.passes(Duration.ofDays(3));
         OrphanObjectSweep narrow = new OrphanObjectSweep(
                 env.objects(), env.items(), env.environment(), OrphanObjectSweep.MIN_GRACE, PARTITIONS / 4);
+        narrow.run(env.now(), true, () -> false);
+        env.passes(Duration.ofDays(36));
 
         OrphanSweepResult swept = narrow.run(env.now(), true, () -> false).orElseThrow();
 

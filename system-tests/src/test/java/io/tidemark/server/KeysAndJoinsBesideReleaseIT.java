@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.cli.CommandResult;
+import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.KeyFileList;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.ObjectId;
@@ -134,7 +135,11 @@ class KeysAndJoinsBesideReleaseIT {
         }
 
         assertThat(keyFiles).hasSize(2);
-        assertThat(objects()).as(report).containsAll(keyFiles).doesNotContain(orphan);
+        assertThat(objects())
+                .as(report)
+                .containsAll(keyFiles)
+                .contains(BucketMark.key(1))
+                .doesNotContain(orphan);
         log.assertReadsByKeyEqualAScan();
     }
 

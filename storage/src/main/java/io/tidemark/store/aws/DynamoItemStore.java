@@ -160,6 +160,12 @@ final class DynamoItemStore implements ItemStore {
     }
 
     @Override
+    public Optional<String> tableName() {
+        // DynamoDB also takes the ARN of a table, which ends with "/NAME".
+        return Optional.of(table.substring(table.lastIndexOf('/') + 1));
+    }
+
+    @Override
     public ItemQueryResult query(ItemRangeQuery range) {
         String partition = range.partition();
         if (new ItemKey(partition, range.from()).compareTo(new ItemKey(partition, range.to())) > 0) {

@@ -97,6 +97,11 @@ public final class EmbeddedItemStore implements ItemStore, AutoCloseable {
     }
 
     @Override
+    public boolean isDirectory() {
+        return files.isPresent();
+    }
+
+    @Override
     public Optional<Item> get(ItemKey key) {
         return read(stored -> Optional.ofNullable(stored.get(key)).map(EncodedItem::item));
     }

@@ -86,6 +86,16 @@ public final class MeteredItemStore implements ItemStore {
     }
 
     @Override
+    public Optional<String> tableName() {
+        return items.tableName();
+    }
+
+    @Override
+    public boolean isDirectory() {
+        return items.isDirectory();
+    }
+
+    @Override
     public void eraseDeleted() {
         items.eraseDeleted();
     }

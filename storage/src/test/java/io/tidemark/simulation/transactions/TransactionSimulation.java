@@ -189,8 +189,11 @@ final class TransactionSimulation {
         }
         assertNothingIsOpen();
         passDays(process, 5);
-        // Maintenance sweeps only once a day, so some unused objects may be left. Force a sweep to delete them.
+        // Maintenance sweeps only once a day, so some unused objects may be left. One sweep notes them, and a later one
+        // deletes them.
         MaintenanceRequest sweep = new MaintenanceRequest(MINUTE, Set.of(MaintenanceStepName.SWEEP), Set.of());
+        assertThat(process.maintain(sweep).failed()).isEmpty();
+        env.clock().advance(Duration.ofDays(36));
         assertThat(process.maintain(sweep).failed()).isEmpty();
         assertNothingIsOpen();
         AuditReport report =

@@ -1,0 +1,204 @@
+package io.tidemark.sweep;
+
+import io.tidemark.layout.BatchReference;
+import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.BucketMark;
+import io.tidemark.layout.ItemFormatVersion;
+import io.tidemark.layout.LogSegment;
+import io.tidemark.layout.ObjectId;
+import io.tidemark.layout.OrphanSweepCursor;
+import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.SweepItem;
+import io.tidemark.layout.TableIdItem;
+import io.tidemark.layout.TopicItem;
+import io.tidemark.partition.PartitionHeadStore;
+import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemIterator;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemQueryResult;
+import io.tidemark.store.ItemRangeQuery;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.StoredObject;
+import io.tidemark.topic.PartitionId;
+import io.tidemark.topic.Topic;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiPredicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a bucket belongs to a table. To any other table, such as an empty or a restored one, live objects look
+ * like orphans. A store without a {@linkplain ItemStore#tableName name}, such as a directory, needs no mark. Thread-safe.
+ */
+public final class BucketOwnership {
+    private static final int ITEMS_PER_QUERY = 100;
+
+    private final ObjectStore bucket;
+    private final ItemStore items;
+
+    public BucketOwnership(ObjectStore objects, ItemStore items) {
+        this.bucket = SizeRoutingObjectStore.bucketOf(objects);
+        this.items = items;
+    }
+
+    /**
+     * Checks that the bucket belongs to this table. Marks a bucket that has no mark yet, unless it is another log's.
+     *
+     * @throws IllegalStateException if the bucket belongs to another table
+     */
+    public void require(RandomGenerator random) {
+        if (items.tableName().isEmpty()) {
+            return;
+        }
+        Optional<BucketMark> mark = readMark().or(() -> markIfOwn(random));
+        if (mark.filter(this::namesThisTable).isEmpty()) {
+            throw refusal(mark);
+        }
+    }
+
+    /** Describes the table that the bucket names, if that is not this one. Only reads. */
+    public Optional<String> otherOwner() {
+        return items.tableName()
+                .flatMap(name -> readMark())
+                .filter(mark -> !namesThisTable(mark))
+                .map(this::describe);
+    }
+
+    /** Hands the bucket to this table. Its new id voids all notes, and a new sweep begins. After a failure, call it again. */
+    public void adopt(RuntimeEnvironment environment) {
+        String id = newId(environment.random());
+        items.put(TableIdItem.KEY, TableIdItem.encode(id), List.of());
+        SweepItem sweep = new SweepItem(
+                OrphanSweepCursor.begin(items.now(environment.clock())),
+                Optional.of(0L),
+                new StoreLayout(items, environment.clock()).allowsSwaps());
+        items.put(OrphanSweepCursor.key(), sweep.encode(), List.of());
+        putMark(highestNumber() + 1, id);
+        // Another process may have taken that number.
+        require(environment.random());
+    }
+
+    /** Returns whether the bucket has objects of a log, and the table refers to none of them. */
+    public boolean hasOnlyUnknownObjects() {
+        return (hasObjectsOfALog(ObjectId.KEY_PREFIX) || hasObjectsOfALog(LogSegment.KEY_PREFIX))
+                && !refersToAnObject();
+    }
+
+    private Optional<BucketMark> markIfOwn(RandomGenerator random) {
+        if (SweepItem.read(items).filter(SweepItem::isFromEarlierSweep).isPresent() || !hasOnlyUnknownObjects()) {
+            items.put(TableIdItem.KEY, TableIdItem.encode(newId(random)), List.of(ItemFormatVersion.absentCondition()));
+            putMark(1, TableIdItem.read(items).orElseThrow());
+        }
+        // Another run may have been faster.
+        return readMark();
+    }
+
+    private static String newId(RandomGenerator random) {
+        return new UUID(random.nextLong(), random.nextLong()).toString();
+    }
+
+    private void putMark(long number, String id) {
+        bucket.putIfAbsent(BucketMark.key(number), new BucketMark(id, name()).encode());
+    }
+
+    private Optional<BucketMark> readMark() {
+        long number = highestNumber();
+        return number == 0
+                ? Optional.empty()
+                : bucket.get(BucketMark.key(number), 0, BucketMark.MAX_BYTES).map(BucketMark::decode);
+    }
+
+    private long highestNumber() {
+        return keys(BucketMark.KEY_PREFIX).mapToLong(BucketMark::numberOf).max().orElse(0);
+    }
+
+    private boolean namesThisTable(BucketMark mark) {
+        return mark.tableName().equals(name()) && TableIdItem.read(items).equals(Optional.of(mark.tableId()));
+    }
+
+    private String name() {
+        return items.tableName().orElseThrow();
+    }
+
+    private String describe(BucketMark mark) {
+        if (mark.tableName().isEmpty()) {
+            return "an unknown table, whose mark is damaged";
+        }
+        return (mark.tableName().equals(name()) ? "an earlier table with the name " : "the table ") + mark.tableName();
+    }
+
+    private IllegalStateException refusal(Optional<BucketMark> mark) {
+        return new IllegalStateException("The bucket belongs to "
+                + mark.map(this::describe).orElse("an unknown table, whose objects it has")
+                + ", and not to this table, " + name()
+                + ". So maintenance only ends transactions. The other table's maintenance can delete this table's writes"
+                + " of more than 4,000 bytes. Correct the name of the table or the bucket. Or, if this table replaces the"
+                + " other one, run `tidemark adopt-bucket --table " + name()
+                + " --bucket BUCKET`; see docs/backup-and-restore.md.");
+    }
+
+    private boolean hasObjectsOfALog(String prefix) {
+        return keys(prefix)
+                .anyMatch(key -> ObjectId.ofKey(key).isPresent()
+                        || LogSegment.objectOfKey(key).isPresent());
+    }
+
+    private Stream<String> keys(String prefix) {
+        return Stream.iterate(
+                        bucket.list(prefix, "", ObjectStore.MAX_LISTED),
+                        page -> !page.isEmpty(),
+                        page -> page.size() < ObjectStore.MAX_LISTED
+                                ? List.of()
+                                : bucket.list(prefix, page.get(page.size() - 1).key(), ObjectStore.MAX_LISTED))
+                .flatMap(List::stream)
+                .map(StoredObject::key);
+    }
+
+    private boolean refersToAnObject() {
+        return anyItem(TopicItem.range(Optional.empty(), ITEMS_PER_QUERY), (key, item) -> {
+            Topic topic = TopicItem.decode(key, item).topic();
+            return IntStream.range(0, topic.partitionCount())
+                    .mapToObj(topic::partition)
+                    .anyMatch(this::refersToAnObject);
+        });
+    }
+
+    private boolean refersToAnObject(PartitionId partition) {
+        return new PartitionHeadStore(items)
+                        .read(partition)
+                        .filter(head -> hasOneOf(head.tail()))
+                        .isPresent()
+                || anyItem(
+                        BatchReferencePage.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY),
+                        (key, item) ->
+                                hasOneOf(BatchReferencePage.decode(key, item).references()))
+                || anyItem(
+                        LogSegment.between(partition, 0, Long.MAX_VALUE, ITEMS_PER_QUERY),
+                        (key, item) -> bucket.get(LogSegment.decode(key, item).objectKey(partition), 0, 1)
+                                .isPresent());
+    }
+
+    private boolean anyItem(ItemRangeQuery range, BiPredicate<ItemKey, Item> matches) {
+        ItemIterator stored = new ItemIterator(items, range);
+        while (stored.hasNext()) {
+            ItemQueryResult.ItemWithKey entry = stored.next();
+            if (matches.test(entry.key(), entry.item())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasOneOf(List<BatchReference> references) {
+        return references.stream()
+                .anyMatch(reference -> reference instanceof BatchReference.InObject batch
+                        && !batch.object().isSmall()
+                        && bucket.get(batch.object().objectKey(), 0, 1).isPresent());
+    }
+}

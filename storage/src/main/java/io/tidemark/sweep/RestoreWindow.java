@@ -1,0 +1,45 @@
+package io.tidemark.sweep;
+
+import io.tidemark.layout.OrphanNotesItem.Note;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Says how long an orphan stays in the bucket, because a table that is restored to an earlier time may refer to it. Does no I/O.
+ *
+ * @param length a table of this age reads completely
+ */
+public record RestoreWindow(Duration length) {
+    public static final RestoreWindow SHORTEST = new RestoreWindow(Duration.ofHours(24));
+
+    /** As long as DynamoDB can restore a table. A join replaces old records too, so it would harm each of these backups. */
+    private static final Duration AFTER_JOIN = Duration.ofDays(35);
+
+    static RestoreWindow of(Duration grace) {
+        return grace.compareTo(SHORTEST.length) > 0 ? new RestoreWindow(grace) : SHORTEST;
+    }
+
+    /** Returns when the object is deleted, if none of its records leaves the log before. */
+    public Instant endOf(Note note) {
+        return Instant.ofEpochMilli(note.sinceMs()).plus(note.isKeptForJoin() ? AFTER_JOIN.plus(length) : length);
+    }
+
+    /**
+     * Returns the next note of an orphan; empty if it may be deleted.
+     *
+     * @param fresh what this sweep has found
+     */
+    Optional<Note> next(Optional<Note> stored, Note fresh) {
+        Note note = stored.orElse(fresh);
+        long ageMs = fresh.sinceMs() - note.sinceMs();
+        if (ageMs < -length.toMillis()) {
+            // A note from the future comes from a wrong clock, and must not keep deleted records.
+            return Optional.of(fresh);
+        }
+        if (note.isKeptForJoin() && !fresh.isKeptForJoin() && ageMs < AFTER_JOIN.toMillis()) {
+            return Optional.of(fresh);
+        }
+        return Optional.of(note).filter(any -> fresh.sinceMs() < endOf(note).toEpochMilli());
+    }
+}

@@ -1,0 +1,266 @@
+package io.tidemark.sweep;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.Tidemark;
+import io.tidemark.audit.AuditScope;
+import io.tidemark.audit.DataIntegrityAudit;
+import io.tidemark.layout.OrphanSweepCursor;
+import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.layout.StoreLayout;
+import io.tidemark.layout.SweepItem;
+import io.tidemark.log.IsolationLevel;
+import io.tidemark.maintenance.MaintenanceReport;
+import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.migration.Migration;
+import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.producer.ProducerEpoch;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.CompressionCodec;
+import io.tidemark.record.NewRecord;
+import io.tidemark.record.ProducerIdAndSequence;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.InterceptedItemStore;
+import io.tidemark.simulation.InterceptedObjectStore;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.ForwardingItemStore;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ObjectStore;
+import io.tidemark.store.SilencedLogger;
+import io.tidemark.store.StoredObject;
+import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicPartition;
+import io.tidemark.transaction.InitProducerIdParameters;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@ResourceLock(SilencedLogger.LOCK)
+final class BucketOwnershipTest {
+    @RegisterExtension
+    static final SilencedLogger LOG = SilencedLogger.of("io.tidemark");
+
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final MaintenanceRequest DUE = MaintenanceRequest.due(Duration.ofMinutes(5));
+    private static final long[] LARGE = LongStream.range(0, 500).toArray();
+
+    private final SweepEnvironment env = new SweepEnvironment(1);
+    private final ObjectStore bucket = SizeRoutingObjectStore.bucketOf(env.objects());
+    private final ItemStore live = named("live", env.items());
+    private final Topic topic = env.create("orders", 1);
+
+    private static ItemStore named(String name, ItemStore items) {
+        return new ForwardingItemStore(items) {
+            @Override
+            public Optional<String> tableName() {
+                return Optional.of(name);
+            }
+
+            @Override
+            public Instant now(Clock processClock) {
+                return processClock.instant();
+            }
+        };
+    }
+
+    private static ItemStore empty(String name) {
+        return named(name, EmbeddedStore.inMemory().items());
+    }
+
+    private ItemStore restored() {
+        return named("restored", env.copyOfTable().items());
+    }
+
+    private Tidemark open(ItemStore table) {
+        return new Tidemark(bucket, table, env.environment());
+    }
+
+    private Tidemark openLive(StoreInterceptor calls) {
+        return new Tidemark(
+                new InterceptedObjectStore(bucket, calls), new InterceptedItemStore(live, calls), env.environment());
+    }
+
+    private void writeAndMaintain(int days) {
+        for (int day = 0; day < days; day++) {
+            env.append(topic, 0, LARGE);
+            env.passes(DAY.plusHours(1));
+            assertThat(open(live).maintain(DUE).failed()).isEmpty();
+        }
+    }
+
+    private void assertRefused(Tidemark process, String owner) {
+        List<StoredObject> before = bucket.list("", "", 1_000);
+        for (MaintenanceRequest request : List.of(
+                DUE,
+                DUE,
+                new MaintenanceRequest(DAY, Set.of(MaintenanceStepName.SWEEP), Set.of()),
+                new MaintenanceRequest(DAY, Set.of(), Set.of(topic.name())))) {
+            env.passes(DAY);
+            MaintenanceReport report = process.maintain(request);
+            assertThat(report.failed()).hasSize(1);
+            assertThat(report.failed().get(0).reason()).contains("belongs to " + owner, "adopt-bucket", "4,000 bytes");
+            assertThat(report.done().keySet()).isSubsetOf(MaintenanceStepName.END_TRANSACTIONS);
+        }
+        assertThat(bucket.list("", "", 1_000)).isEqualTo(before);
+    }
+
+    @Test
+    void emptyRestoredAndRecreatedTablesChangeNothing() {
+        writeAndMaintain(1);
+        ItemStore restored = restored();
+        writeAndMaintain(2);
+
+        assertRefused(open(empty("typo")), "the table live, and not to this table, typo");
+        assertRefused(open(restored), "the table live, and not to this table, restored");
+        assertRefused(open(empty("live")), "an earlier table with the name live");
+    }
+
+    @Test
+    void otherTableTakesWritesAndEndsTransactions() {
+        writeAndMaintain(1);
+        Tidemark other = open(restored());
+        TopicPartition orders = new TopicPartition(topic.name(), 0);
+        ProducerEpoch producer = TestEnvironment.value(
+                other.initProducer(InitProducerIdParameters.begin(Optional.of("t"), Duration.ofMinutes(1))));
+        Bytes batch = BatchWriter.write(
+                List.of(new NewRecord(1, Optional.empty(), Optional.empty(), List.of())),
+                CompressionCodec.UNCOMPRESSED,
+                Optional.of(new ProducerIdAndSequence(producer.producerId(), producer.epoch(), 0)),
+                true);
+        other.produce(new ProduceRequest(Optional.of("t"), List.of(new PartitionBatch(orders, batch))));
+
+        assertRefused(other, "the table live");
+
+        assertThat(TestEnvironment.value(TestEnvironment.list(other, orders, -1, IsolationLevel.READ_COMMITTED))
+                        .offset())
+                .contains(LARGE.length + 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nothing", "tail", "page", "segment", "earlier sweep"})
+    void unmarkedBucketIsTakenWithoutAStep(String evidence) {
+        bucket.putIfAbsent("data/readme", Bytes.utf8("x"));
+        switch (evidence) {
+            case "nothing" -> env.smallGarbage(DAY);
+            case "earlier sweep" -> {
+                env.garbage(DAY);
+                live.put(
+                        OrphanSweepCursor.key(),
+                        OrphanSweepCursor.begin(env.now()).encode(),
+                        List.of());
+            }
+            default -> IntStream.range(0, evidence.equals("page") ? 16 : 1).forEach(i -> env.append(topic, 0, LARGE));
+        }
+        if (evidence.equals("segment")) {
+            env.mergeAll();
+        }
+
+        assertThat(open(live).maintain(DUE).failed()).isEmpty();
+
+        assertRefused(open(empty("typo")), "the table live");
+    }
+
+    @Test
+    void cursorOfThisReleaseOrOfAMigrationTakesNoUnmarkedBucket() {
+        env.append(topic, 0, LARGE);
+        ItemStore ofOtherBucket = empty("other");
+        new Tidemark(EmbeddedStore.inMemory().objects(), ofOtherBucket, env.environment()).maintain(DUE);
+
+        for (ItemStore table : List.of(empty("typo"), ofOtherBucket)) {
+            table.put(StoreLayout.key(), StoreLayout.encode(4), List.of());
+            new Migration(table, env.environment()).run(Migration.Mode.UNPACED, progress -> {});
+            assertThat(SweepItem.read(table)).isPresent();
+            assertRefused(open(table), "an unknown table");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT, N id", "PUT_OBJECT, segments/owner/"})
+    void firstRunsThatOverlapAgree(StoreCall.CallType kind, String key) {
+        FaultInjector calls = new FaultInjector()
+                .beforeFirst(call -> call.kind() == kind && call.key().startsWith(key), () -> writeAndMaintain(1));
+
+        assertThat(openLive(calls).maintain(DUE).failed()).isEmpty();
+
+        assertThat(calls.triggered()).isTrue();
+        writeAndMaintain(1);
+    }
+
+    @Test
+    void adoptionVoidsTheNotesAndStopsARunningProcessOfTheOldTable() {
+        writeAndMaintain(1);
+        String noted = env.garbage(DAY);
+        writeAndMaintain(1);
+        Tidemark old = open(live);
+        old.maintain(DUE);
+        ItemStore restored = restored();
+        env.passes(DAY);
+
+        new BucketOwnership(bucket, restored).adopt(env.environment());
+
+        assertRefused(old, "the table restored");
+        assertThat(open(restored).maintain(DUE).swept()).isPresent();
+        assertThat(env.exists(noted)).isTrue();
+        env.passes(DAY);
+        assertThat(open(restored).maintain(DUE).failed()).isEmpty();
+        assertThat(env.exists(noted)).isFalse();
+    }
+
+    @Test
+    void sweepDeletesNothingAfterAnAdoptionDuringItsRun() {
+        writeAndMaintain(1);
+        String noted = env.garbage(DAY);
+        writeAndMaintain(1);
+        env.passes(DAY);
+        FaultInjector calls = new FaultInjector()
+                .beforeFirst(
+                        call -> call.key().startsWith("O "),
+                        () -> new BucketOwnership(bucket, restored()).adopt(env.environment()));
+
+        assertThat(openLive(calls).maintain(DUE).failed()).hasSize(1);
+
+        assertThat(env.exists(noted)).isTrue();
+    }
+
+    @Test
+    void auditOfATableOfFourDaysBeforePasses() {
+        writeAndMaintain(2);
+        ItemStore restored = restored();
+        writeAndMaintain(4);
+        DataIntegrityAudit audit = new DataIntegrityAudit(bucket, restored, env.clock());
+
+        assertThat(audit.run(AuditScope.everything()).text()).contains("belongs to the table live", "findings  none");
+        new BucketOwnership(bucket, restored).adopt(env.environment());
+        assertThat(audit.run(AuditScope.everything()).findings()).isEmpty();
+    }
+
+    @Test
+    void idleRunOnlyReadsItsQueue() {
+        FaultInjector calls = new FaultInjector();
+        Tidemark process = openLive(calls);
+        process.maintain(DUE);
+        int before = calls.count();
+
+        process.maintain(DUE);
+
+        assertThat(calls.count() - before).isEqualTo(PartitionMaintenanceTask.SHARDS);
+    }
+}
