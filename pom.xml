@@ -116,6 +116,14 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <!-- Before the BOM of Quarkus, which has another version of the core. -->
+        <groupId>org.testcontainers</groupId>
+        <artifactId>testcontainers-bom</artifactId>
+        <version>${version.testcontainers}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>bom</artifactId>
         <version>${version.aws-sdk}</version>
@@ -442,11 +450,6 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-jdk14</artifactId>
         <version>${version.slf4j}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.testcontainers</groupId>
-        <artifactId>testcontainers-localstack</artifactId>
-        <version>${version.testcontainers}</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>

@@ -18,6 +18,6 @@ runs:
     - uses: actions/setup-node@v5
       with:
         node-version: 22
-    - uses: hashicorp/setup-terraform@v3
+    - uses: hashicorp/setup-terraform@v4
       with:
         terraform_wrapper: false
