@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Writes known times in random spellings, places, zones and encodings. A file must get its true times, or be refused. A
- * file that has only parts from the lists of ordinary ones must not be refused.
+ * file that has only parts from the lists of ordinary ones must not be refused. A file with two readings may get
+ * the other one, with a note that says so.
  */
 @Exhaustive
 class RandomSpellingsTest {
@@ -86,6 +89,7 @@ class RandomSpellingsTest {
             "10.0.0.1 connected",
             "retry at 2031-01-01 10:00:00",
             "7");
+    private static final String LIKE_EPOCH_SECONDS = "1445412480 bytes";
     private static final Choices CONTINUATIONS = new Choices(
             List.of(
                     "\tat com.example.App.main(App.java:7)",
@@ -94,7 +98,7 @@ class RandomSpellingsTest {
                     "  2015-10-21 07:28:00 indented",
                     "since 2015-10-21",
                     "#0 {main}"),
-            List.of("Wednesday, October 21, 2015", "took 00:00:05", "1445412480 bytes"));
+            List.of("Wednesday, October 21, 2015", "took 00:00:05", LIKE_EPOCH_SECONDS));
     private static final List<String> BANNERS = List.of(
             "",
             "START RequestId: 8f507cfc Version: $LATEST\n",
@@ -122,14 +126,20 @@ class RandomSpellingsTest {
 
     @Test
     void fileGetsItsTrueTimesOrIsRefusedAndOrdinaryOnesAreNeverRefused() throws InterruptedException {
-        SeededTestRunner.forEach(1_500, 30_000, seed -> check(new RandomFile(new Random(seed * 0x9E3779B97F4A7C15L))));
+        SeededTestRunner.forEach(1_500, 30_000, this::check);
 
         if (System.getProperty("tidemark.seed") == null) {
             assertThat(List.of(loadedUnusual, refused)).allMatch(count -> count > 0);
         }
     }
 
-    private void check(RandomFile file) {
+    @Test
+    void fileWithTwoReadingsGetsANoteThatNamesTheOtherLines() {
+        check(836_592_634);
+    }
+
+    private void check(long seed) {
+        RandomFile file = new RandomFile(new Random(seed * 0x9E3779B97F4A7C15L));
         Samples samples = new Samples(directory, file.machineZone);
         Loaded loaded;
         try {
@@ -142,8 +152,24 @@ class RandomSpellingsTest {
             refused++;
             return;
         }
+        if (file.text.contains(LIKE_EPOCH_SECONDS) && !loaded.times().equals(file.times)) {
+            assertSecondReadingIsReported(file, loaded);
+            return;
+        }
         assertThat(loaded.times()).as("%s", file).isEqualTo(file.times);
         loadedUnusual += file.isOrdinary ? 0 : 1;
+    }
+
+    /** If the true times have an unknown spelling, the file is also a log in epoch seconds. A note must name their lines. */
+    private static void assertSecondReadingIsReported(RandomFile file, Loaded loaded) {
+        assertThat(loaded.times()).as("%s", file).containsOnly(Instant.ofEpochSecond(1_445_412_480));
+        String notes = String.join("\n", loaded.summary().notes());
+        Matcher note = Pattern.compile("in another place or spelling: (\\d+), the first is line (\\d+)")
+                .matcher(notes);
+        assertThat(note.find()).as("%s%s", file, notes).isTrue();
+        // Some continuations have a time too.
+        assertThat(Integer.parseInt(note.group(1))).as("%s", file).isGreaterThanOrEqualTo(file.times.size());
+        assertThat(Long.parseLong(note.group(2))).as("%s", file).isEqualTo(file.bannerLines + 1);
     }
 
     private static final class RandomFile {
@@ -156,6 +182,7 @@ class RandomSpellingsTest {
         private final byte[] bytes;
         private String name = "sample";
         private boolean isOrdinary = true;
+        private long bannerLines;
 
         RandomFile(Random random) {
             this.random = random;
@@ -205,6 +232,7 @@ class RandomSpellingsTest {
             name += any(List.of("", ".log", ".txt"));
             String place = pick(PLACES);
             StringBuilder lines = new StringBuilder(any(BANNERS));
+            bannerLines = lines.toString().lines().count();
             for (String time : written) {
                 lines.append(place.replace("@", time)).append(any(MESSAGES)).append('\n');
                 while (random.nextInt(5) == 0) {
