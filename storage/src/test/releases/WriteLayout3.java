@@ -20,11 +20,13 @@ import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -41,6 +43,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class WriteLayout3 {
     /** What a later release does after the last server has stopped. */
     static Consumer<Tidemark> lastStep = log -> {};
+
+    /** What a later release does after the last sweep. It gets the time of the sample. */
+    static BiConsumer<EmbeddedStore, Instant> afterHistory = (store, now) -> {};
 
     private static int visits;
 
@@ -69,6 +74,7 @@ public final class WriteLayout3 {
             api.maintain(List.of("seal"), List.of(SampleWriter.VISITS));
             // The table does not have this run yet.
             appendRuns(api.log(), 1);
+            afterHistory.accept(store, data.clock().instant());
         }
         // A start empties the journal, which keeps the sample small.
         try (EmbeddedStore store = EmbeddedStore.open(directory)) {

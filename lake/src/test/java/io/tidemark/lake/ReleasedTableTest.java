@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Exhaustive
 class ReleasedTableTest {
     @ParameterizedTest
-    @ValueSource(ints = {3, 4})
+    @ValueSource(ints = {3, 4, 5})
     void tableKeepsItsRowsAndGetsTheMissingOnesOnce(int layout, @TempDir Path directory) throws IOException {
         ReleasedSample sample = ReleasedSample.stopped(layout, directory);
         DirectoryCatalog catalog = new DirectoryCatalog(sample.data().resolve("tables"));

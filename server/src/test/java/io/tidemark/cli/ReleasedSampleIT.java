@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goes on with the schemas, loads and tables of the releases. The expected values are those in {@code WriteLayout4}. */
 @ParameterizedClass
-@ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+@ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
 @SuppressWarnings("NullAway.Init") // JUnit sets the fields
 @Exhaustive
 final class ReleasedSampleIT {
@@ -38,10 +38,7 @@ final class ReleasedSampleIT {
 
     @BeforeParameterizedClassInvocation
     static void start(String release, @TempDir Path directory) throws IOException, StartupException {
-        ReleasedSample sample = release.equals("0.4.0")
-                ? ReleasedSample.stopped(4, directory)
-                : ReleasedSample.ofRelease(release, directory);
-        Path data = sample.killed().data();
+        Path data = ReleasedSample.ofRelease(release, directory).killed().data();
         files = directory.resolve("files");
         server = LocalServer.start(ServerOptions.DEFAULT
                 .withPort(0)

@@ -62,14 +62,23 @@ class ReleasedDirectoriesTest {
 
     @Test
     void directoryOfTheNewestReleaseAnswersLikeIt() throws IOException {
-        ReleasedSample sample = ReleasedSample.ofRelease("0.7.0", directory);
+        ReleasedSample sample = ReleasedSample.ofRelease("0.8.0", directory);
         try (EmbeddedStore store = EmbeddedStore.open(sample.data())) {
             new MigratedSample(sample, store.objects(), store.items()).assertAnswersLikeItsRelease();
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"0.5.0, false", "0.5.0, true", "0.6.0, false", "0.6.0, true", "0.7.0, false", "0.7.0, true"})
+    @CsvSource({
+        "0.5.0, false",
+        "0.5.0, true",
+        "0.6.0, false",
+        "0.6.0, true",
+        "0.7.0, false",
+        "0.7.0, true",
+        "0.8.0, false",
+        "0.8.0, true"
+    })
     @Exhaustive
     void directoryOfAReleaseAnswersLikeItAndWorkGoesOn(String version, boolean killed) throws IOException {
         ReleasedSample stopped = ReleasedSample.ofRelease(version, directory);

@@ -23,9 +23,14 @@ public record ReleasedSample(int layout, Path data, List<String> answers) {
         return unpack("layout-" + layout, layout, into);
     }
 
-    /** Unpacks what a release from 0.5.0 on has written, as a clean stop has left it. It has all that earlier ones have. */
+    /** Unpacks what a release from 0.4.0 on has written, as a clean stop has left it. It has all that earlier ones have. */
     public static ReleasedSample ofRelease(String version, Path into) throws IOException {
-        return unpack("release-" + version, 4, into);
+        return switch (version) {
+            case "0.4.0" -> stopped(4, into);
+            case "0.5.0", "0.6.0", "0.7.0" -> unpack("release-" + version, 4, into);
+            case "0.8.0" -> stopped(5, into);
+            default -> throw new IllegalArgumentException("there is no sample of release " + version);
+        };
     }
 
     private static ReleasedSample unpack(String name, int layout, Path into) throws IOException {

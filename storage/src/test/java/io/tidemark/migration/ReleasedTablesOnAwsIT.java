@@ -25,9 +25,9 @@ class ReleasedTablesOnAwsIT {
     @TempDir
     Path directory;
 
-    /** The emulator needs long to convert layout 1, so only the thorough run has it. */
+    /** The emulator is slow, so the short run has only the last migration. */
     static IntStream layouts() {
-        return IntStream.rangeClosed(SeededTestRunner.size(2, 1), 4);
+        return IntStream.rangeClosed(SeededTestRunner.size(4, 1), SeededTestRunner.size(4, 5));
     }
 
     @ParameterizedTest

@@ -179,6 +179,25 @@ public final class SampleWriter {
         }
     }
 
+    /** Runs work whose calls to the item store all fail, from the {@code number}th call that matches the pattern. */
+    public void crashAt(String pattern, int number, Runnable work) {
+        RuntimeException crash = new IllegalStateException("the process stops here");
+        AtomicInteger matches = new AtomicInteger();
+        beforeCall = call -> {
+            if (matches.addAndGet(call.matches(pattern) ? 1 : 0) >= number) {
+                throw crash;
+            }
+        };
+        try {
+            work.run();
+        } catch (IllegalStateException e) {
+            if (!e.equals(crash)) {
+                throw e;
+            }
+        }
+        beforeCall = call -> {};
+    }
+
     private Producer begin(ReleaseApi api, String id) {
         Producer producer = api.initProducer(Optional.of(id));
         api.produce(Optional.of(id), PAYMENTS, 0, batch(producer, 0, true, id));
