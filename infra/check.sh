@@ -1,9 +1,17 @@
 #!/usr/bin/env bash
 # Checks the Terraform code without AWS: format, validity, tests, and the policy check of the examples' plans.
 #
+# usage: infra/check.sh [--full]     without --full, it plans only the example "complete"
+#
 # It needs terraform and python3. offline.sh finds the AWS provider.
 set -euo pipefail
 cd "$(dirname "$0")"
+
+case $* in
+    '') full=false examples=(complete) ;;
+    --full) full=true examples=(minimal frugal server tables topics complete) ;;
+    *) echo "usage: infra/check.sh [--full]" >&2 && exit 2 ;;
+esac
 
 for tool in terraform python3; do
     if ! command -v "$tool" >/dev/null; then
@@ -47,7 +55,7 @@ for first in aws_iam_role_policy.function aws_dynamodb_table.log aws_s3_bucket.l
     }
 done
 
-for folder in modules/tidemark modules/tidemark/examples/{minimal,frugal,server,tables,topics,complete}; do
+for folder in modules/tidemark "${examples[@]/#/modules/tidemark/examples/}"; do
     echo "infra: $folder"
     terraform -chdir="$folder" "${init[@]}" >/dev/null
     terraform -chdir="$folder" validate -no-color
@@ -63,6 +71,14 @@ for folder in modules/tidemark modules/tidemark/examples/{minimal,frugal,server,
     python3 -c 'import json, sys; print(json.loads(sys.stdin.readlines()[-1])["@message"])' <"$plan"
     python3 -B policy/check.py "$plan"
 done
+
+# The file now has the plan of examples/complete, which was tested last.
+PLAN="$plan" python3 -B policy/check_test.py
+
+if ! $full; then
+    echo "infra: only --full plans the other examples"
+    exit
+fi
 
 # Plan the example of the module's README in a project outside this repository.
 cp -R modules/tidemark "$project"
@@ -97,6 +113,3 @@ run "example_without_servers" {
 END
 terraform -chdir="$example" "${init[@]}" >/dev/null
 terraform -chdir="$example" test -no-color
-
-# The file now has the plan of examples/complete, which was tested last.
-PLAN="$plan" python3 -B policy/check_test.py

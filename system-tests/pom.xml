@@ -17,6 +17,7 @@
     <maven.install.skip>true</maven.install.skip>
     <!-- The profile that adds this module skips the tests of all others. -->
     <skipTests>false</skipTests>
+    <test.forks.system>4</test.forks.system>
   </properties>
 
   <dependencies>
@@ -222,7 +223,7 @@
         <configuration>
           <failIfNoTests>true</failIfNoTests>
           <!-- These tests often wait for servers and clients. -->
-          <forkCount>4</forkCount>
+          <forkCount>${test.forks.system}</forkCount>
         </configuration>
       </plugin>
     </plugins>

@@ -1,7 +1,7 @@
 """Checks the types of the programs in the manual and the READMEs, and runs them. Run it in a project that has the clients.
 
 usage: examples.py REPOSITORY --compile    first, for the languages in CASES_LANGUAGES
-       examples.py REPOSITORY [--full]     --full also reads a million records
+       examples.py REPOSITORY [--full]     --full also writes and reads a million records, and uses the client from git
 
 A program is a block whose first line names its file, such as ```python worker.py
 """
@@ -25,6 +25,8 @@ PAGES = ["README.md", "docs/clients.md", *(f"clients/{name}/README.md" for name 
 RECIPES = "docs/conditional-writes.md"
 PAGES += ["docs/sources.md", RECIPES]
 LANGUAGES = os.environ["CASES_LANGUAGES"].split()
+FULL = "--full" in sys.argv
+KILLS = 20 if FULL else 5
 MAX_LINES, MAX_LINES_OF_A_RECIPE, MAX_LINES_OF_THE_CHAT = 10, 18, 15
 # This memory cannot hold a million records, so a client whose memory grows with them fails.
 JAVA = ["java", "-Xmx96m", "-XX:TieredStopAtLevel=1", "-cp", "examples:lib/*"]
@@ -165,18 +167,18 @@ def run_all(language):
     if language == "python":
         assert "coffee" in output(command(language, "with_asyncio"))
 
-    output(command(language, "write_many"))
-    assert sum(each["high_watermark"] for each in call("GET", "/topics/readings/partitions")["data"]) == 1_000_000
-    if "--full" in sys.argv:
+    if FULL:
+        output(command(language, "write_many"))
+        assert sum(each["high_watermark"] for each in call("GET", "/topics/readings/partitions")["data"]) == 1_000_000
         # Node.js keeps in memory what a full pipe does not take. That would look like a leak of the client.
         with tempfile.TemporaryFile("w+") as printed:
             subprocess.run(command(language, "print_many"), stdout=printed, check=True, timeout=600)
             printed.seek(0)
             assert printed.read().count("sensor-") == 1_000_000
+        call("DELETE", "/topics/readings")
 
     cursor.unlink()
-    for topic in "orders", "readings":
-        call("DELETE", f"/topics/{topic}")
+    call("DELETE", "/topics/orders")
     print(f"libraries: the examples for {language} work")
 
 
@@ -241,7 +243,7 @@ def run_pipeline(root):
     call("POST", "/topics", {"topic_name": "orders", "partitions_count": 3})
     copies = [subprocess.Popen(command("python", "pipeline")) for _ in range(2)]
     try:
-        for _ in range(20):
+        for _ in range(KILLS):
             numbers = range(count, count := count + choices.randrange(1, 600))
             entries = [
                 {"id": str(n), "key": {"type": "JSON", "data": n % 7}, "value": {"type": "JSON", "data": n}}
@@ -265,7 +267,7 @@ def run_pipeline(root):
     assert by_key == sorted(range(count), key=lambda n: n % 7), f"lost, doubled or out of order, with CASES_SEED={seed}"
     run_pipeline_after_a_loss(root, count)
     call("DELETE", "/topics/orders")
-    print(f"libraries: the pipeline has written each of {count} invoices once, with 20 kills")
+    print(f"libraries: the pipeline has written each of {count} invoices once, with {KILLS} kills")
 
 
 def run_pipeline_after_a_loss(root, count):
@@ -339,5 +341,6 @@ if __name__ == "__main__":
         run_claim_name()
         run_pipeline(Path(sys.argv[1]))
         run_cloudwatch_logs(Path(sys.argv[1]))
-        assert "tea" in output(["from-git/bin/python", "examples/readme.py"])
-        print("libraries: the README's example works with the client that was installed from git")
+        environment = "from-git" if FULL else "venv"
+        assert "tea" in output([f"{environment}/bin/python", "examples/readme.py"])
+        print(f"libraries: the README's example works with the client from {'git' if FULL else 'its wheel'}")

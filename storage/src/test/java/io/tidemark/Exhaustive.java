@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks a test class or method that is too long for {@code ./mvnw verify}. It runs in {@code .ci/run} for each change.
- * CONTRIBUTING.md says when a test gets this tag.
+ * Marks a test class or method that is too long for {@code ./mvnw verify}. It runs in {@code .ci/run} for each change,
+ * unless it is also {@link Nightly}. CONTRIBUTING.md says when a test gets this tag.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Marks a test class or method that is too long to run for each change. It runs in {@code .ci/run --full}, and other runs
- * report it as skipped. A shorter test of the same feature must stay without this mark.
+ * report it as skipped. A shorter test of the same feature must stay without this mark. A subclass does not
+ * inherit the mark of a class.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

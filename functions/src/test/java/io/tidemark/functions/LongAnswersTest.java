@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * {@link LambdaApiHost} counts the bytes that the function writes, and fails if Lambda would refuse them.
  */
 @Exhaustive
+@Nightly
 class LongAnswersTest {
     private static final String CLUSTER_ID = "c".repeat(64);
     private static final String CLUSTER = "/v3/clusters/" + CLUSTER_ID;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.lake.Steps.Step;
 import io.tidemark.log.DeleteRecordsRequest;
 import io.tidemark.log.DeleteRecordsRequest.PartitionDeletion;
@@ -195,6 +196,7 @@ class ColumnRepairTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void columnsStayUntilAUserAsksAlsoIfTheTopicIsDeleted() {
         startOldTable(1);
         value(lake.log.topics().delete(TOPIC));
@@ -208,6 +210,7 @@ class ColumnRepairTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void eachRunGoesOnWithTheCopiesOfEarlierOnesAndSkipsFilesWithoutTimes() {
         startOldTable(0);
         lake.set(TopicConfig.TABLE_SCHEMA, "false");
@@ -235,6 +238,7 @@ class ColumnRepairTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void copyThatIsCutOffIsWrittenAgain() throws IOException {
         startOldTable(2);
         requestRepair();
@@ -247,6 +251,7 @@ class ColumnRepairTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void copiesAreNotUsedAfterTheTableHasGotAColumn() {
         startOldTable(2);
         requestRepair();
@@ -260,6 +265,7 @@ class ColumnRepairTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void copyThatASweepMaySoonDeleteEndsTheRepair() {
         startOldTable(2);
         requestRepair();
@@ -276,6 +282,7 @@ class ColumnRepairTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void deleteFileOfAnotherProgramEndsTheRepair() {
         startOldTable(1);
         lake.addDeleteFile(folder.resolve("deletes.parquet"));
@@ -290,6 +297,7 @@ class ColumnRepairTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void stopBeforeEachWriteLosesNoValue() {
         forEachStep(this::requestRepair, Step::isWrite, step -> {
             throw new IllegalStateException("the process has stopped");
@@ -298,6 +306,7 @@ class ColumnRepairTest {
 
     @Test
     @Exhaustive
+    @Nightly
     void rivalThatCopiesARecordBeforeEachCommitLosesNoValue() {
         forEachStep(this::requestRepair, step -> step.name().equals("commit"), once(() -> {
             append();
@@ -309,6 +318,7 @@ class ColumnRepairTest {
     /** The copier compares only its position, as release 0.5.0 does. The repair must make that fail. */
     @Test
     @Exhaustive
+    @Nightly
     void copierThatBeganBeforeTheRepairCannotCommitTheOldColumns() {
         forEachStep(this::append, step -> step.name().matches("commit|write data"), once(() -> {
             lake.set(TopicConfig.TABLE_ENABLE, "false");

@@ -5,6 +5,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.store.SilencedLogger;
 import io.tidemark.topic.TopicConfig;
 import io.tidemark.topic.TopicName;
@@ -58,6 +59,7 @@ class LostEntryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"NAME\n", " NAME\r\n", "", "\n"})
+    @Nightly
     void entryThatIsEmptyOrHasALineEndKeepsAllRows(String text) throws IOException {
         Path entry = lake.root.resolve("orders/current");
         Files.writeString(entry, text.replace("NAME", Files.readString(entry)));
@@ -70,6 +72,7 @@ class LostEntryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Nightly
     void pausedTableAndTableOfADeletedTopicAreRegisteredAgain(boolean isDeleted) throws IOException {
         lake.set(TopicConfig.TABLE_ENABLE, "false");
         if (isDeleted) {
@@ -83,6 +86,7 @@ class LostEntryTest {
     }
 
     @Test
+    @Nightly
     void commitsAfterTheLastReportAreKept() throws IOException {
         for (int i = 1; i <= 8; i++) {
             lake.table().updateProperties().set("commits", Integer.toString(i)).commit();
@@ -97,6 +101,7 @@ class LostEntryTest {
     }
 
     @Test
+    @Nightly
     void laterCommitWithAMissingFileIsNotRegistered() throws IOException {
         lake.table()
                 .newAppend()
@@ -113,6 +118,7 @@ class LostEntryTest {
     }
 
     @Test
+    @Nightly
     void folderWithoutTheKnownMetadataStopsTheTableAndKeepsItsFiles() throws IOException {
         Files.delete(Path.of(lake.progress(ORDERS).metadataLocation().orElseThrow()));
         loseEntry();
@@ -125,6 +131,7 @@ class LostEntryTest {
     }
 
     @Test
+    @Nightly
     void entryWithOlderMetadataStopsTheTableUntilItIsDeleted() throws IOException {
         Path entry = lake.root.resolve("orders/current");
         String older = Files.readString(entry);
@@ -142,6 +149,7 @@ class LostEntryTest {
     }
 
     @Test
+    @Nightly
     void newTableIsNotCreatedOverAFolderWithFiles() throws IOException {
         Path file = Files.writeString(
                 Files.createDirectories(lake.root.resolve("other/data")).resolve("a.parquet"), "");
@@ -153,6 +161,7 @@ class LostEntryTest {
     }
 
     @Test
+    @Nightly
     void fileThatIsOlderThanItsTableIsNotSwept() throws IOException {
         Path older = Files.writeString(lake.root.resolve("orders/data/older.parquet"), "");
         Path orphan = Files.writeString(lake.root.resolve("orders/data/orphan.parquet"), "");
@@ -166,6 +175,7 @@ class LostEntryTest {
     }
 
     @Test
+    @Nightly
     void tableThatAnEarlierReleaseCreatedOverAnotherSweepsNothing() throws IOException {
         Table first = lake.table();
         TableMetadata second =
@@ -181,6 +191,7 @@ class LostEntryTest {
     }
 
     @Test
+    @Nightly
     void entryThatADropHasRemovedIsNotRegisteredAgain() {
         AtomicBoolean isDropped = new AtomicBoolean();
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.store.SilencedLogger;
 import java.io.File;
 import java.io.IOException;
@@ -67,6 +68,7 @@ class RollbackTest {
     }
 
     @Test
+    @Nightly
     void removedRowsThatTheLogLacksCountAsMissed() {
         long first = copy(0, "a");
         long second = copy(0, "b");
@@ -82,6 +84,7 @@ class RollbackTest {
     }
 
     @Test
+    @Nightly
     void snapshotOfAnotherProgramAfterTheRollbackDoesNotHideIt() {
         long first = copy(0, "a");
         copy(1, "b");
@@ -94,6 +97,7 @@ class RollbackTest {
     }
 
     @Test
+    @Nightly
     void rowsThatAnotherProgramDeletesStayDeletedAlsoWithoutOurSnapshots() {
         copy(0, "a");
         lake.table().newDelete().deleteFile(lake.liveFiles().get(0)).commit();
@@ -106,6 +110,7 @@ class RollbackTest {
     }
 
     @Test
+    @Nightly
     void releasesTakeTurnsWithoutADoubledRow() throws IOException {
         copyAsLayout3(0, "a");
         copy(0, "b");
@@ -116,6 +121,7 @@ class RollbackTest {
     }
 
     @Test
+    @Nightly
     void rollbackToASnapshotWithoutAPositionIsCopiedAgain() throws IOException {
         copyAsLayout3(1, "a");
         long target = copyAsLayout3(0, "b");
@@ -130,6 +136,7 @@ class RollbackTest {
     }
 
     @Test
+    @Nightly
     void rollbackSurvivesAMoveOfTheDirectory(@TempDir Path other) throws IOException {
         long first = copy(0, "a");
         copy(0, "b");

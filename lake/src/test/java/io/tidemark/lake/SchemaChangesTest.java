@@ -7,6 +7,7 @@ import static io.tidemark.subject.SchemaType.PROTOBUF;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.subject.SchemaType;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests where values go after a change that the registry accepts. A single quote stands for a double one. */
 @Exhaustive
+@Nightly
 class SchemaChangesTest {
     private static final String A = "{'type':'record','name':'n.A','fields':[{'name':'x','type':'int'}]}";
     private static final String B = A.replace("n.A", "n.B");

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.cli.client.Output;
 import io.tidemark.testing.TidemarkServer;
 import java.io.ByteArrayOutputStream;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests what users of kcat and rpk type, and their slips. */
 @Timeout(180)
 @Exhaustive
+@Nightly
 final class HabitsIT {
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();

@@ -3,6 +3,7 @@ package io.tidemark.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.server.http.RawHttpClient;
 import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * requests afterwards.
  */
 @Exhaustive
+@Nightly
 class DamagedRequestsIT {
     private static final int REQUESTS = SeededTestRunner.size(150, 400);
     private static final int PARALLEL = 10;

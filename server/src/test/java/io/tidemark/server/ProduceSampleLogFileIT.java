@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.server.SampleLogFile.Line;
 import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * through the whole file.
  */
 @Exhaustive
+@Nightly
 class ProduceSampleLogFileIT {
     private static final long SEED = SeededTestRunner.firstSeed(20_250_624);
     private static final int LOOKUPS = 50;

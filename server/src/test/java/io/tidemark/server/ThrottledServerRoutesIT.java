@@ -4,6 +4,7 @@ import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.route.Route;
 import io.tidemark.api.route.RouteTable;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * every call is throttled.
  */
 @Exhaustive
+@Nightly
 final class ThrottledServerRoutesIT {
     private static final String ACLS = "{'data':[{'principal':'User:u','permission':'ALLOW','operation':'READ',"
             + "'resource_type':'TOPIC','resource_name':'t','pattern_type':'LITERAL'}]}";

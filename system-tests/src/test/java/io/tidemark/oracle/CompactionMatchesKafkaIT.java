@@ -2,6 +2,7 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that Tidemark's compaction keeps the same records as the log cleaner of a Kafka broker. */
+@Nightly
 class CompactionMatchesKafkaIT {
     private static final List<CompressionCodec> CODECS = List.of(CompressionCodec.values());
 

@@ -3,6 +3,7 @@ package io.tidemark.oracle;
 import static io.tidemark.record.CompressionCodec.GZIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.ComparedLog.FetchOutcome;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.record.Bytes;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Compares the responses of a Kafka broker and of Tidemark if a stored batch is damaged. A broker verifies the checksum
  * of a batch only when the batch is appended. Tidemark verifies it at every read.
  */
+@Nightly
 class DamagedBatchesMatchKafkaIT {
     /** Turns off log messages about damaged batches, because these tests damage batches on purpose. */
     @RegisterExtension

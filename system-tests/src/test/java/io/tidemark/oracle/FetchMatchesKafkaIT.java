@@ -2,6 +2,7 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.log.FetchRequest;
 import io.tidemark.log.FetchResult;
 import io.tidemark.log.FetchedBatches;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that Tidemark answers Fetch and DeleteRecords requests like a Kafka broker. */
+@Nightly
 class FetchMatchesKafkaIT {
     private static final int MANY_BYTES = 100_000;
 

@@ -3,6 +3,7 @@ package io.tidemark.oracle;
 import static io.tidemark.record.CompressionCodec.GZIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.log.IsolationLevel;
 import io.tidemark.log.ListOffsetsRequest.OffsetQuery;
 import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that Tidemark answers ListOffsets requests like a Kafka broker. */
+@Nightly
 class ListOffsetsMatchesKafkaIT {
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;

@@ -1,5 +1,6 @@
 package io.tidemark.oracle;
 
+import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.kafka.KafkaServer;
@@ -68,6 +69,7 @@ public abstract class NetworkComparisons {
     }
 
     @Nested
+    @Nightly
     class DamagedBatchesOverNetwork extends DamagedBatchesMatchKafkaIT {
         @Override
         TestStores stores() {
@@ -76,6 +78,7 @@ public abstract class NetworkComparisons {
     }
 
     @Nested
+    @Nightly
     class TransactionalProducerOverNetwork extends TransactionalProducerMatchesKafkaIT {
         @Override
         ComparedProducer calls(Tidemark tidemark) {
@@ -90,6 +93,7 @@ public abstract class NetworkComparisons {
      * <p>{@link RandomTransactionsOverNetwork} tests writes over the network.
      */
     @Nested
+    @Nightly
     class TransactionReadsOverNetwork extends TransactionReadsMatchKafkaIT {
         @Override
         TestStores stores() {
@@ -106,6 +110,7 @@ public abstract class NetworkComparisons {
     }
 
     @Nested
+    @Nightly
     class TopicCreationOverNetwork extends TopicCreationMatchesKafkaIT {
         @Override
         TestStores stores() {
@@ -114,6 +119,7 @@ public abstract class NetworkComparisons {
     }
 
     @Nested
+    @Nightly
     class RetentionOverNetwork extends RetentionMatchesKafkaIT {
         @Override
         TestStores stores() {
@@ -122,6 +128,7 @@ public abstract class NetworkComparisons {
     }
 
     @Nested
+    @Nightly
     class CompactionOverNetwork extends CompactionMatchesKafkaIT {
         @Override
         TestStores stores() {
@@ -130,6 +137,7 @@ public abstract class NetworkComparisons {
     }
 
     @Nested
+    @Nightly
     class RawRequestsOverNetwork extends RawRequestComparisons {}
 
     @Test

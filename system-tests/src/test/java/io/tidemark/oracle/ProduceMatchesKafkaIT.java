@@ -3,6 +3,7 @@ package io.tidemark.oracle;
 import static io.tidemark.record.CompressionCodec.GZIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.ComparedLog.ProduceOutcome;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.CompressionCodec;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that Tidemark accepts and rejects batches in produce requests like a Kafka broker. */
+@Nightly
 class ProduceMatchesKafkaIT {
     private static final int GZIP_ATTRIBUTES = 1;
 

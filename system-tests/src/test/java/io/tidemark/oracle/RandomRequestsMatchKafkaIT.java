@@ -1,5 +1,6 @@
 package io.tidemark.oracle;
 
+import io.tidemark.Nightly;
 import io.tidemark.store.SeededTestRunner;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -8,6 +9,7 @@ import org.junit.jupiter.api.Test;
  * Sends random requests to Tidemark, a Kafka broker and an in-memory model. All three must return the same responses.
  * To repeat a failed test, see {@link SeededTestRunner}.
  */
+@Nightly
 class RandomRequestsMatchKafkaIT {
     @Test
     void resultsOfRandomRequestsMatchKafkaAndTheModel() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.tidemark.oracle;
 
+import io.tidemark.Nightly;
 import io.tidemark.store.SeededTestRunner;
 import org.junit.jupiter.api.Test;
 
@@ -7,6 +8,7 @@ import org.junit.jupiter.api.Test;
  * Runs random transactions in Tidemark and in a Kafka broker. Both must give the same responses. To repeat a failed
  * test, see {@link SeededTestRunner}.
  */
+@Nightly
 class RandomTransactionsMatchKafkaIT {
     @Test
     void randomTransactionsGetTheSameResponsesFromTidemarkAndKafka() throws InterruptedException {

@@ -2,6 +2,7 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
 import io.tidemark.store.SeededTestRunner;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that retention by age and by size deletes the same batches in Tidemark as in a Kafka broker. Also compares the
  * maximum size of a batch.
  */
+@Nightly
 class RetentionMatchesKafkaIT {
     private static final AtomicInteger TOPICS = new AtomicInteger();
     private static final int SIZE_BYTES = 1_000;

@@ -2,6 +2,7 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that Tidemark accepts and rejects the names and configs of new topics like a Kafka broker. */
+@Nightly
 class TopicCreationMatchesKafkaIT {
     private static final AtomicInteger TOPICS = new AtomicInteger();
 

@@ -2,6 +2,7 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.ComparedLog.DeleteRecordsOutcome;
 import io.tidemark.oracle.ComparedLog.FetchOutcome;
 import io.tidemark.oracle.ComparedLog.ListOffsetsOutcome;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * Checks that consumers and lookups see the same transactions in Tidemark as in a Kafka broker. The markers in both
  * logs must have the same bytes.
  */
+@Nightly
 class TransactionReadsMatchKafkaIT {
     private static final int MANY_BYTES = 1 << 20;
 

@@ -2,6 +2,7 @@ package io.tidemark.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.oracle.ComparedProducer.Given;
 import io.tidemark.record.Bytes;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * Checks that Tidemark answers the requests of transactional producers like a Kafka broker. If a response is
  * CONCURRENT_TRANSACTIONS, the previous transaction is still ending, and the test repeats the request.
  */
+@Nightly
 class TransactionalProducerMatchesKafkaIT {
     private static final AtomicInteger IDS = new AtomicInteger();
     private static final int TIMEOUT_MS = 600_000;

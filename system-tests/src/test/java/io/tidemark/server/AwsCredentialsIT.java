@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.tidemark.Nightly;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -71,11 +72,13 @@ class AwsCredentialsIT {
     }
 
     @Test
+    @Nightly
     void webIdentityTokenIsExchanged() throws Exception {
         assertStartsWithKey("AssumeRoleWithWebIdentity", webIdentity());
     }
 
     @Test
+    @Nightly
     void ssoLoginIsUsed() throws Exception {
         config(SSO_PROFILE);
         byte[] hash = MessageDigest.getInstance("SHA-1").digest("company".getBytes(UTF_8));
@@ -88,6 +91,7 @@ class AwsCredentialsIT {
     }
 
     @Test
+    @Nightly
     void missingSsoLoginIsNamed() throws Exception {
         config(SSO_PROFILE);
 
@@ -97,6 +101,7 @@ class AwsCredentialsIT {
     }
 
     @Test
+    @Nightly
     void refusedRoleIsNamed() throws Exception {
         refusesRoles = true;
 
@@ -105,12 +110,14 @@ class AwsCredentialsIT {
     }
 
     @Test
+    @Nightly
     void unknownProfileIsNamed() throws Exception {
         assertThat(errorOfStart("AWS_PROFILE=wrok"))
                 .startsWith("tidemark: no AWS credentials from profile wrok: neither");
     }
 
     @Test
+    @Nightly
     void wrongLimitForStoreCallsIsNamed() throws Exception {
         assertThat(errorOfStart("TIDEMARK_STORE_ATTEMPTS=0"))
                 .contains("TIDEMARK_STORE_ATTEMPTS is \"0\": set it to a whole number from 1 to 10");

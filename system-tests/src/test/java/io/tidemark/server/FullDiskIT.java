@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,6 +72,7 @@ class FullDiskIT {
     }
 
     @Test
+    @Nightly
     void killedServerStartsOnAFullDiskAndWritesOnceThereIsRoom() throws Exception {
         String[] options = {"--port", "0", "--kafka-port", "0", "--data", data.toString()};
         try (ServerProcess killed = ServerProcess.start(options)) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.Main;
 import io.tidemark.server.http.RawHttpClient;
@@ -56,6 +57,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void serverStillLogsWhileItStops() throws Exception {
         List<String> command = new ArrayList<>(
                 ServerJavaCommand.of("server", "--port=0", "--kafka-port=0", "--in-memory", "--log-level=info"));
@@ -71,6 +73,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void requestForAGroupThatBeganBeforeTheStopIsAnswered() throws Exception {
         String body = "{\"topic_name\":\"missing\",\"timestamp\":0}";
         String head = "POST /v3/clusters/local/consumer-groups/readers/offsets:reset HTTP/1.1\r\nHost: localhost\r\n"
@@ -122,6 +125,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void auditIsRejectedWhileServerUsesTheDataDirectory() throws Exception {
         try (ServerProcess server =
                 ServerProcess.start("--port", "0", "--kafka-port", "0", "--data", data.toString())) {
@@ -146,6 +150,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void serverReportsThatItsPortIsInUse() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String port = "" + taken.getLocalPort();
@@ -155,6 +160,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void takenUsualKafkaPortGivesAWarningAndAFreePortUnlessTheUserNamedIt() throws Exception {
         try (ServerSocket usual = new ServerSocket()) {
             try {
@@ -179,6 +185,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void serverReportsMissingAwsCredentialsInOneLine() throws Exception {
         String[] options = {
             "--port", "0", "--kafka-port", "0", "--endpoint", "http://127.0.0.1:1", "--table", "t", "--bucket", "b"
@@ -192,6 +199,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void errorMessageExplainsWhyThePortCannotBeUsed() {
         assertThat(LocalServer.portProblem("--port", 80, new BindException("Permission denied")))
                 .isEqualTo("port 80 needs root permissions: choose 1024 or higher with --port");
@@ -200,6 +208,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void serverReportsThatItsDataDirectoryIsAFile() throws Exception {
         Path file = Files.createFile(data.resolve("file"));
 
@@ -208,6 +217,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void serverPrintsUsageForHelpOrUnknownOption() throws Exception {
         try (ServerProcess help = ServerProcess.start("--help")) {
             for (String expected :
@@ -226,6 +236,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void changeIsTheOnlyLineAtTheDefaultLevel() throws Exception {
         try (ServerProcess server = ServerProcess.start("--port", "0", "--kafka-port", "0", "--in-memory")) {
             new RawHttpClient(server.url()).send("DELETE /config HTTP/1.0\r\n\r\n");
@@ -237,6 +248,7 @@ class LocalServerIT {
     }
 
     @Test
+    @Nightly
     void serverLogsOneLinePerRequest() throws Exception {
         try (ServerProcess server =
                 ServerProcess.start("--port", "0", "--kafka-port", "0", "--in-memory", "--log-level", "info")) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.UnreliableProxy;
 import io.tidemark.lake.DirectoryCatalog;
@@ -39,6 +40,7 @@ final class LocalTablesIT {
     private URI url = URI.create("");
 
     @Test
+    @Nightly
     void maintenanceCopiesAndDropsATableAndLoadsIcebergOnlyForThat() throws Exception {
         Path classes = directory.resolve("classes.log");
         Path table = directory.resolve("data/tables/orders");
@@ -124,6 +126,7 @@ final class LocalTablesIT {
     }
 
     @Test
+    @Nightly
     void serverInMemoryDeletesItsTablesWhenItStops() throws Exception {
         Path view;
         try (LocalServer server = LocalServer.start(
@@ -139,6 +142,7 @@ final class LocalTablesIT {
     }
 
     @Test
+    @Nightly
     void waitTellsOfMissedRecordsAndFailsForADamagedTable() throws Exception {
         try (LocalServer server = LocalServer.start(
                 ServerOptions.DEFAULT.withPort(0).withKafkaPort(0).withLocation(new StorageBackend.Memory()))) {
@@ -164,6 +168,7 @@ final class LocalTablesIT {
     }
 
     @Test
+    @Nightly
     void pausedTableAndTableOfADeletedTopicFollowAMovedDirectory(@TempDir Path parent) throws Exception {
         List<String> topics = List.of("paused", "deleted");
         try (LocalServer server = startIn(parent.resolve("old"))) {
@@ -193,6 +198,7 @@ final class LocalTablesIT {
     }
 
     @Test
+    @Nightly
     void describeAndAMetricShowThatRetentionWaitsForAFailingTable() throws Exception {
         try (LocalServer server = startIn(directory)) {
             url = server.url();
@@ -216,6 +222,7 @@ final class LocalTablesIT {
     }
 
     @Test
+    @Nightly
     void waitEndsOnATopicThatAlwaysHasANewRecord() throws Exception {
         try (LocalServer server = startIn(directory);
                 UnreliableProxy busy = new UnreliableProxy(server.url().toString(), request -> {
@@ -235,6 +242,7 @@ final class LocalTablesIT {
     }
 
     @Test
+    @Nightly
     void repairPrintsTheNewNameOfEachReservedColumn() throws Exception {
         try (LocalServer server = startIn(directory);
                 UnreliableProxy maintained = new UnreliableProxy(server.url().toString(), request -> {

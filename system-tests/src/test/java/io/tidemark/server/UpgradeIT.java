@@ -42,6 +42,7 @@ class UpgradeIT {
     }
 
     @Test
+    @Nightly
     void serverKeepsTheGroupOffsetsOfLayout2() throws Exception {
         try (ServerProcess server =
                 start("--data", ReleasedSample.stopped(2, directory).data().toString())) {
@@ -51,6 +52,7 @@ class UpgradeIT {
     }
 
     @Test
+    @Nightly
     void serverKeepsTheGroupsAndTheReplicationFactorOfLayout3() throws Exception {
         try (ServerProcess server =
                 start("--data", ReleasedSample.killed(3, directory).data().toString())) {
@@ -86,6 +88,7 @@ class UpgradeIT {
     }
 
     @Test
+    @Nightly
     void damagedObjectGivesStatus500WithTheNameOfItsFile() throws Exception {
         Path data = ReleasedSample.stopped(2, directory).data();
         DirectoryContent.of(data).withFlippedBit("packed/1", 500, 0).writeTo(data);
@@ -99,6 +102,7 @@ class UpgradeIT {
     }
 
     @Test
+    @Nightly
     void serverRefusesADamagedItemFile() throws Exception {
         Path data = ReleasedSample.killed(2, directory).data();
         DirectoryContent.of(data).withFlippedBit("items.mv.writes", 10_000, 0).writeTo(data);

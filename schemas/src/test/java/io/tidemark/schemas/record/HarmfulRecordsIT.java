@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.store.embedded.ChildProcess;
 import java.io.IOException;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Small schemas and records that would fill the heap, or run for years, without their limits. */
 @Exhaustive
+@Nightly
 public final class HarmfulRecordsIT {
     private static final String HUGE = "feffffffffffffff7f";
     private static final String NULLS = "{'type':'array','items':'null'}";

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.Main;
 import io.tidemark.cli.client.ApiCall;
@@ -96,6 +97,7 @@ class CheckCommandIT {
 
     @Exhaustive
     @Test
+    @Nightly
     void lastLinesSayWhatWasNotTried() {
         CommandResult result = check();
 
@@ -111,12 +113,14 @@ class CheckCommandIT {
     @Exhaustive
     @ParameterizedTest
     @CsvSource({"500, HTTP status 500", "404, the function was not called"})
+    @Nightly
     void functionThatDoesNotTakeTheRecordFailsTheSubscription(int status, String reason) {
         assertOnlyFailure(check("--function=" + function(status)), "subscription", reason, "accept");
     }
 
     @Exhaustive
     @Test
+    @Nightly
     void subscriptionThatNeverDeliversFailsItsLine() {
         // The subscription looks sound, but its filter lets nothing through, and its position never seems to move.
         gateway.rewrite(text -> text.replace("\"tries\"", "\"filters\":[{\"value\":{\"a\":[1]}}],\"tries\""));
@@ -132,6 +136,7 @@ class CheckCommandIT {
 
     @Exhaustive
     @Test
+    @Nightly
     void functionThatTheDeploymentRefusesFailsTheSubscription() {
         assertOnlyFailure(check("--function=billing"), "subscription", "must be a URL", "subscriber_functions");
     }
@@ -139,6 +144,7 @@ class CheckCommandIT {
     @Exhaustive
     @ParameterizedTest
     @CsvSource({"--function=http://127.0.0.1/, /subscriptions/, subscription", "--maintenance, /configs/, maintenance"})
+    @Nightly
     void lineThatWasAskedForButIsDeniedEndsWithStatusOne(String option, String denied, String line) {
         forbidding(".*" + denied + ".*").accept(gateway);
 
@@ -151,6 +157,7 @@ class CheckCommandIT {
     @Exhaustive
     @ParameterizedTest
     @ValueSource(strings = {"Forbidden", "User: ann is not authorized to perform: execute-api:Invoke", "Blocked"})
+    @Nightly
     void gatewayThatForbidsEachColonFailsAndNamesBothCauses(String message) {
         gateway.refuse(403, message, request -> request.matches("(?s)\\S+ [^ ?]*:.*"));
 
@@ -164,6 +171,7 @@ class CheckCommandIT {
 
     @Exhaustive
     @Test
+    @Nightly
     void callerWhoMayNotWriteGetsStatusOne() {
         forbidding("(?s)POST \\S+/records .*").accept(gateway);
 
@@ -284,6 +292,7 @@ class CheckCommandIT {
     @Exhaustive
     @ParameterizedTest
     @MethodSource("faults")
+    @Nightly
     void faultFailsOnlyItsLineWithAdvice(String check, String advice, Consumer<UnreliableProxy> breaking) {
         breaking.accept(gateway);
 
@@ -292,6 +301,7 @@ class CheckCommandIT {
 
     @Exhaustive
     @Test
+    @Nightly
     void maintenanceThatNeverRunsFailsItsLine() throws StartupException {
         try (LocalServer idle = start(Optional.empty())) {
             CommandResult result = CommandResult.of("check", "--url=" + idle.url(), "--wait=1s");
@@ -321,6 +331,7 @@ class CheckCommandIT {
     @Exhaustive
     @ParameterizedTest
     @CsvSource({".*/queues/.*, queue", ".*/records:.*, colon in a route"})
+    @Nightly
     void lineThatTheCallerMayNotRunIsSkipped(String denied, String line) {
         forbidding(denied).accept(gateway);
 
@@ -334,6 +345,7 @@ class CheckCommandIT {
 
     @Exhaustive
     @Test
+    @Nightly
     void callerWhoMayNotWriteBatchesSkipsThatLine() {
         forbidding("(?s)POST \\S+/partitions/.*").accept(gateway);
 
@@ -345,6 +357,7 @@ class CheckCommandIT {
 
     @Exhaustive
     @Test
+    @Nightly
     void callerWhosePolicyLacksOnlyValuesIsToldSo() {
         forbidding("(?s)POST \\S+/values.*").accept(gateway);
 
@@ -354,6 +367,7 @@ class CheckCommandIT {
     @Exhaustive
     @ParameterizedTest
     @CsvSource({"404, Not Found", "403, Missing Authentication Token"})
+    @Nightly
     void releaseBeforeTheRouteValuesSkipsThatLine(int status, String message) {
         gateway.refuse(status, message, request -> request.contains("/values"));
         gateway.rewrite(text -> text.replace("%22compare%22", "%22unknown%22"));
@@ -387,6 +401,7 @@ class CheckCommandIT {
 
     @Exhaustive
     @Test
+    @Nightly
     void stoppedCommandDeletesItsTopic() throws IOException, InterruptedException {
         // Retention never gets its config, so the command waits until it is stopped.
         gateway.rewrite(text -> text.replace("\"60000\"", "\"-1\""));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
@@ -75,6 +76,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void logThatGrowsAtEachRequestGetsTheCheckedRecords() {
         rig.append(LOG, text(1, 50));
 
@@ -94,6 +96,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void logThatIsOverwrittenBetweenThePassesWritesNothingUnchecked() {
         for (int moment = 6; moment < 12; moment++) {
             createTopic();
@@ -115,6 +118,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void halfLineOfAGrownLogWaitsForItsEnd() {
         rig.append(LOG, text(1, 1));
         rig.load(LOG);
@@ -128,6 +132,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void lastLineThatNeverGetsItsEndIsWrittenAfterAMinute() {
         rig.append(LOG, text(1, 1));
         rig.load(LOG);
@@ -143,6 +148,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void halfLineInUtf16WaitsForItsEnd() {
         rig.append(LOG, ("\uFEFF" + text(1, 1)).getBytes(UTF_16LE));
         rig.load(LOG);
@@ -154,6 +160,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void firstLoadThatIsCutAtAnyByteLosesNothingAndRepeatsNoLine() {
         String whole = text(1, 1) + "  at here\n" + text(2, 2);
         for (int cut = TIME.length(); cut < whole.length(); cut += CALL_STEP) {
@@ -170,6 +177,7 @@ class GrowingLogIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"2024-", "2024-03-09T11:15:03"})
+    @Nightly
     void firstLoadLeavesOutALineThatEndsInsideItsTime(String half) {
         String line = "2024-03-09T11:15:03+03:00 b";
         rig.append(LOG, "2024-03-09T11:15:02+03:00 a\n" + half);
@@ -182,6 +190,7 @@ class GrowingLogIT {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux lists the open files of processes")
+    @Nightly
     void halfLineWaitsAsLongAsItsWriterHasTheFileOpen() throws IOException {
         rig.append(LOG, text(1, 1) + TIME + "li");
         rig.pass(Duration.ofHours(1));
@@ -197,6 +206,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void rotatedLogThatHasOnlyItsBannerDoesNotStopTheOtherFiles() {
         rig.append(LOG, text(1, 1));
         rig.load(LOG);
@@ -209,6 +219,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void exportWithAnotherColumnNeedsAgain() {
         rig.overwrite("a.csv", "t,v\n2024-03-09,1\n2024-03-10,2\n");
         rig.load("a.csv");
@@ -218,6 +229,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void followerNamesARotatedFileThatItCannotUnpack() {
         rig.append(LOG, text(1, 1));
         rig.follow(pause -> false, LOG);
@@ -228,6 +240,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void laterLinesOfALoadedRecordGetItsTime() {
         rig.append(LOG, text(1, 1) + "  at a\n");
         rig.load(LOG);
@@ -240,6 +253,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void rowThatLacksFieldsIsLeftOutWhileItsFileIsFresh() {
         rig.append("a.csv", "t,a,b\n2024-03-09,1,2\n2024-03-10,3");
         rig.copy("a.csv", "cut.csv");
@@ -253,6 +267,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void rowThatWasLoadedWithHalfAFieldIsFollowedByTheWholeRow() {
         rig.append("a.csv", "t,v\n2024-03-09,1");
         rig.load("a.csv");
@@ -264,6 +279,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void rowOfSeveralLinesWaitsForItsClosingQuote() {
         rig.append("a.csv", "t,v\n2024-03-09,\"a\"\n");
         rig.load("a.csv");
@@ -280,6 +296,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void jsonArrayThatIsWrittenAnewIsContinued() {
         rig.overwrite("a.json", "[{\"t\":\"2024-03-09\"}]");
         rig.load("a.json");
@@ -290,6 +307,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void twoFilesWithTheSameFirstLineAreBothLoadedAndContinued() {
         rig.append("a.log", text(1, 1) + text(10, 19));
         rig.append("b.log", text(1, 1) + text(20, 20));
@@ -304,6 +322,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void logsOfTwoMachinesWithOneNameAndAnEqualLineAreContinued() throws IOException {
         Files.createDirectory(rig.path("other"));
         rig.append(LOG, text(1, 2));
@@ -316,6 +335,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void twoContinuationsOfOneFileKeepTheirOwnLines() {
         rig.append("a.log", text(1, 4));
         rig.load("a.log");
@@ -329,6 +349,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void olderCopyOfALoadedLogAddsNothing() {
         rig = new LoadRig(SERVER.url(), directory, 3);
         rig.append(LOG, text(1, 40));
@@ -343,6 +364,7 @@ class GrowingLogIT {
 
     /** A run that has read a new log just before another run has such a copy, too. */
     @Test
+    @Nightly
     void olderCopyThatEndsInsideTheFirstRecordAddsNothing() {
         for (int records = 1; records <= 3; records++) {
             rig = new LoadRig(SERVER.url(), directory, 2);
@@ -360,6 +382,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void olderCopyOfDeletedRecordsIsNotGuessed() {
         rig.append(LOG, text(1, 9));
         rig.load(LOG);
@@ -371,6 +394,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void firstLineOfANewLogNeedsNoOldRecords() {
         rig.append(LOG, text(1, 9));
         rig.load(LOG);
@@ -381,6 +405,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void rotatedLogNeedsNoOptionAlsoWhileItIsEmpty() {
         rig.append(LOG, text(1, 5));
         assertThat(rig.load(LOG).status()).isZero();
@@ -395,6 +420,7 @@ class GrowingLogIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"line 1\n", "line 5\n", "line 9\n", "line 8\n" + TIME + "line 9\n"})
+    @Nightly
     void editedFileNeedsAgain(String edited) {
         rig.append(LOG, text(1, 9));
         rig.load(LOG);
@@ -405,6 +431,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void sameFileInAnotherZoneNeedsAgain() {
         rig.append(LOG, text(1, 3));
         rig.load(LOG);
@@ -413,6 +440,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void continuationUsesNewPartitionsAndNeedsNoOldRecords() {
         rig.append(LOG, text(1, 4));
         rig.load(LOG);
@@ -428,6 +456,7 @@ class GrowingLogIT {
 
     @ParameterizedTest
     @EnumSource(names = {"FAIL_BEFORE", "FAIL_AFTER", "LOSE_ANSWER"})
+    @Nightly
     void continuationThatStopsAtAnyRequestIsCompletedFromALongerFile(Fate fate) {
         AtomicBoolean isReached = new AtomicBoolean(true);
         for (int moment = 1; isReached.getAndSet(false); moment += CALL_STEP) {
@@ -450,6 +479,7 @@ class GrowingLogIT {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
+    @Nightly
     void rivalThatSeesMoreOfTheLogAtAnyRequestCausesNoDuplicates(int loadedBefore) {
         AtomicBoolean isReached = new AtomicBoolean(true);
         for (int moment = 1; isReached.getAndSet(false); moment += CALL_STEP) {
@@ -486,6 +516,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void otherFileWithANameOfRelease030NeedsAgain() {
         loadAsRelease030(3);
         rig.append(LOG, text(2, 4));
@@ -502,6 +533,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void followedPipeEndsWithItsLastLine() {
         assertThat(withInput(text(1, 3).strip(), () -> rig.follow(pause -> true, "-"))
                         .status())
@@ -510,6 +542,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void followerWaitsForTheLinesOfARecordAndForLineEnds() {
         rig.append(LOG, "");
         List<String> pieces = List.of(text(1, 1), TIME + "li", "ne 2\n", "  at a\n", "  at b\n", text(3, 3), TIME);
@@ -527,6 +560,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void followerOfABannerWaitsForTheFirstTimeAndIsContinued() {
         rig.append(LOG, ":: Banner ::\n");
 
@@ -563,6 +597,7 @@ class GrowingLogIT {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 500})
+    @Nightly
     void followerTakesTheUnseenLinesOfAnEmptiedLogFromItsCopy(int holeBytes) {
         rig.append(LOG, text(1, 2));
 
@@ -581,6 +616,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void followerWritesWhatItHasReadWhenTheLogIsEmptiedWithoutACopy() {
         rig.append(LOG, text(1, 1));
 
@@ -599,6 +635,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void restartedFollowerLoadsTheRotationsThatItMissedButNoOlderOnes() {
         rig.append("app.log.3", text(90, 91));
         rig.append(LOG, "");
@@ -620,6 +657,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void followerUsesOneProducerForAllItsParts() {
         rig.append("a.csv", "t,v\n");
 
@@ -639,6 +677,7 @@ class GrowingLogIT {
     }
 
     @Test
+    @Nightly
     void followerOfAnUnknownMissingFileFails() {
         assertThat(rig.follow(pause -> false, LOG).err()).endsWith("there is no such file.");
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.RecordHashes;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A start reads few notes, and decides as if it had read all. */
 @Exhaustive
+@Nightly
 class NoteSummaryIT {
     private static final String LOG = "app.log";
     private static final Instant TIME = Instant.parse("2024-03-09T08:15:00Z");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.UnreliableProxy.Fate;
 import io.tidemark.store.SeededTestRunner;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * and are killed. In the end, the topic has each line exactly once, with the time of its record.
  */
 @Exhaustive
+@Nightly
 class RandomGrowingLogsIT {
     private static final int ROUNDS = 12;
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.testing.TidemarkServer;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A followed log goes on as it began, whatever its later lines look like. */
 @Exhaustive
+@Nightly
 class RunningFeedIT {
     private static final String LOG = "app.log";
 

@@ -3,6 +3,7 @@ package io.tidemark.cli.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.testing.TidemarkServer;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests logs whose times have no year or no date, over their rotations. */
 @Exhaustive
+@Nightly
 class UndatedLogIT {
     private static final String LOG = "syslog";
 

@@ -3,6 +3,7 @@ package io.tidemark.cli.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.cli.client.ApiCall;
@@ -35,6 +36,7 @@ import picocli.CommandLine;
 
 /** Tests that the commands find what is there, or say why not. */
 @Exhaustive
+@Nightly
 class SearchCommandsIT {
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();

@@ -3,6 +3,7 @@ package io.tidemark.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.simulation.MeteredReader;
 import io.tidemark.simulation.MeteredReader.Cost;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that a fetch as server-sent events reads only what its limit needs. No object is in a cache. */
 @Exhaustive
+@Nightly
 class EventStreamCostIT {
     @AutoClose
     private final ServerApiHost server = new ServerApiHost();

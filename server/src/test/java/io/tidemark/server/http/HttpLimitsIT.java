@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.suite.InMemoryApiClient;
 import io.tidemark.record.Bytes;
@@ -89,6 +90,7 @@ class HttpLimitsIT {
     }
 
     @Test
+    @Nightly
     void thousandParallelRequestsAreAllAnswered() throws Exception {
         List<CompletableFuture<RawHttpClient.RawResponse>> answers = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
@@ -100,6 +102,7 @@ class HttpLimitsIT {
     }
 
     @Test
+    @Nightly
     void requestsWithUnfinishedBodiesDoNotDelayOtherRequests() throws Exception {
         // Without ticks, the server closes no stalled request. A request that waits for one would never be answered.
         server.close();
@@ -125,6 +128,7 @@ class HttpLimitsIT {
     }
 
     @Test
+    @Nightly
     void stalledLargeUploadsDoNotBlockANewUpload() throws Exception {
         byte[] part = (UPLOAD + HEAD + "Content-Length: 5000000\r\n\r\n" + "x".repeat(200_000))
                 .getBytes(StandardCharsets.ISO_8859_1);
@@ -146,6 +150,7 @@ class HttpLimitsIT {
     }
 
     @Test
+    @Nightly
     void fetchEndsWhenItsClientDisconnects() throws Exception {
         restartWithEndlessPolls();
         List<Socket> readers = new ArrayList<>();
@@ -180,6 +185,7 @@ class HttpLimitsIT {
     }
 
     @Test
+    @Nightly
     void waitingFetchesDoNotBlockOtherRequests() throws Exception {
         List<CompletableFuture<RawHttpClient.RawResponse>> polls = poll(HttpRequestDispatcher.MAX_LONG_POLLS);
 
@@ -193,6 +199,7 @@ class HttpLimitsIT {
     }
 
     @Test
+    @Nightly
     void shutdownAnswersALongPollWithoutRecords() throws Exception {
         restartWithEndlessPolls();
         List<CompletableFuture<RawHttpClient.RawResponse>> polls = poll(1);
@@ -236,6 +243,7 @@ class HttpLimitsIT {
     }
 
     @Test
+    @Nightly
     void shutdownAbortsRunningRequestsAfterTheGracePeriod() throws Exception {
         List<CompletableFuture<RawHttpClient.RawResponse>> held = hold(HELD, 1);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.ProductionRuntimeEnvironment;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Slow, stalled and vanished clients, with the limits for a heap of 256 MiB. Time passes only when a test ticks. */
 @Exhaustive
+@Nightly
 class HttpMemoryIT {
     private static final String TOPIC = InMemoryApiClient.TOPICS + "/t";
     private static final String HEAD = " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that clients who do not log in cannot crowd out those who do. */
 @Exhaustive
+@Nightly
 class HttpStrangersIT {
     private static final String REQUEST = "HEAD / HTTP/1.1\r\nHost: localhost\r\nAuthorization: "
             + SecureHttpClient.basic(ADMIN, SecureServer.passwordOf(ADMIN)) + "\r\n\r\n";

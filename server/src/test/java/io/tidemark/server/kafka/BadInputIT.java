@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.store.SeededTestRunner;
 import java.io.IOException;
@@ -94,6 +95,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * requests.
  */
 @Exhaustive
+@Nightly
 final class BadInputIT {
     private static final NetworkLimits LIMITS =
             new NetworkLimits(1 << 20, 3 << 20, 100, Duration.ofSeconds(2), Duration.ofMinutes(10));

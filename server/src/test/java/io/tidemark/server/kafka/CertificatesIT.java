@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.server.LoggedLines;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.access.SecurityOptions;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What both ports do with keys in older formats, and with a certificate that has expired. */
 @Isolated // captures the log
 @Exhaustive
+@Nightly
 final class CertificatesIT {
     @TempDir
     Path directory;

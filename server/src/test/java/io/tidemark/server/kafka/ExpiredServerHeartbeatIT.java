@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.layout.ServerRegistrationItem;
 import io.tidemark.record.ResultOrError;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
  * another server. So it must reject transactional requests: an old request could damage a newer transaction.
  */
 @Exhaustive
+@Nightly
 final class ExpiredServerHeartbeatIT {
     private static final String ID = "writer";
     private static final String TOPIC = "orders";

@@ -4,6 +4,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * the topics than the second one will, so a stored count of its own would hide the later changes.
  */
 @Exhaustive
+@Nightly
 final class GroupsOnANewServerIT {
     private static final TopicPartition FIRST = new TopicPartition("logs-1", 0);
 

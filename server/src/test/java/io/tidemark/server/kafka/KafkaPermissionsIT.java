@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.access.AccessStore;
 import io.tidemark.api.ProductionRuntimeEnvironment;
 import io.tidemark.api.invocation.Permissions;
@@ -150,6 +151,7 @@ final class KafkaPermissionsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
+    @Nightly
     void subscriptionByPatternGetsOnlyAllowedTopics(String protocol) {
         String user = user("reader-" + protocol, READ, TOPIC, orders);
         server.allow(user, READ, GROUP, user);
@@ -173,6 +175,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void coordinatorAssignsOnlyAllowedTopicsForAPattern() throws IOException {
         String user = user("matcher", DESCRIBE, TOPIC, orders);
         server.allow(user, READ, GROUP, user);
@@ -196,6 +199,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void streamsGroupCreatesItsTopicsOnlyWithThePermission() throws IOException {
         String user = user("streams", DESCRIBE, TOPIC, "*");
         server.allow(user, READ, GROUP, user);
@@ -236,6 +240,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void waitingShareFetchGetsNoRecordThatIsAppendedAfterItsAclWasRemoved() throws IOException {
         String user = user("sharer", READ, TOPIC, orders);
         server.allow(user, READ, GROUP, user);
@@ -262,6 +267,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void otherUserWithTheSameMemberIdDoesNotReachAShareSession() throws IOException {
         for (String user : List.of("holder", "namesake")) {
             server.allow(user(user, READ, TOPIC, orders), READ, GROUP, "two-users");
@@ -281,6 +287,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void fetchThatTheServerHasPredictedForAnotherUserIsDenied() throws IOException {
         for (int i = 0; i < 4; i++) {
             data.succeed(data.produce(List.of(orders), ProtectedResources.oneRecord()));
@@ -299,6 +306,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void fetchAsABrokerNeedsReadOnTheTopic_differsFromKafka() throws IOException {
         try (RawClient client =
                 RawClient.loggedIn(server, user("replica", CLUSTER_ACTION, CLUSTER, Resource.CLUSTER_NAME))) {
@@ -308,6 +316,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void topicOfTheOffsetsNeedsItsOwnPermission() throws IOException {
         String user = user("member", READ, GROUP, "*");
         AbstractRequest byName = RawClient.request(
@@ -320,6 +329,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void deniedProduceWithoutAcksClosesTheConnection() throws IOException {
         String user = user("silent", WRITE, TOPIC, orders);
         ProduceRequestData ofTopic = data.produce(List.of(data.name("other")), ProtectedResources.oneRecord());
@@ -335,6 +345,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void oversizedProduceDoesNotTellWhetherItsTopicsExist() throws IOException {
         ProduceRequestData huge = data.produce(
                 List.of(orders, data.name("other")),
@@ -347,6 +358,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void nullAsksForAllUsers() throws IOException {
         DescribeUserScramCredentialsRequestData all = new DescribeUserScramCredentialsRequestData().setUsers(null);
 
@@ -357,6 +369,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void invalidAclsAndCredentialsGetTheirOwnErrors() throws IOException {
         AclCreation valid = CreateAclsRequest.aclCreation(SecureServer.allowing("careless", READ, TOPIC, orders));
         CreateAclsRequestData acls = new CreateAclsRequestData()
@@ -379,6 +392,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void denialIsCountedOnceButAFilteredListIsNot() throws IOException {
         try (RawClient client = RawClient.loggedIn(server, user("counted", DESCRIBE, GROUP, "none"))) {
             double before = denials();
@@ -406,6 +420,7 @@ final class KafkaPermissionsIT {
     }
 
     @Test
+    @Nightly
     void serverThatCannotReadItsAclsAnswersWithARetriableError() throws Exception {
         TestEnvironment env = new TestEnvironment(1);
         FaultInjector calls = new FaultInjector();
@@ -459,6 +474,7 @@ final class KafkaPermissionsIT {
 
     /** Adds a user with one permission. */
     @Test
+    @Nightly
     void shareGroupIsHiddenFromAUserWhoMayNotDescribeAnAssignedTopic() throws IOException {
         GroupRequests requests = new GroupRequests(admin);
         ConditionWaiter.until(

@@ -4,6 +4,7 @@ import static io.tidemark.simulation.TimedLog.BATCH_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.server.SystemEnvironment;
 import io.tidemark.server.kafka.admin.BrokerSettings;
 import io.tidemark.simulation.MeteredReader;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that the Kafka port adds no read to those that the log needs for an answer. No object is in a cache. */
 @SuppressWarnings("NullAway.Init") // each test starts with its own log
 @Exhaustive
+@Nightly
 final class KafkaReadCostIT {
     /** A coordinator of groups would read in the background. */
     private static final BrokerSettings WITHOUT_GROUPS =

@@ -4,6 +4,7 @@ import static io.tidemark.simulation.TestEnvironment.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.server.FreePort;
 import io.tidemark.server.kafka.admin.BrokerSettings;
@@ -64,6 +65,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends the requests of tools that watch a cluster. They ask each broker, and ask about everything. */
 @Exhaustive
+@Nightly
 final class MonitorsIT {
     private static final List<TopicPartition> ORDERS = IntStream.range(0, 16)
             .mapToObj(number -> new TopicPartition("orders", number))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.api.suite.OpenApiChecker;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.http.SecureHttpClient;
@@ -148,6 +149,7 @@ final class QuotasIT {
     }
 
     @Test
+    @Nightly
     void clientThatIgnoresItsThrottleTimeIsNotReadForThatTime() throws IOException {
         user("hasty", "producer_byte_rate", 1_950);
         try (RawClient client = RawClient.loggedIn(server, "hasty")) {
@@ -162,6 +164,7 @@ final class QuotasIT {
 
     /** Those bytes are requests whose timeout runs, so their producer would send them again. */
     @Test
+    @Nightly
     void systemHoldsFewUnreadBytesOfAThrottledProducer() throws Exception {
         ClientQuotaAlteration quota = new ClientQuotaAlteration(
                 new ClientQuotaEntity(Map.of("client-id", "raw")),
@@ -220,6 +223,7 @@ final class QuotasIT {
     }
 
     @Test
+    @Nightly
     void newConnectionOfAThrottledUserStoresItsRequestAndIsThenThrottled() throws IOException {
         user("fleeting", "producer_byte_rate", 10);
         long offset = offsetIn(callAs("fleeting", produce()));
@@ -236,6 +240,7 @@ final class QuotasIT {
     }
 
     @Test
+    @Nightly
     void droppedFetchIsNoTrafficKeepsNoMemoryAndHoldsUpNoOtherReader() throws IOException {
         SecureHttpClient http = user("pair", "consumer_byte_rate", 7_000);
         admin.json("PUT", "topics/" + orders + "/queues/pair", "{'start':'earliest'}");
@@ -262,6 +267,7 @@ final class QuotasIT {
     }
 
     @Test
+    @Nightly
     void eventStreamCountsWhatItSearches() {
         SecureHttpClient http = user("watcher", "consumer_byte_rate", 1_000);
         for (int i = 0; i < 2; i++) {
@@ -275,6 +281,7 @@ final class QuotasIT {
     }
 
     @Test
+    @Nightly
     void searchCountsOnceIfItsAnswerHasWhatItHasRead() {
         SecureHttpClient http = user("finder", "consumer_byte_rate", 1_000);
 
@@ -287,6 +294,7 @@ final class QuotasIT {
     }
 
     @Test
+    @Nightly
     void throttledShareConsumerGetsNoRecordsButRenewsAndAccepts() throws IOException {
         user("sharer", "consumer_byte_rate", 1);
         admin.json("PUT", "topics/" + orders + "/queues/sharers", "{'start':'earliest'}");
@@ -324,6 +332,7 @@ final class QuotasIT {
                 "histogram?search=tea",
                 "histogram?buckets=2"
             })
+    @Nightly
     void requestThatReadsMuchCountsAsTenSecondsOfTheQuota(String read) {
         String name = "searcher" + read.hashCode();
         SecureHttpClient http = user(name, "consumer_byte_rate", 1_000);
@@ -337,6 +346,7 @@ final class QuotasIT {
     }
 
     @Test
+    @Nightly
     void checkOfAConditionCountsAsASearchAndAWriteWithoutOneGoesOn() {
         SecureHttpClient http = user("checker", "consumer_byte_rate", 1_000);
         admin.json("POST", "topics", "{'topic_name':'checked','partitions_count':1}");
@@ -364,6 +374,7 @@ final class QuotasIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"RENEW", "ACCEPT"})
+    @Nightly
     void throttledWorkerGetsNoRecordsButItsAcknowledgementApplies(String type) {
         SecureHttpClient worker = user(type, "consumer_byte_rate", 1);
         String queue = "topics/" + orders + "/queues/" + type;
@@ -386,6 +397,7 @@ final class QuotasIT {
     }
 
     @Test
+    @Nightly
     void eventStreamGoesOnOnlyAfterItsThrottleTime() {
         admin.json("POST", "topics", "{'topic_name':'streamed','partitions_count':1}");
         admin.json("POST", "topics/streamed/records", RECORD);
@@ -415,6 +427,7 @@ final class QuotasIT {
                 "{'user_name':7,'producer_byte_rate':1}",
                 "[]"
             })
+    @Nightly
     void wrongChangeOverHttpStoresNothing(String body) {
         assertThat(admin.send("POST", "quotas:alter", body).statusCode()).isEqualTo(400);
         assertThat(admin.get("quotas").body()).doesNotContain("\"bad\"");

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.TopicName;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another process, such as a Lambda function, deletes a topic. A new topic with its name has no committed offsets. */
 @Exhaustive
+@Nightly
 final class RecreatedTopicOffsetsIT {
     private static final String GROUP = "shop";
     private static final TopicPartition INPUT = new TopicPartition("input", 0);

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.maintenance.CapturedLogMessages;
 import io.tidemark.server.StartupException;
@@ -125,6 +126,7 @@ class SecureServersIT {
     }
 
     @Test
+    @Nightly
     void requestsThatWaitForMemoryInATlsBufferAreAllServed() throws Exception {
         awaitOwnClientsReachBothServers();
         Map<String, Object> settings = first.server().ownClientConfigs();
@@ -155,6 +157,7 @@ class SecureServersIT {
     }
 
     @Test
+    @Nightly
     void withoutAnIssuerTokensAreNotOffered() throws IOException {
         try (RawClient client = first.connect()) {
             assertThat(client.call(handshake("OAUTHBEARER")).errorCounts())
@@ -208,6 +211,7 @@ class SecureServersIT {
     }
 
     @Test
+    @Nightly
     void ownClientOfAServerThatJoinsAndLeavesIsNeverRefused(@TempDir Path directory) throws Exception {
         try (CapturedLogMessages log = new CapturedLogMessages()) {
             Running passing = Running.start(directory);
@@ -229,6 +233,7 @@ class SecureServersIT {
     }
 
     @Test
+    @Nightly
     void serverThatIsNotRegisteredLosesItsConnectionWithoutARefusal() throws IOException {
         try (RawClient client = first.connect()) {
             client.call(handshake("SCRAM-SHA-512"));
@@ -239,6 +244,7 @@ class SecureServersIT {
     }
 
     @Test
+    @Nightly
     void ownClientDoesNotTrustAServerThatIsNotRegistered(@TempDir Path directory) throws StartupException {
         try (SecureServer foreign = SecureServer.start(directory)) {
             Map<String, Object> settings = first.server().ownClientConfigs();
@@ -251,6 +257,7 @@ class SecureServersIT {
     }
 
     @Test
+    @Nightly
     void healthCheckPassesOnlyOverTls() {
         InetSocketAddress port =
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), TestServer.port(first.server()));

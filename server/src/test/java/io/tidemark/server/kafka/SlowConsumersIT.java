@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.record.Bytes;
 import io.tidemark.server.kafka.network.NetworkLimits;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a server with the pools of the default heap. Its timeout for stalled connections is too long to end a test. */
 @Exhaustive
+@Nightly
 final class SlowConsumersIT {
     private static final NetworkLimits USUAL =
             NetworkLimits.of(new ServerHeap(768 << 20, ServerHeap.Stores.DIRECTORY, false));

@@ -4,6 +4,7 @@ import static io.tidemark.server.kafka.GroupRequests.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.server.kafka.network.NetworkLimits;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests requests that need much more memory than they have bytes, on a server with the pools of a tiny heap. */
 @Exhaustive
+@Nightly
 final class SmallPoolsIT {
     /** Has room for 3 groups on the wide topic, or for the Metadata of 2,000 partitions at a time. */
     private static final NetworkLimits TINY = limits(12 << 20);

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.cluster.ServerRegistry;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.FaultInjector;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the coordinator of groups while one of its store calls gets no answer for a long time. */
 @Exhaustive
+@Nightly
 final class StalledStoreIT {
     private static final Map<TopicPartition, OffsetAndMetadata> OFFSET =
             Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1));

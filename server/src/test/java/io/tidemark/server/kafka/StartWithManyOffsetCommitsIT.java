@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.admin.NewTopic;
 import io.tidemark.produce.PartitionBatch;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dtidemark.commits=100000} sets the number of commits.
  */
 @Exhaustive
+@Nightly
 final class StartWithManyOffsetCommitsIT {
     private static final TopicPartition OFFSETS = new TopicPartition(new TopicName("__consumer_offsets"), 0);
     private static final BrokerSettings WITHOUT_GROUPS =

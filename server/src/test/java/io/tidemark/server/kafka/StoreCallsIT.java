@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.server.kafka.network.NetworkLimits;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.ManualClock;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the server avoids unnecessary store calls, and writes objects in parallel. */
 @Exhaustive
+@Nightly
 final class StoreCallsIT {
     /** Counts the server's store calls by kind, such as GET or PUT. */
     private static final class CallCounter implements StoreInterceptor {

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.access.AccessStore;
 import io.tidemark.partition.TopicCache;
@@ -64,6 +65,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * request must then get the right answer.
  */
 @Exhaustive
+@Nightly
 final class StoreFaultsIT {
     private static final BrokerSettings SETTINGS = new BrokerSettings(
             true,

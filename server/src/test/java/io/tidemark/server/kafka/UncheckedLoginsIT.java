@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.Exhaustive;
+import io.tidemark.Nightly;
 import io.tidemark.server.LoggedLines;
 import io.tidemark.server.access.AccessLog;
 import io.tidemark.server.access.TestIssuer;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A login that the server has not checked gets an answer after which the client tries again. */
 @Isolated // captures the log
 @Exhaustive
+@Nightly
 final class UncheckedLoginsIT {
     @TempDir
     Path directory;

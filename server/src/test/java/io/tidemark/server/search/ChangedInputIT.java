@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * permissions, which must cover every type of request and every route.
  */
 @Exhaustive
+@Nightly
 final class ChangedInputIT {
     private static final int COPIES = Integer.getInteger("tidemark.copies", SeededTestRunner.size(2, 40));
 
@@ -68,7 +69,6 @@ final class ChangedInputIT {
     }
 
     @Test
-    @Nightly
     void listsWithThousandsOfEqualEntriesAreAnsweredOrRefused() throws Exception {
         try (SecureServer server = SecureServer.start(directory, options -> options);
                 Findings findings = new Findings();

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
@@ -85,6 +86,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Sends the same admin requests to a Kafka broker and to Tidemark, and compares the answers. */
+@Nightly
 final class AdminMatchesKafkaIT {
     private static final String TOPIC = "admin-matches";
     private static final ConfigResource CONFIGS = new ConfigResource(ConfigResource.Type.TOPIC, TOPIC);

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.store.SeededTestRunner;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Commits offsets in and outside transactions, on a Kafka broker and on Tidemark, and compares what is read back. */
+@Nightly
 final class OffsetCommitsMatchKafkaIT {
     @AutoClose
     private final TestServer server = new TestServer();

@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.server.kafka.PermissionCases.Case;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Gives Tidemark and a Kafka broker the same ACLs, and compares their answers. Each request is sent by a user with just
  * the permissions that it needs, and by users who lack one of them.
  */
+@Nightly
 final class PermissionsMatchKafkaIT {
     @TempDir
     static Path directory;

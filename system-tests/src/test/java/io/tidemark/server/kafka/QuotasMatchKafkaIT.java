@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.SeededTestRunner;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
 /** Sends the same random changes and descriptions of quotas to a broker and to a server. */
+@Nightly
 final class QuotasMatchKafkaIT {
     private static final String DEFAULT = "(null)";
     private static final List<String> TYPES = List.of("user", "client-id");

@@ -99,6 +99,7 @@ final class ServerReplacementIT {
 
     /** ECS does this as soon as both new servers pass their health check. Its servers have a bootstrap address. */
     @Test
+    @Nightly
     void clientsGoOnWhenBothOldServersStopAtOnce() throws Exception {
         int newPort = FreePort.find();
         BrokerSettings settings = TestServer.settingsWithBootstrapPort(newPort);
@@ -145,6 +146,7 @@ final class ServerReplacementIT {
     }
 
     @Test
+    @Nightly
     void replicaAssignmentOfANewTopicIsAcceptedButChoosesNoLeader() throws Exception {
         Map<Integer, List<Integer>> allOnTheFirst =
                 IntStream.range(0, 64).boxed().collect(Collectors.toMap(number -> number, number -> List.of(1)));
@@ -162,6 +164,7 @@ final class ServerReplacementIT {
 
     /** The producer has the recovery setting of Java clients before 4.0. It knows only the first server. */
     @Test
+    @Nightly
     void olderClientFindsTheNewServerThroughTheBootstrapAddress() throws Exception {
         int newPort = FreePort.find();
         BrokerSettings settings = TestServer.settingsWithBootstrapPort(newPort);
@@ -193,6 +196,7 @@ final class ServerReplacementIT {
     }
 
     @Test
+    @Nightly
     void adminClientSeesOnlyRealServersAndEachGroupOnce() throws Exception {
         try (TestServer server = TestServer.withBootstrapAddress();
                 Admin admin = server.admin()) {

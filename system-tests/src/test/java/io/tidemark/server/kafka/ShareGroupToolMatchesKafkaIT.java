@@ -2,6 +2,7 @@ package io.tidemark.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code kafka-share-groups} in all its modes, on a Kafka broker and on Tidemark, and compares what it prints. */
+@Nightly
 final class ShareGroupToolMatchesKafkaIT {
     /** 2026-01-01T00:00:00Z. Each partition has five records, one second apart. */
     private static final long START_MS = 1_767_225_600_000L;

@@ -3,6 +3,7 @@ package io.tidemark.server.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.oracle.KafkaBroker;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Runs the same clients above their quota on a broker and on a server, and compares what is stored and answered. */
+@Nightly
 final class ThrottlingMatchesKafkaIT {
     private static final String WRITES = "producer_byte_rate";
     private static final String READS = "consumer_byte_rate";

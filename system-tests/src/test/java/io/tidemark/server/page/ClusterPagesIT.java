@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Nightly;
 import io.tidemark.server.access.TestCertificates;
 import io.tidemark.server.cost.CostRoute;
 import io.tidemark.server.http.SecureHttpClient;
@@ -56,6 +57,7 @@ class ClusterPagesIT extends PageWithLogins {
         ".., secret, cannot send the name",
         "bob, other, passwords differ"
     })
+    @Nightly
     void refusedUserChangesNothing(String name, String repeatedPassword, String reason) {
         String before = usersAndAcls();
         open(ADMIN, "access");
@@ -95,6 +97,7 @@ class ClusterPagesIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void aclForAnUnknownUserGetsAWarningBeforeAndAfterItIsAdded() throws IOException {
         open(ADMIN, "access");
         user.click("Add ACLs");
@@ -114,6 +117,7 @@ class ClusterPagesIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void aclThatCanMatchNothingIsRefused() {
         String before = usersAndAcls();
         open(ADMIN, "access");
@@ -131,6 +135,7 @@ class ClusterPagesIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void ruleThatLocksOutAllAdminsIsRefused() {
         String before = usersAndAcls();
         open(ADMIN, "access");
@@ -143,6 +148,7 @@ class ClusterPagesIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void userWhoDeniesHerselfTheRightLosesTheButtons() {
         String name = userWho(ResourceType.CLUSTER, Resource.CLUSTER_NAME, AclOperation.ALL);
         open(name, "access");
@@ -157,6 +163,7 @@ class ClusterPagesIT extends PageWithLogins {
 
     @ParameterizedTest
     @ValueSource(strings = {"access", "overview"})
+    @Nightly
     void userWithoutARightOnTheClusterIsToldWhatIsNeeded(String view) {
         String name = userWho(ResourceType.TOPIC, "*", AclOperation.ALL);
 
@@ -189,6 +196,7 @@ class ClusterPagesIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void overviewShowsWhoIsThrottled() throws IOException {
         String name = unique(MARKUP);
         String records = "topics/" + newTopic("orders", 1) + "/records";
@@ -206,6 +214,7 @@ class ClusterPagesIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void readerAboveItsQuotaWaitsForItsRecordsAndForTheLiveView() throws IOException {
         String name = unique("reader");
         String topic = newTopic("orders", 1);
@@ -239,6 +248,7 @@ class ClusterPagesIT extends PageWithLogins {
 
     /** Servers need minutes on AWS for such a bill. So this takes the answer that {@code CostRouteTest} expects. */
     @Test
+    @Nightly
     void billOfTwoServersHasTheFiguresOfTheCommand() throws IOException {
         open(ADMIN, "overview");
         try (InputStream file = CostRoute.class.getResourceAsStream("two-servers.json")) {

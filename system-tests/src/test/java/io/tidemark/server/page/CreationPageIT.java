@@ -4,6 +4,7 @@ import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.Nightly;
 import java.io.IOException;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -43,6 +44,7 @@ final class CreationPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void userWithoutTheGroupLearnsWhatAQueueNeeds() {
         fillConsumer(userWho(ResourceType.TOPIC, topic, AclOperation.READ), "queue", "not-mine");
 
@@ -101,6 +103,7 @@ final class CreationPageIT extends PageWithLogins {
         "retention.ms, forever, kept forever, -1",
         "retention.bytes, 1.5GiB, per partition, 1610612736"
     })
+    @Nightly
     void configTakesTheUnitsOfTheCommands(String name, String typed, String preview, String stored) {
         open(ADMIN, "topics/" + topic);
         user.click("Settings");
@@ -114,6 +117,7 @@ final class CreationPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void newTopicTakesARetentionAndRefusesAnUnknownUnit() {
         String name = unique("kept");
         open(ADMIN, "");

@@ -4,6 +4,7 @@ import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.tidemark.Nightly;
 import io.tidemark.cli.records.SearchCases;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
@@ -32,6 +33,7 @@ class FindPageIT extends PageWithLogins {
 
     @ParameterizedTest
     @MethodSource("io.tidemark.cli.records.SearchCases#all")
+    @Nightly
     void searchBoxGivesTheAnswerOfTheCommands(SearchCases.Case search) {
         open(ADMIN, "topics/" + search.topic() + "?order=time");
 
@@ -58,6 +60,7 @@ class FindPageIT extends PageWithLogins {
         city=Oslo 20        | city=Oslo "20"        | 2
         key=k0 20 sum>5     | key=k0 sum>5 "20"     | 2
         """)
+    @Nightly
     void wordsBesideAConditionBecomeATextWithAClick(String typed, String other, String offsets) {
         open(ADMIN, "topics/shop");
         user.fill("Search", typed);
@@ -70,6 +73,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void ignoreCaseWithoutATextGetsAWarning() throws IOException {
         open(ADMIN, "topics/shop?search=city%3Dnew+york&ignore_case=true");
 
@@ -89,6 +93,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void searchInTheAddressIsReadWithTheNamesOfTheFields() throws IOException {
         open(ADMIN, "topics/rows?search=Origin+State%3DNew+York");
 
@@ -103,6 +108,7 @@ class FindPageIT extends PageWithLogins {
         "(b=1 or b=2) and zip=1234, no parentheses",
         "(b>1 or b<0), no parentheses"
     })
+    @Nightly
     void alternativeThatCannotBeSearchedIsRefused(String typed, String reason) {
         open(ADMIN, "topics/rows");
 
@@ -113,6 +119,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void searchWithAnAnswerGetsNoOtherReading() {
         open(ADMIN, "topics/shop?search=city%3DNew+York");
 
@@ -134,6 +141,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void chosenColumnsStayInTheAddressWhateverTheirNamesAndAnOpenedRecordWraps() throws IOException {
         String topic = newTopic("names", 1);
         write(
@@ -162,6 +170,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void barsFollowTheCalendarOfTheBrowserFromYearsToARepeatedHour() throws IOException {
         String topic = newTopic("years", 1);
         for (String time : List.of("2017-06-01T00", "2021-12-31T23", "2022-10-30T00", "2022-10-30T01")) {
@@ -201,6 +210,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void emptyAnswerNamesTheFieldBeforeTheRange() throws IOException {
         open(ADMIN, "topics/rows?from=2027-01-01T00:00:00Z&to=2027-01-02T00:00:00Z&search=prize%3E1");
         user.sees(STATUS, "Did you mean price?");
@@ -211,6 +221,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void longKeysAreShownWithoutTheSchemaOfAnotherTopic() throws IOException {
         open(ADMIN, "topics/longs");
         seesOffsets("1 0");
@@ -222,6 +233,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void captionEndsWithTheDayOfARecordFromMidnight() {
         String topic = newTopic("days", 1);
         write(topic, 0, 0, text("k"), "'a'");
@@ -234,6 +246,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void switchesForOrderAndPlainTextStayInTheAddress() {
         open(ADMIN, "topics/shop?search=city%3DOslo");
         user.sees(STATUS, "2 matching records, newest first");
@@ -260,6 +273,7 @@ class FindPageIT extends PageWithLogins {
         {'type':'AVRO','schema':'\\'string\\'','data':'o 17'}
         {'type':'AVRO','schema':'\\'long\\'','data':9007199254740993}
         """)
+    @Nightly
     void clickOnAKeyShowsItsHistoryInAllTimesAndPartitions(String key) {
         String topic = newTopic("history", 2);
         write(topic, 0, 0, key, "'placed'");
@@ -307,6 +321,7 @@ class FindPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void timeLineFillsInAsTheMatchesAreCounted() throws IOException {
         String topic = newTopic("large", 1);
         for (int hour = 0; hour < 90; hour++) {

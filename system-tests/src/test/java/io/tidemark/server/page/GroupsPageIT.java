@@ -3,6 +3,7 @@ package io.tidemark.server.page;
 import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.server.access.SecureServer;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each test has a group at the offsets 43 and 250, in two partitions with 500 records. They have a record each minute. */
+@Nightly
 class GroupsPageIT extends PageWithLogins {
     private String topic;
     private String group;

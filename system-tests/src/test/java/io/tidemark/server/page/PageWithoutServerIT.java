@@ -2,6 +2,7 @@ package io.tidemark.server.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.route.RouteTable;
 import io.tidemark.cli.CommandResult;
@@ -47,6 +48,7 @@ class PageWithoutServerIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void liveViewPollsAndGoesOnAfterAnOutage() {
         run("write", "live", "old");
         browser.open(URI.create(address + "#/topics/live"), 1366, 860);
@@ -66,6 +68,7 @@ class PageWithoutServerIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void recordsAreShownAlthoughDamageFailsTheLookupOfTheNewestTime() throws IOException {
         run("write", "damaged", "sound");
         try (UnreliableProxy api = new UnreliableProxy(gateway.url(), request -> Fate.FORWARD)) {
@@ -79,6 +82,7 @@ class PageWithoutServerIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void searchOnAnOlderApiFallsBackWithAWarning() throws IOException {
         run("write", "older", "{\"sum\":20}");
         run("write", "older", "{\"sum\":\"30\"}");

@@ -3,6 +3,7 @@ package io.tidemark.server.page;
 import static io.tidemark.server.access.SecureServer.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import io.tidemark.server.FreePort;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
@@ -44,6 +45,7 @@ class QueuesPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void queueShowsRecordsThatItsDeadLetterTopicRefuses() throws IOException {
         admin.send(
                 "POST",
@@ -58,6 +60,7 @@ class QueuesPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void adminChangesTheWaitAndSeesAReleasedRecordWait() throws IOException {
         open(ADMIN, view);
         user.click("Change wait");
@@ -74,6 +77,7 @@ class QueuesPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void workerResetsItsQueueAndCannotDeleteIt() throws IOException {
         open(userWhoMay(AclOperation.READ), view);
 
@@ -87,6 +91,7 @@ class QueuesPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void topicListsItsQueueAmongItsConsumersAndKeepsTheFocusAfterAReset() throws IOException {
         open(userWhoMay(AclOperation.READ), "topics/" + topic);
         browser.click("#tab-3");
@@ -101,6 +106,7 @@ class QueuesPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void observerIsOfferedNoChange() {
         open(userWhoMay(AclOperation.DESCRIBE), view);
 
@@ -109,6 +115,7 @@ class QueuesPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void adminDeletesAQueueWithAnyName() {
         String marked = "topics/" + topic + "/queues/" + encode(MARKUP);
         admin.json("PUT", marked, "{'dead_letters':false}");

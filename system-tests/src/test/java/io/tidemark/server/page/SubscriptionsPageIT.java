@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
+import io.tidemark.Nightly;
 import io.tidemark.store.ConditionWaiter;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Each test has a topic, and a function that fails until the test repairs it. */
+@Nightly
 class SubscriptionsPageIT extends PageWithLogins {
     private static final String ERROR = "no price in <u>x</u>&lt;";
 

@@ -26,6 +26,7 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void filterFindsInternalTopicsOnlyOnRequest() throws IOException {
         String ordinary = newTopic("consumer.prices", 1);
         newTopic("x".repeat(240), 1);
@@ -92,6 +93,7 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void configThatKafkaDoesNotHaveCanBeSet() {
         open(ADMIN, "topics/" + topic);
         user.click("Settings");
@@ -120,6 +122,7 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void keyIndexCanBeSwitchedOnAndSaysWhatItCovers() throws IOException {
         admin.json("POST", "topics/" + topic + "/records", "{'partition_id':0}");
         open(ADMIN, "topics/" + topic);
@@ -134,6 +137,7 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void invalidConfigIsRefusedWithItsReason() {
         open(ADMIN, "topics/" + topic);
         user.click("Settings");
@@ -147,6 +151,7 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void userWhoMayOnlySeeConfigsGetsNoButtons() {
         open(
                 userWho(ResourceType.TOPIC, topic, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS),
@@ -160,6 +165,7 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void searchIgnoresCaseOnRequestAndMarksMatchesAlsoDeepInAValue() throws IOException {
         write(topic, "İß <u>Ärger (.*) and <u>ärger (.*)");
         write(topic, "{\\'note\\':\\'" + "tea ".repeat(500) + "<U>ÄRGER (.*)\\'}");
@@ -180,6 +186,7 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void searchFindsDecodedValuesAndHeaders() throws IOException {
         String schema = "{\\'type\\':\\'map\\',\\'values\\':\\'long\\'}";
         admin.json(
@@ -200,6 +207,7 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void liveViewIgnoresCaseAndItsButtonIsReadableUnderThePointer() throws IOException {
         open(ADMIN, "topics/" + topic + "?search=tea&ignore_case=true");
         user.click("Follow live");
@@ -222,6 +230,7 @@ class TopicsPageIT extends PageWithLogins {
         "G1szMW1yZWQ=, \\x1b[31mred",
         "w6l0w6k=, été"
     })
+    @Nightly
     void bytesAreReadableInKeyValueAndHeader(String base64, String shown) {
         admin.json(
                 "POST",
@@ -235,6 +244,7 @@ class TopicsPageIT extends PageWithLogins {
     }
 
     @Test
+    @Nightly
     void phoneReachesTheFoldedControls() throws IOException {
         write(topic, "tea");
         open(ADMIN, "topics/" + topic);

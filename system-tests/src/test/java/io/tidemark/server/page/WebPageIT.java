@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tidemark.Nightly;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.CommandResult;
 import io.tidemark.lake.DirectoryCatalog;
@@ -100,6 +101,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void subjectShowsItsVersionsAndWhatHasChanged() {
         open("/");
         String first = "{name: 'id', type: 'long', doc: '<b>its</b> number'}";
@@ -147,6 +149,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void searchByDayFindsRecordsWithOutOfOrderTimestamps() {
         open("/#/topics/installs");
         browser.await("document.querySelector('.bars button')");
@@ -160,6 +163,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void eachBarCountsTheLinesOfTheSampleInItsTime() throws IOException {
         List<Instant> times = Files.readAllLines(Path.of("../docs/sample/debian-packages.log")).stream()
                 .map(line -> Instant.parse(line.replaceFirst("^\\D*(\\S+) (\\S{8}).*", "$1T$2Z")))
@@ -190,6 +194,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void newestFirstRecordsFillTheirOwnDaysWhenClocksChangeAndTheAxisFitsThem() {
         createTopic("reversed");
         for (String time :
@@ -211,6 +216,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void tableClaimsAnOrderOfTimesOnlyIfItHasIt() {
         createTopic("unsorted");
         writeThreeDays("unsorted");
@@ -225,6 +231,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void sortedBeginningOfALongerTableIsNotCalledNewestFirst() {
         createTopic("late");
         send(
@@ -239,6 +246,7 @@ class WebPageIT {
 
     @ParameterizedTest
     @CsvSource({"1366, 860, 10", "390, 844, 5", "375, 667, 3"})
+    @Nightly
     void firstScreenShowsRecordsBelowTheTimeLine(int width, int height, int records) {
         browser.open(URI.create(url + "/#/topics/installs"), width, height);
 
@@ -248,6 +256,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void serverWithoutLoginsHasAnOverviewButNoUsers() {
         open("/#/overview");
 
@@ -256,6 +265,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void topicBeyondTheLimitsHasHatchedBarsAndAnExportThatNamesTheCommand(@TempDir Path downloads) throws IOException {
         createTopic("large");
         // 80 MB in batches that each reach over the whole time line. A histogram reads only 64 MiB of them.
@@ -313,6 +323,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void csvHasTheBytesOfTheCommand(@TempDir Path downloads) throws IOException {
         open("/#/groups");
         send(
@@ -350,6 +361,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void focusStaysWhenItsControlIsRedrawnOrDisabled(@TempDir Path downloads) {
         PageUser user = new PageUser(browser);
         open("/#/topics/installs");
@@ -377,6 +389,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void lastShowMoreGivesTheFocusToTheFirstNewRow() {
         createTopic("more");
         send("POST", "/topics/more/records:batch", "{entries: [...Array(150).keys()].map(i => ({id: `${i}`}))}");
@@ -410,6 +423,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void abortedRecordsAreMarkedInEveryViewAndNotExported(@TempDir Path downloads) {
         createTopic("undone");
         writeThreeDays("undone");
@@ -441,6 +455,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void lastFifteenMinutesSelectsOnlyRecentRecords() {
         createTopic("recent");
         for (int minutes : List.of(5, 16, 600)) {
@@ -462,6 +477,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void settingsShowRetentionAndDeleteATopicOnlyAfterItsNameIsTyped() {
         open("/");
         send("POST", "/topics", "{topic_name: 'doomed', configs: [{name: 'retention.ms', value: '129600000'}]}");
@@ -486,6 +502,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void timeLineCanBeUsedWithTheKeyboard() {
         open("/#/topics/installs");
         browser.run("document.querySelector('.bars button[tabindex=\"0\"]').focus()");
@@ -609,6 +626,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void copiedCurlCommandReadsTheRecordsOfTheTable() throws Exception {
         String text = "it's $(echo a) & [b] 1+1";
         createTopic("copied", 6);
@@ -726,6 +744,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void recordsWithASchemaShowAndExportTheirJsonWithAllDigits(@TempDir Path downloads) throws IOException {
         String json = "{\"id\":9007199254740993,\"price\":12.50}";
         open("/");
@@ -751,6 +770,7 @@ class WebPageIT {
     }
 
     @Test
+    @Nightly
     void colorsFollowTheDarkModeOfTheSystem() {
         String paper = "parseInt(getComputedStyle(document.body).backgroundColor.slice('rgb('.length))";
         String ink = "parseInt(getComputedStyle(document.body).color.slice('rgb('.length))";
@@ -764,6 +784,7 @@ class WebPageIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "/#/topics/installs", "/#/topics/none"})
+    @Nightly
     void webPageFitsTheWidthOfAPhoneScreen(String view) {
         browser.open(URI.create(url + view), 375, 700);
 

@@ -2,6 +2,7 @@ package io.tidemark.server.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.Nightly;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Uses the web page as a user who may read one topic, write another, and nothing else. Needs Chromium. */
+@Nightly
 class WebPageLoginIT extends PageWithLogins {
     @BeforeAll
     void addAlice() {
