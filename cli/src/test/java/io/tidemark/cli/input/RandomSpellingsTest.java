@@ -23,8 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -89,7 +87,6 @@ class RandomSpellingsTest {
             "10.0.0.1 connected",
             "retry at 2031-01-01 10:00:00",
             "7");
-    private static final String LIKE_EPOCH_SECONDS = "1445412480 bytes";
     private static final Choices CONTINUATIONS = new Choices(
             List.of(
                     "\tat com.example.App.main(App.java:7)",
@@ -98,7 +95,11 @@ class RandomSpellingsTest {
                     "  2015-10-21 07:28:00 indented",
                     "since 2015-10-21",
                     "#0 {main}"),
-            List.of("Wednesday, October 21, 2015", "took 00:00:05", LIKE_EPOCH_SECONDS));
+            List.of("Wednesday, October 21, 2015", "took 00:00:05", "1445412480 bytes"));
+
+    /** The continuations that could also begin a record. */
+    private static final List<String> LIKE_RECORDS = List.of("1445412480 bytes", "since 2015-10-21");
+
     private static final List<String> BANNERS = List.of(
             "",
             "START RequestId: 8f507cfc Version: $LATEST\n",
@@ -135,15 +136,24 @@ class RandomSpellingsTest {
 
     @Test
     void fileWithTwoReadingsGetsANoteThatNamesTheOtherLines() {
-        check(836_592_634);
+        RandomFile file = new RandomFile(836_592_634);
+
+        Loaded loaded = load(file);
+
+        assertSecondReadingIsReported(file, loaded);
+        assertThat(loaded.summary().notes())
+                .contains("joined lines with a time in another place or spelling: 2, the first is line 2");
+    }
+
+    private Loaded load(RandomFile file) {
+        return new Samples(directory, file.machineZone).load(file.name, file.bytes, file.arguments, Samples.NOW);
     }
 
     private void check(long seed) {
-        RandomFile file = new RandomFile(new Random(seed * 0x9E3779B97F4A7C15L));
-        Samples samples = new Samples(directory, file.machineZone);
+        RandomFile file = new RandomFile(seed);
         Loaded loaded;
         try {
-            loaded = samples.load(file.name, file.bytes, file.arguments, Samples.NOW);
+            loaded = load(file);
         } catch (InputException e) {
             assertThat(file.isOrdinary)
                     .as("%s is refused: %s", file, e.getMessage())
@@ -152,7 +162,8 @@ class RandomSpellingsTest {
             refused++;
             return;
         }
-        if (file.text.contains(LIKE_EPOCH_SECONDS) && !loaded.times().equals(file.times)) {
+        if (!file.isOrdinary
+                && loaded.times().stream().allMatch(time -> time.toString().startsWith("2015-10-2"))) {
             assertSecondReadingIsReported(file, loaded);
             return;
         }
@@ -160,16 +171,23 @@ class RandomSpellingsTest {
         loadedUnusual += file.isOrdinary ? 0 : 1;
     }
 
-    /** If the true times have an unknown spelling, the file is also a log in epoch seconds. A note must name their lines. */
+    /** If the true times have an unknown spelling, continuations can be taken for the records. The notes must count all other lines. */
     private static void assertSecondReadingIsReported(RandomFile file, Loaded loaded) {
-        assertThat(loaded.times()).as("%s", file).containsOnly(Instant.ofEpochSecond(1_445_412_480));
-        String notes = String.join("\n", loaded.summary().notes());
-        Matcher note = Pattern.compile("in another place or spelling: (\\d+), the first is line (\\d+)")
-                .matcher(notes);
-        assertThat(note.find()).as("%s%s", file, notes).isTrue();
-        // Some continuations have a time too.
-        assertThat(Integer.parseInt(note.group(1))).as("%s", file).isGreaterThanOrEqualTo(file.times.size());
-        assertThat(Long.parseLong(note.group(2))).as("%s", file).isEqualTo(file.bannerLines + 1);
+        List<String> lines = file.text
+                .lines()
+                .filter(line -> !line.isBlank())
+                .dropWhile(line -> line.startsWith("#"))
+                .toList();
+        List<Integer> joined = loaded.summary().notes().stream()
+                .filter(note -> note.matches("lines .*, joined to the .*"))
+                .map(note -> Integer.valueOf(note.replaceAll(".*: ", "")))
+                .toList();
+        assertThat(loaded.values())
+                .as("%s", file)
+                .allMatch(value -> value.lines().anyMatch(LIKE_RECORDS::contains));
+        assertThat(joined.stream().reduce(Integer::sum))
+                .as("%s", file)
+                .contains(lines.size() - loaded.records().size());
     }
 
     private static final class RandomFile {
@@ -182,10 +200,9 @@ class RandomSpellingsTest {
         private final byte[] bytes;
         private String name = "sample";
         private boolean isOrdinary = true;
-        private long bannerLines;
 
-        RandomFile(Random random) {
-            this.random = random;
+        RandomFile(long seed) {
+            this.random = new Random(seed * 0x9E3779B97F4A7C15L);
             this.mayBeUnusual = random.nextBoolean();
             ZoneId zone = any(REGIONS);
             String clock = pick(CLOCKS);
@@ -232,7 +249,6 @@ class RandomSpellingsTest {
             name += any(List.of("", ".log", ".txt"));
             String place = pick(PLACES);
             StringBuilder lines = new StringBuilder(any(BANNERS));
-            bannerLines = lines.toString().lines().count();
             for (String time : written) {
                 lines.append(place.replace("@", time)).append(any(MESSAGES)).append('\n');
                 while (random.nextInt(5) == 0) {
