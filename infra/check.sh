@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the Terraform code without AWS: format, validity, tests, and the policy check of the examples' plans.
 #
-# usage: infra/check.sh [--full]     without --full, it plans only the example "complete"
+# usage: infra/check.sh [--full]     without --full, it plans only the example "complete", and skips variables.tftest.hcl
 #
 # It needs terraform and python3. offline.sh finds the AWS provider.
 set -euo pipefail
@@ -55,12 +55,19 @@ for first in aws_iam_role_policy.function aws_dynamodb_table.log aws_s3_bucket.l
     }
 done
 
+tests=()
+for file in modules/tidemark/tests/*.tftest.hcl; do
+    if $full || [[ $file != */variables.tftest.hcl ]]; then
+        tests+=("-filter=${file#modules/tidemark/}")
+    fi
+done
+
 for folder in modules/tidemark "${examples[@]/#/modules/tidemark/examples/}"; do
     echo "infra: $folder"
     terraform -chdir="$folder" "${init[@]}" >/dev/null
     terraform -chdir="$folder" validate -no-color
     if [[ $folder != */examples/* ]]; then
-        terraform -chdir="$folder" test -no-color
+        terraform -chdir="$folder" test -no-color "${tests[@]}"
         continue
     fi
     # The JSON output contains the plans. After a failure, run the tests again with readable output.
@@ -76,7 +83,7 @@ done
 PLAN="$plan" python3 -B policy/check_test.py
 
 if ! $full; then
-    echo "infra: only --full plans the other examples"
+    echo "infra: only --full plans the other examples, and runs variables.tftest.hcl"
     exit
 fi
 
