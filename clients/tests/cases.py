@@ -12,6 +12,7 @@ import subprocess
 import threading
 import time
 import unittest
+from base64 import urlsafe_b64decode, urlsafe_b64encode
 from collections import Counter
 
 import model
@@ -835,6 +836,22 @@ class Reading(Case):
 
             for do, other in itertools.product(["read", "follow"], [each for each in queries[1:] if each != own]):
                 self.fails("not for this key", do, take=1, query={**other, "cursor": cursor})
+
+    @only_on("server", "functions")
+    def test_cursor_inside_a_page_that_a_restore_has_shortened_is_refused(self):
+        self.create()
+        _, cursor = self.do("read", with_cursor=True)
+        self.write(*"abc")
+        saved = json.loads(urlsafe_b64decode(self.do("follow", take=1, query={"cursor": cursor})[0]["cursor"] + "=="))
+
+        def having_seen(offsets):
+            return {"cursor": urlsafe_b64encode(json.dumps({**saved, "seen": offsets}).encode()).decode().rstrip("=")}
+
+        self.assertEqual(self.texts(query=having_seen({0: 2})), [])
+        for do, offsets in itertools.product(["read", "follow"], [{0: 3}, {1: 0}]):
+            self.proxy.requests.clear()
+            self.fails("restored from a backup", do, take=1, query=having_seen(offsets))
+            self.assertEqual(len(self.proxy.requests), 1)
 
     def test_cursor_moves_while_nothing_matches(self):
         self.create()

@@ -101,6 +101,20 @@ function withEnds(start: Cursor, { end_offsets: ends = [], topic_id }: Progress)
   return start.caught_up ? { ...start, seen, caught_up: false, topic_id } : start;
 }
 
+/** The server checks only the token. A cursor from inside a page is further, and would skip new records. */
+function checked(start: Cursor, { end_offsets = [] }: Progress): Cursor {
+  const ends = new Map(end_offsets.map((end) => [end.partition_id, end.offset]));
+  for (const [partition, offset] of Object.entries(start.seen)) {
+    if (ends.size && offset >= (ends.get(Number(partition)) ?? 0)) {
+      throw new TidemarkError(
+        `The cursor is above the end of partition ${partition}. The log was probably restored from a backup.` +
+          " Leave out the cursor, and start again at a time before the backup.",
+      );
+    }
+  }
+  return start;
+}
+
 /** Makes the cursors of one page when they are asked for. It keeps no content, because each record refers to it. */
 export class PageCursors {
   readonly #start: Cursor;
@@ -111,7 +125,7 @@ export class PageCursors {
   #last: [number, Cursor["seen"]];
 
   constructor(asked: Cursor, page: Progress) {
-    const [start, lastToken] = asked.query.order ? [withEnds(asked, page), ENDED] : [asked, null];
+    const [start, lastToken] = asked.query.order ? [withEnds(asked, page), ENDED] : [checked(asked, page), null];
     // With its own token, a first page can be fetched again, and then reports what was deleted meanwhile.
     this.#start = page.page_token ? { ...start, token: page.page_token, caught_up: false } : start;
     this.#end = { ...start, token: page.next_page_token ?? lastToken, caught_up: page.caught_up ?? false };

@@ -95,11 +95,23 @@ def _with_ends(start: Cursor, page: dict[str, Any]) -> Cursor:
     return start._replace(seen=ends, caught_up=False, topic_id=page.get("topic_id"))
 
 
+def _checked(start: Cursor, page: dict[str, Any]) -> Cursor:
+    """The server checks only the token. A cursor from inside a page is further, and would skip new records."""
+    ends = {each["partition_id"]: each["offset"] for each in page.get("end_offsets", ())}
+    for partition, offset in start.seen.items():
+        if ends and offset >= ends.get(partition, 0):
+            raise TidemarkError(
+                f"The cursor is above the end of partition {partition}. The log was probably restored from a backup."
+                " Leave out the cursor, and start again at a time before the backup."
+            )
+    return start
+
+
 class PageCursors:
     """Makes the cursors of one page when they are asked for. It keeps no content, because each record refers to it."""
 
     def __init__(self, start: Cursor, page: dict[str, Any]) -> None:
-        start = _with_ends(start, page) if start.is_backward else start
+        start = _with_ends(start, page) if start.is_backward else _checked(start, page)
         next_token = page.get("next_page_token", ENDED if start.is_backward else None)
         # With its own token, a first page can be fetched again, and then reports what was deleted meanwhile.
         self._start = start._replace(token=page["page_token"], caught_up=False) if "page_token" in page else start

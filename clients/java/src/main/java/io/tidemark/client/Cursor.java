@@ -138,11 +138,28 @@ record Cursor(
             throw new TidemarkException(
                     "The topic was deleted and created again. Leave out the cursor to start again.");
         }
+        return isCaughtUp ? new Cursor(topic, query, token, endsOf(page), false, id) : this;
+    }
+
+    /** The server checks only the token. A cursor from inside a page is further, and would skip new records. */
+    Cursor checkedAgainst(Page page) {
+        Map<Integer, Long> ends = endsOf(page);
+        seen.forEach((partition, offset) -> {
+            if (!ends.isEmpty() && offset >= ends.getOrDefault(partition, 0L)) {
+                throw new TidemarkException("The cursor is above the end of partition " + partition
+                        + ". The log was probably restored from a backup."
+                        + " Leave out the cursor, and start again at a time before the backup.");
+            }
+        });
+        return this;
+    }
+
+    private static Map<Integer, Long> endsOf(Page page) {
         Map<Integer, Long> ends = new HashMap<>();
         for (JsonNode end : page.progress().path("end_offsets")) {
             ends.put(end.path("partition_id").asInt(), end.path("offset").asLong());
         }
-        return isCaughtUp ? new Cursor(topic, query, token, ends, false, id) : this;
+        return ends;
     }
 
     Cursor after(Page page) {

@@ -16,7 +16,7 @@ final class PageCursors {
     private int seenCount;
 
     PageCursors(Cursor before, Page page) {
-        Cursor asked = before.isBackward() ? before.withEndsOf(page) : before;
+        Cursor asked = before.isBackward() ? before.withEndsOf(page) : before.checkedAgainst(page);
         // With its own token, a first page can be fetched again, and then reports what was deleted meanwhile.
         this.start = page.token().isPresent() ? asked.at(page.token(), false) : asked;
         this.end = asked.after(page);
