@@ -85,8 +85,9 @@ final class CrashSafeFile extends FileBaseDefault {
     }
 
     /**
-     * Gives this draft the name of another file. Both must have no pending changes. Until the next {@link #force}, the
-     * manifest has no checksum, so a start after a crash accepts either file.
+     * Gives this draft the name of another file. The draft must have no pending changes, and the other file must not
+     * {@linkplain #needsJournal need the journal}. Until the next {@link #force}, the manifest has no checksum, so a start
+     * after a crash accepts either file.
      */
     void takeOver(Path path) throws IOException {
         FileModes.copy(file.path(), path);
@@ -94,6 +95,10 @@ final class CrashSafeFile extends FileBaseDefault {
         manifest.remove(ItemFiles.DATABASE);
         Files.move(file.path(), path, StandardCopyOption.ATOMIC_MOVE);
         isDraft = false;
+    }
+
+    boolean needsJournal() {
+        return journaled > 0;
     }
 
     private synchronized void replay() throws IOException {
@@ -192,7 +197,13 @@ final class CrashSafeFile extends FileBaseDefault {
             return;
         }
         if (group.size() > journaled) {
-            journal.write(JournaledFileChange.encode(group));
+            try {
+                journal.write(JournaledFileChange.encode(group));
+            } catch (IOException e) {
+                // Half an entry would keep the last free bytes of the disk.
+                journal.freeSpace();
+                throw e;
+            }
             journal.sync();
             journaled = group.size();
         }

@@ -37,6 +37,13 @@ final class CrashSafeMvStoreFile extends SingleFileStore {
         file.takeOver(path);
     }
 
+    /** Makes sure that the file is intact without its journal. It can still lack the changes since the last flush. */
+    void finishFailedFlush() {
+        if (file.needsJournal()) {
+            flush();
+        }
+    }
+
     /** Creates the file if it does not exist. */
     void create() throws IOException {
         file.create();

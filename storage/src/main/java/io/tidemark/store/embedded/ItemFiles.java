@@ -270,7 +270,9 @@ final class ItemFiles {
      * this fails. The caller must then close the old one.
      */
     void replaceBy(DatabaseDraft draft) throws IOException {
-        checkpoint();
+        // No checkpoint of the old file: after many deletions, it needs twice the room of the draft. The journal of
+        // the writes stays until the next one, and gives the same items with either file.
+        database.finishFailedFlush();
         database = draft.takeOver(path());
         store = draft.store();
         mustSyncDirectory = true;

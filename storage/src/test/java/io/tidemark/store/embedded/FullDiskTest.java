@@ -17,6 +17,9 @@ import io.tidemark.record.NewRecord;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.simulation.ManualClock;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.embedded.files.FileOpener;
 import io.tidemark.store.embedded.files.Manifest;
@@ -32,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +69,16 @@ final class FullDiskTest {
             return new UninterruptibleFile(path) {
                 @Override
                 public void sync() {}
+
+                @Override
+                public synchronized void write(long position, Bytes bytes) throws IOException {
+                    long growth = position + bytes.size() - length();
+                    long lacking = growth <= 0 ? 0 : Math.max(0, size(root.toFile()) + growth - capacity);
+                    super.write(position, bytes.slice(0, (int) Math.max(0, bytes.size() - lacking)));
+                    if (lacking > 0) {
+                        throw new IOException("No space left on device");
+                    }
+                }
             };
         };
         manifest = Manifest.read(root, opener);
@@ -112,6 +127,45 @@ final class FullDiskTest {
         maintain(2);
 
         write(KEPT, 1, 10);
+    }
+
+    @Test
+    @Exhaustive
+    void rewriteNeedsRoomOnlyForTheLiveItems() {
+        deleteEverySecondOf40Megabytes();
+        long before = size(root.toFile());
+        capacity = before + (36 << 20);
+
+        items.eraseDeleted();
+
+        assertThat(size(root.toFile())).isLessThan(before - (15 << 20));
+    }
+
+    @Test
+    @Exhaustive
+    void checkpointWhoseJournalDoesNotFitGivesItsSpaceBack() {
+        deleteEverySecondOf40Megabytes();
+        long before = size(root.toFile());
+        capacity = before + (5 << 20);
+
+        items.close();
+
+        assertThat(size(root.toFile())).isEqualTo(before);
+        try (EmbeddedStore reopened = EmbeddedStore.openReadOnly(root)) {
+            assertThat(reopened.items().getAll(Set.of(key(0), key(1)))).containsOnlyKeys(key(1));
+        }
+    }
+
+    /** Changes each page of the database, so the next checkpoint writes all live items twice. */
+    private void deleteEverySecondOf40Megabytes() {
+        Item item = new Item(Map.of("text", ItemValue.of("x".repeat(4_000))));
+        IntStream.range(0, 10_000).forEach(i -> items.put(key(i), item, List.of()));
+        items.eraseDeleted();
+        IntStream.range(0, 5_000).forEach(i -> items.delete(key(2 * i), List.of()));
+    }
+
+    private static ItemKey key(int number) {
+        return new ItemKey("p", Integer.toString(100_000 + number));
     }
 
     @ParameterizedTest(name = "{0}")
