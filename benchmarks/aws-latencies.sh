@@ -17,6 +17,7 @@ cd "$(dirname "$0")/.."
 [[ ${NO_BUILD:-} ]] || ./mvnw -q -B -DskipTests package -pl benchmarks -am >&2
 
 # These are the start script's options for a server, but the heap also holds the stores.
-java -Xmx11g -Xmn128m -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 "-Dkeyed.records=${KEYED_RECORDS:-10000000}" \
-    -cp 'benchmarks/target/classes:benchmarks/target/lib/*' io.tidemark.benchmarks.AwsLatencyReport "$pairs" |
-    table | sed '1s/| peer |/| bare store calls |/'
+for report in AwsLatencyReport CopyReport; do
+    java -Xmx11g -Xmn128m -XX:+UseSerialGC -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 "-Dkeyed.records=${KEYED_RECORDS:-10000000}" \
+        -cp 'benchmarks/target/classes:benchmarks/target/lib/*' "io.tidemark.benchmarks.$report" "$pairs"
+done | table | sed '1s/| peer |/| bare store calls |/'

@@ -62,7 +62,8 @@ class ArchitectureTest {
                     "compaction",
                     "maintenance",
                     "migration",
-                    "audit")
+                    "audit",
+                    "copy")
             .map(name -> ROOT + "." + name)
             .toList();
 

@@ -177,7 +177,7 @@ final class LongReaderWaitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 27000, 22", "1600, 1600, 70"})
+    @CsvSource({"100, 27000, 23", "1600, 1600, 71"})
     void mergeCopiesAllBatches(int batches, int valueBytes, int roundTrips) {
         TimedLog log = new TimedLog(1).append(batches, 10, valueBytes);
         log.passes(Duration.ofHours(25));
@@ -189,7 +189,7 @@ final class LongReaderWaitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"BLOCKS_OF_A_SEGMENT, 20", "SMALL_SEGMENTS, 20"})
+    @CsvSource({"BLOCKS_OF_A_SEGMENT, 21", "SMALL_SEGMENTS, 21"})
     void compactionReadsAllTwice(Shape shape, int roundTrips) {
         TimedLog log = shape.log();
         value(log.process()
@@ -202,7 +202,7 @@ final class LongReaderWaitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"BLOCKS_OF_A_SEGMENT, 19", "SMALL_SEGMENTS, 17", "UNMERGED_BATCHES, 16"})
+    @CsvSource({"BLOCKS_OF_A_SEGMENT, 20", "SMALL_SEGMENTS, 18", "UNMERGED_BATCHES, 17"})
     void auditChecksEachBatch(Shape shape, int roundTrips) {
         TimedLog log = shape.log();
         for (boolean isDeep : List.of(true, false)) {

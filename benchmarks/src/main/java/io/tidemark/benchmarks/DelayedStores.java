@@ -12,6 +12,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 
@@ -31,7 +32,7 @@ final class DelayedStores implements ObjectStore {
     ItemStore items() {
         InvocationHandler delayed = (proxy, method, arguments) -> {
             if (method.getDeclaringClass() == ItemStore.class
-                    && !method.getName().equals("now")) {
+                    && !Set.of("now", "tableName", "isDirectory").contains(method.getName())) {
                 delay(TABLE_NANOS);
             }
             try {

@@ -55,6 +55,7 @@ final class Commands {
             AclsCommand.class,
             QuotasCommand.class,
             AuditCommand.class,
+            CopyCommand.class,
             MigrateCommand.class,
             AdoptBucketCommand.class,
             CompletionCommand.class);

@@ -2,6 +2,7 @@ package io.tidemark.server;
 
 import io.tidemark.api.EnvironmentVariables;
 import io.tidemark.api.StoreLimitVariables;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.migration.Migration;
 import io.tidemark.record.UnreadableDataException;
 import io.tidemark.server.runtime.ServerHeap;
@@ -13,7 +14,10 @@ import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.AwsStores;
 import io.tidemark.store.embedded.DataDirectoryException;
 import io.tidemark.store.embedded.EmbeddedStore;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -44,6 +48,9 @@ public record ItemAndObjectStores(
             throws StartupException {
         ItemAndObjectStores stores = open(location, environment, path -> upgrade(path, environment));
         try {
+            if (UnfinishedCopy.isIn(stores.items())) {
+                throw new StartupException(UnfinishedCopy.MESSAGE);
+            }
             if (location instanceof StorageBackend.Directory directory) {
                 stores.convert(directory.path(), environment);
             } else {
@@ -64,6 +71,22 @@ public record ItemAndObjectStores(
             throws StartupException {
         checkExists(location);
         return open(location, environment, path -> upgrade(path, environment));
+    }
+
+    /** Opens the target of a copy. A new directory is only for its owner, because it gets the users. Throws like {@link #open}. */
+    public static ItemAndObjectStores openForCopy(StorageBackend location, RuntimeEnvironment environment)
+            throws StartupException {
+        if (location instanceof StorageBackend.Directory directory && !Files.isDirectory(directory.path())) {
+            Path path = directory.path().toAbsolutePath().normalize();
+            try {
+                Files.createDirectories(path.resolve("..").normalize());
+                Files.createDirectory(
+                        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            } catch (IOException e) {
+                throw new StartupException("cannot create the directory " + directory.path() + ": " + e, e);
+            }
+        }
+        return open(location, environment, EmbeddedStore::open);
     }
 
     /** Opens existing stores, and changes no byte of a data directory. Throws like {@link #open}. */

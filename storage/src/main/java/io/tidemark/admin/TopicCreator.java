@@ -6,6 +6,7 @@ import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.PendingTopicPurge.Cause;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.record.KafkaError;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ConditionalWriteResult;
@@ -97,7 +98,9 @@ final class TopicCreator {
     }
 
     private ResultOrError<Topic> create(Topic topic) {
-        new StoreLayout(items, environment.clock()).startIfNoTopicExists();
+        if (!new StoreLayout(items, environment.clock()).startIfNoTopicExists()) {
+            return ResultOrError.failure(KafkaError.POLICY_VIOLATION, UnfinishedCopy.MESSAGE);
+        }
         PendingTopicPurge entry = new PendingTopicPurge(
                 topic.id(), topic.name(), topic.partitionCount(), Cause.CREATING, topic.createdAt());
         items.put(PendingTopicPurge.key(topic.id()), entry.encode(), List.of());

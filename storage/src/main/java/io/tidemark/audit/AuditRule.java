@@ -9,6 +9,8 @@ public enum AuditRule {
             "An item cannot be read: it is damaged, or a newer release wrote it.",
             "If its layout version is newer, run the audit of that release. Otherwise restore the table to a time"
                     + " before the damage."),
+    COPY_IS_FINISHED(
+            "A copy into this log is unfinished: topics can be missing.", "Wait for `tidemark copy`, or run it again."),
     FILE_IS_INTACT(
             "A file of the data directory is missing, or does not contain what was written.",
             "Keep a copy of the directory. Then follow the advice for each file."),

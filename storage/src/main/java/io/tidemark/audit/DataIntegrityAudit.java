@@ -18,6 +18,7 @@ import io.tidemark.layout.SwapItem;
 import io.tidemark.layout.TableItem;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UserItem;
 import io.tidemark.partition.EarlyDownloads;
 import io.tidemark.partition.SizeRoutingObjectStore;
@@ -81,6 +82,16 @@ public final class DataIntegrityAudit {
      * @throws IllegalArgumentException if a topic in the scope does not exist
      */
     public AuditReport run(AuditScope scope) {
+        if (!UnfinishedCopy.isIn(items)) {
+            return runAtEndOfCopy(scope);
+        }
+        AuditReportBuilder findings = new AuditReportBuilder();
+        findings.add(AuditRule.COPY_IS_FINISHED, "the whole log", "nothing else was checked");
+        return findings.report();
+    }
+
+    /** Works like {@link #run}, but ignores the mark of an unfinished copy. */
+    public AuditReport runAtEndOfCopy(AuditScope scope) {
         AuditReportBuilder findings = new AuditReportBuilder();
         if (scope.topics().isEmpty()) {
             checkEverything(scope, findings);

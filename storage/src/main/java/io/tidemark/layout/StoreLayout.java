@@ -5,6 +5,7 @@ import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
 import java.time.Clock;
@@ -96,11 +97,16 @@ public final class StoreLayout {
     /**
      * Gives a store without topics the newest layout, unless it already names one. Such a store has no records that an
      * older process could need. Call this before creating a topic.
+     *
+     * @return false if the store takes no topic, because it has an {@link UnfinishedCopy}
      */
-    public void startIfNoTopicExists() {
-        if (hasNoTopic()) {
+    public boolean startIfNoTopicExists() {
+        List<ItemQueryResult.ItemWithKey> first =
+                items.query(UnfinishedCopy.orFirstTopic()).entries();
+        if (first.isEmpty()) {
             putIf(ItemFormatVersion.absentCondition());
         }
+        return first.isEmpty() || !first.get(0).key().equals(UnfinishedCopy.KEY);
     }
 
     /**

@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Works on {@code count} partitions or items at the same time. A lane that is free takes the next one. Thread-safe. */
-record Lanes(Executor executor, int count) {
+public record Lanes(Executor executor, int count) {
     static final Lanes ONE = new Lanes(ParallelTaskRunner.CALLER, 1);
 
-    <T> void forEach(List<T> elements, Consumer<T> work) {
+    public <T> void forEach(List<T> elements, Consumer<T> work) {
         AtomicInteger next = new AtomicInteger();
         List<Integer> lanes =
                 IntStream.range(0, Math.min(count, elements.size())).boxed().toList();

@@ -35,6 +35,11 @@ final class MaintenanceFailureLog {
         skipped.add(new Incident("", -1, Optional.of(MaintenanceStepName.END_TRANSACTIONS), id + ": " + reason));
     }
 
+    synchronized void skippedAll(String reason) {
+        LOG.warn("maintenance skipped, reason={}", reason);
+        skipped.add(new Incident("", -1, Optional.empty(), reason));
+    }
+
     /** Logs that maintenance of a partition timed out before it could write its result. It is retried later. */
     synchronized void missedDeadline(MaintenanceStepInput job, MaintenanceStepName step, RunTooOldException e) {
         LOG.warn(

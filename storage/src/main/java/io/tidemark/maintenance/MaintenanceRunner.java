@@ -6,6 +6,7 @@ import io.tidemark.layout.LastMaintenanceRun;
 import io.tidemark.layout.MaintenanceQueueEntry;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionMaintenanceTask;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.partition.PartitionHeadStore;
 import io.tidemark.partition.TailKeyReader;
 import io.tidemark.partition.TailSealer;
@@ -121,16 +122,20 @@ public final class MaintenanceRunner {
         Consumer<List<PartitionMaintenanceTask>> visit = entries -> runner.run(
                 QueuedPartition.of(queue.within(time), entries), () -> globalSteps.freeSpace(stores, time, report));
         DueEntries due = queue.due(time.start(), report.failures());
-        List<PartitionMaintenanceTask> first =
-                request.topics().isEmpty() || request.includes(MaintenanceStepName.END_TRANSACTIONS)
-                        ? beginQueue(due, request, time, report)
-                        : List.of();
+        boolean usesQueue = request.topics().isEmpty() || request.includes(MaintenanceStepName.END_TRANSACTIONS);
+        List<MaintenanceQueueEntry> first = usesQueue ? due.nextPortion() : List.of();
         boolean isIdle = request.isScheduled() && first.isEmpty() && !due.hasNextPortion();
+        if (!isIdle && waitsForCopy(stores, report)) {
+            return report.build(time, sinceLastRun);
+        }
+        if (usesQueue) {
+            beginQueue(due, first, request, time, report);
+        }
         if (!(isIdle && ownedBucket) && !checkOwnership(stores, report)) {
             return report.build(time, sinceLastRun);
         }
         if (request.topics().isEmpty()) {
-            visit.accept(first);
+            visit.accept(DueEntries.only(PartitionMaintenanceTask.class, first));
             while (due.hasNextPortion() && !time.isOverForPartitions()) {
                 List<MaintenanceQueueEntry> portion = due.nextPortion();
                 if (due.canLookAhead()) {
@@ -149,6 +154,19 @@ public final class MaintenanceRunner {
         return report.build(time, sinceLastRun);
     }
 
+    private static boolean waitsForCopy(MaintenanceStores stores, MaintenanceReportBuilder report) {
+        try {
+            boolean waits = UnfinishedCopy.isIn(stores.items());
+            if (waits) {
+                report.failures().skippedAll(UnfinishedCopy.MESSAGE);
+            }
+            return waits;
+        } catch (RuntimeException e) {
+            report.failures().failed(Optional.empty(), "mark of a copy", e);
+            return true;
+        }
+    }
+
     private boolean checkOwnership(MaintenanceStores stores, MaintenanceReportBuilder report) {
         try {
             new BucketOwnership(stores.objects(), stores.items()).require(environment.random());
@@ -164,19 +182,19 @@ public final class MaintenanceRunner {
     /**
      * Handles the transactions of the whole queue, because they block READ_COMMITTED readers. The search for them gets
      * only half of the time: otherwise a very long queue would never get shorter.
-     *
-     * @return the partitions of the first portion
      */
-    private List<PartitionMaintenanceTask> beginQueue(
-            DueEntries due, MaintenanceRequest request, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
-        List<MaintenanceQueueEntry> first = due.nextPortion();
+    private void beginQueue(
+            DueEntries due,
+            List<MaintenanceQueueEntry> first,
+            MaintenanceRequest request,
+            MaintenanceTimeLimits time,
+            MaintenanceReportBuilder report) {
         first.stream().map(MaintenanceQueueEntry::at).min(Instant::compareTo).ifPresent(report::dueSince);
         due.beginLookAhead();
         runTransactions(Stream.concat(first.stream(), due.lookAhead().stream()).toList(), request, time, report);
         while (due.canLookAhead() && !time.isHalfOver()) {
             runTransactions(due.lookAhead(), request, time, report);
         }
-        return DueEntries.only(PartitionMaintenanceTask.class, first);
     }
 
     private MaintenanceStores paced(ItemStore store, BooleanSupplier isOver) {

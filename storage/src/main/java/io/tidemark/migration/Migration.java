@@ -8,11 +8,9 @@ import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SweepItem;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.ParallelTaskRunner;
-import io.tidemark.store.Backoff;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
-import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
 import io.tidemark.store.ItemRangeQuery;
@@ -21,7 +19,7 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ItemValue;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
-import io.tidemark.store.StoreUnavailableException.Kind;
+import io.tidemark.store.ThrottlingRetry;
 import io.tidemark.topic.PartitionId;
 import io.tidemark.topic.TopicId;
 import java.time.Duration;
@@ -50,12 +48,9 @@ public final class Migration {
     private static final int WRITE_UNIT_BYTES = 1_024;
     private static final int ITEMS_PER_QUERY = 100;
     private static final int PARALLEL_WRITES = 10;
-    private static final int MAX_TRIES = 10;
-    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10));
 
     private static final String TOPICS = "T";
     private static final String GLOBALS = "N";
-    private static final String HIGHEST_SORT_KEY = "\uDBFF\uDFFF".repeat(ItemKey.MAX_SORT_BYTES / 4);
 
     private final ItemStore items;
     private final RuntimeEnvironment environment;
@@ -113,7 +108,8 @@ public final class Migration {
     public long layout() {
         long named = new StoreLayout(items, environment.clock()).read();
         for (String partitionKey : List.of(TOPICS, GLOBALS, Layout1Items.TRANSACTIONS)) {
-            for (ItemIterator all = new ItemIterator(items, allOf(partitionKey, 1_000)); all.hasNext(); ) {
+            for (ItemIterator all = new ItemIterator(items, ItemRangeQuery.allOf(partitionKey, 1_000));
+                    all.hasNext(); ) {
                 if (Layout1Items.hasLayout1(all.next().item())) {
                     return 1;
                 }
@@ -158,20 +154,7 @@ public final class Migration {
     }
 
     private <T> T retry(Supplier<T> call) {
-        for (int tries = 1; ; tries++) {
-            try {
-                return call.get();
-            } catch (StoreUnavailableException e) {
-                if (tries == MAX_TRIES || (e.kind() != Kind.THROTTLED && e.kind() != Kind.OUTAGE)) {
-                    throw e;
-                }
-                environment.sleeper().sleep(BACKOFF.pause(tries, environment.random()));
-            }
-        }
-    }
-
-    private static ItemRangeQuery allOf(String partitionKey, int limit) {
-        return ItemRangeQuery.ascending(partitionKey, "\u0000", HIGHEST_SORT_KEY, limit);
+        return ThrottlingRetry.patiently(environment, call);
     }
 
     /** One walk through the items. It follows their keys, so it needs no scan of the table. Used by one thread. */
@@ -194,14 +177,14 @@ public final class Migration {
         void convertAll() {
             // Transactional ids come before the counter of producer ids. Without the counter, no process can create an
             // id under the new key while it still exists under the old one.
-            convertRange(allOf(Layout1Items.TRANSACTIONS, ITEMS_PER_QUERY), "transactional ids");
+            convertRange(ItemRangeQuery.allOf(Layout1Items.TRANSACTIONS, ITEMS_PER_QUERY), "transactional ids");
             for (int shard = 0; shard < PartitionMaintenanceTask.SHARDS; shard++) {
-                convertRange(allOf(GLOBALS + "#" + shard, ITEMS_PER_QUERY), "maintenance queue");
+                convertRange(ItemRangeQuery.allOf(GLOBALS + "#" + shard, ITEMS_PER_QUERY), "maintenance queue");
             }
             convertWithPartitions(PendingTopicPurge.range(ITEMS_PER_QUERY));
             convertRange(ItemRangeQuery.ascending(GLOBALS, "producer-ids", "producer-ids", 1), "counters");
             convertRange(ItemRangeQuery.ascending(GLOBALS, "run", "sweep", ITEMS_PER_QUERY), "counters");
-            convertWithPartitions(allOf(TOPICS, ITEMS_PER_QUERY));
+            convertWithPartitions(ItemRangeQuery.allOf(TOPICS, ITEMS_PER_QUERY));
         }
 
         /** Converts topics or purge entries, each after the partitions that it names. */

@@ -2,6 +2,7 @@ package io.tidemark.queuefunction;
 
 import io.tidemark.group.QueueFunction;
 import io.tidemark.layout.QueueFunctionItem;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.queue.QueueAdmin;
@@ -118,11 +119,19 @@ record RunStarter(
 
     /** Deletes the function if its queue is gone. The item was read first, so it cannot be that of a newer queue. */
     private Optional<QueueHandle> open(QueueFunctionItem item) {
+        Optional<QueueHandle> queue = find(item);
+        // A copy brings the topic last. It may also have ended just now.
+        if (queue.isEmpty() && !UnfinishedCopy.isIn(store.items()) && find(item).isEmpty()) {
+            store.delete(item);
+        }
+        return queue;
+    }
+
+    private Optional<QueueHandle> find(QueueFunctionItem item) {
         if (queues.open(new QueueName(item.topic(), item.group())) instanceof ResultOrError.Success<QueueHandle> found
                 && found.value().queueId() == item.function().queueId()) {
             return Optional.of(found.value());
         }
-        store.delete(item);
         return Optional.empty();
     }
 }

@@ -31,6 +31,11 @@ public record ItemRangeQuery(
         }
     }
 
+    /** Returns the query for all items with this partition key. */
+    public static ItemRangeQuery allOf(String partition, int limit) {
+        return ascending(partition, "\u0000", "\uDBFF\uDFFF".repeat(ItemKey.MAX_SORT_BYTES / 4), limit);
+    }
+
     public static ItemRangeQuery ascending(String partition, String from, String to, int limit) {
         return new ItemRangeQuery(partition, from, to, Direction.ASCENDING, limit, Optional.empty());
     }

@@ -4,6 +4,7 @@ import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
@@ -119,7 +120,10 @@ public final class SubscriptionStore {
     public boolean deleteIfOrphan(Subscription subscription) {
         boolean isOrphan =
                 subscription.isRedrive() && redrives.ownerOf(subscription).isEmpty();
-        if (isOrphan) {
+        // A copy may still bring the owner. It may also have ended just now.
+        if (isOrphan
+                && !UnfinishedCopy.isIn(items)
+                && redrives.ownerOf(subscription).isEmpty()) {
             redrives.delete(subscription.topicId());
         }
         return isOrphan;

@@ -70,6 +70,12 @@ public final class BucketOwnership {
                 .map(this::describe);
     }
 
+    /** Returns whether the bucket has the mark of another table, or no mark and only unknown objects. Only reads. */
+    public boolean isAnotherLogs() {
+        return items.tableName().isPresent()
+                && readMark().map(mark -> !namesThisTable(mark)).orElseGet(this::hasOnlyUnknownObjects);
+    }
+
     /** Hands the bucket to this table. Its new id voids all notes, and a new sweep begins. After a failure, call it again. */
     public void adopt(RuntimeEnvironment environment) {
         String id = newId(environment.random());

@@ -8,6 +8,7 @@ import io.tidemark.layout.PendingTopicPurge;
 import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.ItemIterator;
@@ -59,7 +60,14 @@ public final class DeletedTopicPurge {
      */
     public TopicPurgeResult run(Instant now, BooleanSupplier isOver) {
         PurgeRun run = new PurgeRun(now.truncatedTo(ChronoUnit.MILLIS), isOver);
-        new ItemIterator(items, PendingTopicPurge.range(ENTRIES_PER_QUERY)).forEachRemaining(run::handle);
+        ItemIterator stored = new ItemIterator(items, PendingTopicPurge.range(ENTRIES_PER_QUERY));
+        while (stored.hasNextPage()) {
+            List<ItemQueryResult.ItemWithKey> page = stored.nextPage();
+            if (!page.isEmpty() && UnfinishedCopy.isIn(items)) {
+                break;
+            }
+            page.forEach(run::handle);
+        }
         return new TopicPurgeResult(run.entries, run.removed, run.failures);
     }
 

@@ -177,14 +177,11 @@ final class OrphanDeleter {
     }
 
     private List<StoredObject> delete(List<Orphan> orphans) {
-        if (orphans.stream().anyMatch(orphan -> !orphan.id().isSmall())
-                && !requireOwnership().equals(tableId)) {
-            // The bucket was adopted during this run, which has voided its notes.
+        // A new id means that the bucket was adopted during this run. That voids its notes and what it has read.
+        if (orphans.isEmpty() || !requireOwnership().equals(tableId)) {
             return List.of();
         }
-        if (!orphans.isEmpty()) {
-            objects.delete(orphans.stream().map(orphan -> orphan.object().key()).toList());
-        }
+        objects.delete(orphans.stream().map(orphan -> orphan.object().key()).toList());
         return orphans.stream().map(Orphan::object).toList();
     }
 

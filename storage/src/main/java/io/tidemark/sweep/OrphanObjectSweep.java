@@ -8,6 +8,7 @@ import io.tidemark.layout.OrphanSweepCursor;
 import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.SweepClaim;
 import io.tidemark.layout.SweepItem;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemCondition;
@@ -127,14 +128,24 @@ public final class OrphanObjectSweep {
      */
     public Optional<OrphanSweepResult> run(Instant now, boolean atOnce, BooleanSupplier isOver) {
         SweepRun run = new SweepRun(now, isOver);
-        if (atOnce || isOnlyProcess || run.begin(false).isEmpty()) {
-            return run.begin(atOnce).map(run::sweep);
+        Optional<OrphanSweepCursor> begin = run.begin(atOnce);
+        if (begin.isEmpty()) {
+            return Optional.empty();
+        }
+        // The deleter reads the id of the table first. A copy that begins after the next check changes it, and so stops
+        // this sweep.
+        OrphanDeleter deleter = new OrphanDeleter(objects, items, environment, rules, now);
+        if (UnfinishedCopy.isIn(items)) {
+            return Optional.empty();
+        }
+        if (atOnce || isOnlyProcess) {
+            return Optional.of(run.sweep(begin.get(), deleter));
         }
         return SweepClaim.take(items, now).flatMap(claim -> {
             try {
                 // The run that had the claim before may have moved the cursor meanwhile.
                 SweepRun claimed = new SweepRun(now, isOver);
-                return claimed.begin(false).map(claimed::sweep);
+                return claimed.begin(false).map(cursor -> claimed.sweep(cursor, deleter));
             } finally {
                 release(claim);
             }
@@ -205,9 +216,8 @@ public final class OrphanObjectSweep {
          * Deletes unreferenced objects. If the ids of all objects in use do not fit in memory, works in several rounds.
          * Each round handles one range of key prefixes.
          */
-        OrphanSweepResult sweep(OrphanSweepCursor begin) {
+        OrphanSweepResult sweep(OrphanSweepCursor begin, OrphanDeleter deleter) {
             OrphanSweepCursor cursor = begin;
-            OrphanDeleter deleter = new OrphanDeleter(objects, items, environment, rules, now);
             try {
                 cursor = sweepRanges(begin, deleter);
             } catch (StoreUnavailableException e) {

@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /** The data of a {@link ReleasedSample} in any stores, with the checks that it must pass. */
-final class MigratedSample {
+public final class MigratedSample {
     private final ReleasedSample sample;
     private final ObjectStore objects;
     private final ItemStore items;
@@ -42,7 +42,7 @@ final class MigratedSample {
     private final RuntimeEnvironment environment;
     private final JavaApi api;
 
-    MigratedSample(ReleasedSample sample, ObjectStore objects, ItemStore items) {
+    public MigratedSample(ReleasedSample sample, ObjectStore objects, ItemStore items) {
         this.sample = sample;
         this.objects = objects;
         this.items = items;
@@ -76,7 +76,7 @@ final class MigratedSample {
         assertAnswersLikeItsRelease();
     }
 
-    void assertWorkGoesOn() {
+    public void assertWorkGoesOn() {
         assertRetriesGetTheirOffsets();
         assertOpenTransactionCommits();
         assertDecidedTransactionsEnd();

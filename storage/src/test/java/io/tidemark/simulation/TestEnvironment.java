@@ -54,6 +54,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
@@ -134,11 +135,18 @@ public class TestEnvironment {
         TestEnvironment copy = new TestEnvironment(
                 EmbeddedStore.inMemory().items(), objects, new Random(clock.millis()), Runnable::run);
         copy.passes(Duration.between(START, now()));
-        for (String key : partitionKeys) {
-            new ItemIterator(items, ItemRangeQuery.ascending(key, " ", "~", MAX_ITEMS))
-                    .forEachRemaining(entry -> copy.items.put(entry.key(), entry.item(), List.of()));
-        }
+        scan().forEach((key, item) -> copy.items.put(key, item, List.of()));
         return copy;
+    }
+
+    /** Returns all items that were written through this environment. */
+    public final Map<ItemKey, Item> scan() {
+        Map<ItemKey, Item> all = new TreeMap<>();
+        for (String key : partitionKeys) {
+            new ItemIterator(items, ItemRangeQuery.allOf(key, MAX_ITEMS))
+                    .forEachRemaining(entry -> all.put(entry.key(), entry.item()));
+        }
+        return all;
     }
 
     public final ItemStore items() {

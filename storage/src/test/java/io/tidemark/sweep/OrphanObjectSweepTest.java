@@ -269,7 +269,7 @@ final class OrphanObjectSweepTest {
         env.append(topic, 1, 5);
         env.passes(DAY);
         FaultInjector watched = new FaultInjector();
-        watched.beforeCall(4, () -> {
+        watched.beforeCall(5, () -> {
             env.process().topics().delete(topic.name());
         });
         OrphanObjectSweep sweep =

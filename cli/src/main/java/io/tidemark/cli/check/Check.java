@@ -61,6 +61,9 @@ record Check(
         if (answer.filter(refusal -> refusal.status() == 401).isPresent()) {
             return "Correct the login.";
         }
+        if (answer.filter(refusal -> refusal.is("POLICY_VIOLATION")).isPresent()) {
+            return "The log itself has refused this. Remove the cause that it names, and check again.";
+        }
         if (answer.filter(ApiRefusal::isFromGateway).isPresent()) {
             return explainGateway(answer.get()).orElse(advice);
         }

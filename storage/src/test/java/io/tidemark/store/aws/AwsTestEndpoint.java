@@ -1,5 +1,7 @@
 package io.tidemark.store.aws;
 
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.aws.AwsSettings.AwsCallLimits;
 import java.net.URI;
@@ -9,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.SdkHttpClient;
@@ -99,13 +102,25 @@ public final class AwsTestEndpoint {
         return AwsStores.open(settings, new SecureRandom());
     }
 
-    static void createTable(URI endpoint, String name, String partitionKey, String sortKey) {
-        try (DynamoDbClient client = DynamoDbClient.builder()
+    /** Returns all items of a table, by DynamoDB's Scan. */
+    public static Map<ItemKey, Item> scan(AwsSettings settings) {
+        try (DynamoDbClient client = dynamo(settings.endpoint().orElseThrow())) {
+            return client.scanPaginator(request -> request.tableName(settings.table())).items().stream()
+                    .collect(Collectors.toMap(DynamoItemConverter::key, DynamoItemConverter::item));
+        }
+    }
+
+    private static DynamoDbClient dynamo(URI endpoint) {
+        return DynamoDbClient.builder()
                 .region(Region.of(REGION))
                 .endpointOverride(endpoint)
                 .credentialsProvider(credentials())
                 .httpClientBuilder(Apache5HttpClient.builder().socketTimeout(LONG_TIMEOUT.call()))
-                .build()) {
+                .build();
+    }
+
+    static void createTable(URI endpoint, String name, String partitionKey, String sortKey) {
+        try (DynamoDbClient client = dynamo(endpoint)) {
             client.createTable(request -> request.tableName(name)
                     .billingMode(BillingMode.PAY_PER_REQUEST)
                     .attributeDefinitions(text(partitionKey), text(sortKey))

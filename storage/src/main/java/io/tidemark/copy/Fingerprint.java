@@ -1,0 +1,61 @@
+package io.tidemark.copy;
+
+import io.tidemark.record.Bytes;
+import io.tidemark.store.ItemQueryResult.ItemWithKey;
+import io.tidemark.store.ItemValue;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A hash of items that does not depend on their order, or on the process. Thread-safe. */
+final class Fingerprint {
+    private final AtomicLong sum = new AtomicLong();
+    private final AtomicLong count = new AtomicLong();
+
+    void add(List<ItemWithKey> entries) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            for (ItemWithKey entry : entries) {
+                add(digest, ItemValue.of(entry.key().partitionKey()));
+                add(digest, ItemValue.of(entry.key().sortKey()));
+                add(digest, new ItemValue.Dictionary(entry.item().attributes()));
+                sum.addAndGet(ByteBuffer.wrap(digest.digest()).getLong());
+            }
+            count.addAndGet(entries.size());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("each Java runtime has SHA-256", e);
+        }
+    }
+
+    private static void add(MessageDigest digest, ItemValue value) {
+        if (value instanceof ItemValue.Number number) {
+            digest.update(
+                    ByteBuffer.allocate(Long.BYTES).putLong(number.value()).array());
+        } else if (value instanceof ItemValue.Text text) {
+            add(digest, ItemValue.of(Bytes.utf8(text.value())));
+        } else if (value instanceof ItemValue.Blob blob) {
+            add(digest, ItemValue.of(blob.value().size()));
+            digest.update(blob.value().asByteBuffer());
+        } else if (value instanceof ItemValue.Sequence list) {
+            add(digest, ItemValue.of(list.values().size()));
+            list.values().forEach(element -> add(digest, element));
+        } else if (value instanceof ItemValue.Dictionary map) {
+            add(digest, ItemValue.of(map.entries().size()));
+            new TreeMap<>(map.entries()).forEach((name, element) -> {
+                add(digest, ItemValue.of(name));
+                add(digest, element);
+            });
+        }
+    }
+
+    long value() {
+        return sum.get();
+    }
+
+    long count() {
+        return count.get();
+    }
+}

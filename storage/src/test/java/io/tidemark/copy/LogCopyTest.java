@@ -1,0 +1,399 @@
+package io.tidemark.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.Exhaustive;
+import io.tidemark.Tidemark;
+import io.tidemark.admin.NewTopic;
+import io.tidemark.delivery.SubscriptionService;
+import io.tidemark.layout.BucketMark;
+import io.tidemark.layout.ProducerIdBlock;
+import io.tidemark.layout.Subscription;
+import io.tidemark.layout.UnfinishedCopy;
+import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.migration.ReleasedSample;
+import io.tidemark.produce.PartitionBatch;
+import io.tidemark.produce.ProduceRequest;
+import io.tidemark.record.BatchWriter;
+import io.tidemark.record.Bytes;
+import io.tidemark.record.NewRecord;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreCall;
+import io.tidemark.simulation.StoreInterceptor;
+import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.ForwardingItemStore;
+import io.tidemark.store.Item;
+import io.tidemark.store.ItemKey;
+import io.tidemark.store.ItemStore;
+import io.tidemark.store.ItemValue;
+import io.tidemark.store.SilencedLogger;
+import io.tidemark.store.StoreUnavailableException;
+import io.tidemark.store.embedded.EmbeddedStore;
+import io.tidemark.sweep.SweepEnvironment;
+import io.tidemark.topic.Topic;
+import io.tidemark.topic.TopicConfig;
+import io.tidemark.topic.TopicPartition;
+import io.tidemark.transaction.InitProducerIdParameters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@ResourceLock(SilencedLogger.LOCK)
+final class LogCopyTest {
+    @RegisterExtension
+    static final SilencedLogger LOG = SilencedLogger.of("io.tidemark");
+
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final MaintenanceRequest DUE = MaintenanceRequest.due(Duration.ofMinutes(5));
+    private static final long[] LARGE = LongStream.range(0, 400).toArray();
+
+    private final SweepEnvironment source = new SweepEnvironment(1);
+    private final Topic topic = source.create("orders", 2, Map.of("retention.ms", "-1", TopicConfig.KEY_INDEX, "true"));
+    private SweepEnvironment target = new SweepEnvironment(2);
+
+    private void fill() {
+        source.append(topic, 0, LARGE);
+        source.mergeAll();
+        for (int i = 0; i < 17; i++) {
+            source.append(topic, 1, i % 4 == 0 ? LARGE : new long[] {i});
+        }
+    }
+
+    private ItemStore table(StoreInterceptor calls) {
+        return new ForwardingItemStore(target.items(calls)) {
+            @Override
+            public Optional<String> tableName() {
+                return Optional.of("target");
+            }
+        };
+    }
+
+    private Tidemark deployment(StoreInterceptor calls) {
+        return new Tidemark(target.objects(calls), table(calls), target.environment());
+    }
+
+    private LogCopy.Summary copy(StoreInterceptor reads, StoreInterceptor writes, int maxKeys) {
+        return copy(new LogCopy.Stores(source.objects(reads), source.items(reads), ""), writes, maxKeys);
+    }
+
+    private LogCopy.Summary copy(LogCopy.Stores from, StoreInterceptor writes, int maxKeys) {
+        return new LogCopy(
+                        from,
+                        new LogCopy.Stores(target.objects(writes), table(writes), "bucket"),
+                        target.environment(),
+                        (step, total) -> done -> {},
+                        maxKeys)
+                .run(true);
+    }
+
+    /** Needs four rounds for the objects of {@link #fill}. */
+    private LogCopy.Summary copy(StoreInterceptor writes) {
+        return copy(StoreInterceptor.NONE, writes, 5);
+    }
+
+    private static Map<ItemKey, Item> logOf(TestEnvironment stores) {
+        Map<ItemKey, Item> all = stores.scan();
+        all.keySet()
+                .removeIf(key -> key.partitionKey().equals("N") && key.sortKey().matches("id|run|sweep|sweeping"));
+        return all;
+    }
+
+    private void assertCopied() {
+        assertThat(logOf(target)).isEqualTo(logOf(source));
+        assertThat(target.readAll(topic, 0)).isEqualTo(source.readAll(topic, 0));
+        assertThat(target.readAll(topic, 1)).isEqualTo(source.readAll(topic, 1));
+    }
+
+    private static Predicate<StoreCall> write(ItemKey key) {
+        return call -> call.isWrite() && call.isFor(key);
+    }
+
+    private void stopAt(Predicate<StoreCall> call) {
+        assertThatThrownBy(() -> copy(new FaultInjector().fail(call))).isInstanceOf(StoreUnavailableException.class);
+    }
+
+    @Test
+    void copyOnlyReadsItsSourceAndLeavesItsOrphans() {
+        fill();
+        FaultInjector reads = new FaultInjector();
+
+        LogCopy.Summary summary = copy(reads, new FaultInjector().loseAtRandom(new Random(1), 60), 5);
+
+        assertCopied();
+        assertThat(reads.calls()).noneMatch(StoreCall::isWrite);
+        assertThat(source.audit().orphanObjects()).isOne();
+        assertThat(summary.audit().orphanObjects()).isZero();
+        assertThat(summary.audit().findings()).isEmpty();
+        assertThat(deployment(StoreInterceptor.NONE).maintain(DUE).failed()).isEmpty();
+    }
+
+    @Test
+    @Exhaustive
+    void copyGoesOnDaysAfterAStopAtAnyCall() {
+        fill();
+        FaultInjector counted = new FaultInjector();
+        copy(counted);
+        for (int at = 1; at < counted.count(); at++) {
+            if (!counted.calls().get(at - 1).isWrite()) {
+                continue;
+            }
+            target = new SweepEnvironment(at);
+            FaultInjector first = new FaultInjector().stopAt(at, FaultInjector.Stop.AFTER);
+            assertThatThrownBy(() -> copy(first)).isInstanceOf(StoreUnavailableException.class);
+            Tidemark functions = deployment(StoreInterceptor.NONE);
+            for (int day = 0; day < 3; day++) {
+                target.passes(DAY.multipliedBy(2));
+                functions.maintain(DUE);
+            }
+            FaultInjector second = new FaultInjector();
+
+            assertThat(copy(second).audit().findings()).isEmpty();
+
+            assertCopied();
+            assertThat(second.calls().stream().filter(call -> call.kind() == StoreCall.CallType.PUT_OBJECT))
+                    .noneMatch(first.calls().subList(0, at)::contains);
+        }
+    }
+
+    @Test
+    void unfinishedCopyFailsTheAuditAndTakesNoTopic() {
+        stopAt(call -> call.kind() == StoreCall.CallType.DELETE && call.isFor(UnfinishedCopy.KEY));
+
+        assertThat(target.audit().text()).contains("COPY_IS_FINISHED");
+        assertThat(target.process().topics().all()).containsExactly(topic);
+        assertThat(target.process().topics().create(new NewTopic("new", Optional.of(1), Map.of())))
+                .asString()
+                .contains(UnfinishedCopy.MESSAGE);
+    }
+
+    @Test
+    void recordThatIsWrittenAfterItsTopicHasArrivedIsNeverLost() {
+        stopAt(call -> call.kind() == StoreCall.CallType.DELETE && call.isFor(UnfinishedCopy.KEY));
+        target.append(topic, 0, 5);
+        TestEnvironment same = source.copyOfTable();
+        source.append(topic, 1, 5);
+
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContaining("topics of another source");
+        copy(new LogCopy.Stores(same.objects(), same.items(), ""), StoreInterceptor.NONE, 5);
+
+        assertThat(target.readAll(topic, 0)).isOne();
+    }
+
+    @Test
+    void sweepThatBeganBeforeTheCopyDeletesNothingOfIt() {
+        fill();
+        target.passes(DAY.multipliedBy(9));
+        deployment(StoreInterceptor.NONE).maintain(DUE);
+        target.passes(DAY);
+        FaultInjector frozen = new FaultInjector()
+                .beforeFirst(
+                        call -> call.kind() == StoreCall.CallType.LIST_OBJECTS
+                                && call.key().startsWith("data/"),
+                        () -> copy(StoreInterceptor.NONE));
+
+        deployment(frozen).maintain(DUE);
+
+        assertThat(target.readAll(topic, 1)).isEqualTo(17);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"segments/", "N layout"})
+    void sourceThatChangesFailsTheCopyAndTheTargetTakesTheNextOne(String written) {
+        fill();
+        Topic gone = source.create("gone", 1);
+        FaultInjector writes = new FaultInjector()
+                .beforeFirst(
+                        call -> call.isWrite() && call.key().startsWith(written), () -> source.append(topic, 0, 5));
+
+        assertThatThrownBy(() -> copy(writes)).hasMessageContainingAll("has changed", "stopped directory", "restored");
+
+        assertThat(target.process().topics().all()).isEmpty();
+        source.process().topics().delete(gone.name());
+        copy(StoreInterceptor.NONE);
+        assertCopied();
+    }
+
+    @Test
+    void eachMissingObjectButAKeyFileFailsTheCopy() {
+        TestEnvironment.produce(
+                source.process(),
+                new TopicPartition(topic.name(), 0),
+                BatchWriter.plain(
+                        List.of(new NewRecord(1, Optional.of(Bytes.utf8("k")), Optional.empty(), List.of())),
+                        Optional.empty()));
+        fill();
+        source.sweepAllOrphans();
+        assertThat(source.keys("")).anyMatch(key -> key.endsWith(".keys"));
+        for (String key : source.keys("")) {
+            target = new SweepEnvironment(2);
+            Bytes content = source.objects().get(key, 0, 1 << 20).orElseThrow();
+            source.objects().delete(List.of(key));
+            if (key.endsWith(".keys")) {
+                assertThat(copy(StoreInterceptor.NONE).audit().findings()).isEmpty();
+            } else {
+                assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContainingAll(key, "grace");
+            }
+            source.objects().putIfAbsent(key, content);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"T, a, topics", "RS, 1, schemas", "U, user#ann, users", "N, producer-ids, producer ids"})
+    void usedTargetIsRefusedAndNotChanged(String partitionKey, String sortKey, String cause) {
+        target.items()
+                .put(new ItemKey(partitionKey, sortKey), ProducerIdBlock.first().encode(), List.of());
+        FaultInjector writes = new FaultInjector();
+
+        assertThatThrownBy(() -> copy(writes)).hasMessageContaining(cause);
+
+        assertThat(writes.calls()).noneMatch(StoreCall::isWrite);
+    }
+
+    @Test
+    void bucketOfAnotherLogIsRefused() {
+        target.garbage(DAY);
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContaining("belongs to another log");
+        target.objects().putIfAbsent(BucketMark.key(1), new BucketMark("id", "live").encode());
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContaining("belongs to the table live");
+    }
+
+    @Test
+    void producerIdThatTheTargetGivesOutMeanwhileFailsTheCopy() {
+        source.items().put(ProducerIdBlock.key(), new ProducerIdBlock(5_000).encode(), List.of());
+        FaultInjector writes = new FaultInjector()
+                .beforeFirst(
+                        write(ProducerIdBlock.key()),
+                        () -> target.process()
+                                .initProducer(InitProducerIdParameters.begin(Optional.empty(), Duration.ofMinutes(1))));
+
+        assertThatThrownBy(() -> copy(writes)).hasMessageContaining("written to the target");
+    }
+
+    /** The sample has subscriptions, open transactions, and the function of a queue with an open redrive. */
+    @Test
+    @Exhaustive
+    void backgroundFunctionsChangeNothingMeanwhileAndCallNobodyAfterwards(@TempDir Path directory) throws IOException {
+        ReleasedSample sample = ReleasedSample.ofRelease("0.6.0", directory);
+        try (EmbeddedStore stored = EmbeddedStore.open(sample.data())) {
+            SubscriptionService subscriptions =
+                    new Tidemark(stored.objects(), stored.items(), source.environment()).subscriptions();
+            Subscription first = subscriptions.listAll(name -> true).get(0);
+            subscriptions.seekToTime(first.topic(), first.name().value(), 0);
+            TestEnvironment.value(
+                    subscriptions.resume(first.topic(), first.name().value()));
+            TestEnvironment.value(
+                    subscriptions.redrive(first.topic(), first.name().value()));
+            LogCopy.Stores from = new LogCopy.Stores(stored.objects(), stored.items(), "");
+            copy(from, StoreInterceptor.NONE, 100);
+            Map<ItemKey, Item> undisturbed = logOf(target);
+            target = new SweepEnvironment(3);
+            target.clock().setMillis(sample.clock().millis());
+            Tidemark functions = deployment(StoreInterceptor.NONE);
+            functions.maintain(DUE);
+            List<Object> started = new ArrayList<>();
+
+            LogCopy.Summary summary = copy(
+                    from,
+                    new FaultInjector().beforeEach((call, number) -> {
+                        if (call.isWrite() && !call.key().startsWith("D#")) {
+                            target.passes(DAY);
+                            functions.maintain(DUE);
+                            functions.subscriptions().wakeDue(started::add);
+                            functions.queueFunctions().wakeDueAndMeasureLag(started::add);
+                        }
+                    }),
+                    100);
+
+            assertThat(logOf(target)).isEqualTo(undisturbed);
+            functions.subscriptions().wakeForItems(List.copyOf(undisturbed.keySet()), started::add);
+            functions.queueFunctions().wakeForItems(List.copyOf(undisturbed.keySet()), started::add);
+            assertThat(started).isEmpty();
+            assertThat(functions.tables().jobs()).isEmpty();
+            assertThat(functions.tables().list()).isEmpty();
+            assertThat(summary.nextCommands())
+                    .extracting(command -> command.words().get(0))
+                    .containsOnly("subscriptions", "queues", "tables");
+        }
+    }
+
+    @Test
+    @Exhaustive
+    void segmentOfSeveralPartsArrivesWhole() {
+        byte[] value = new byte[1_000_000];
+        new Random(1).nextBytes(value);
+        for (int i = 0; i < 26; i++) {
+            TestEnvironment.produce(
+                    source.process(),
+                    new TopicPartition(topic.name(), 0),
+                    BatchWriter.plain(
+                            List.of(new NewRecord(i, Optional.empty(), Optional.of(Bytes.wrap(value)), List.of())),
+                            Optional.empty()));
+        }
+        source.mergeAll();
+
+        assertThat(copy(StoreInterceptor.NONE).bytes()).isGreaterThan(26_000_000);
+        assertThat(target.readAll(topic, 0)).isEqualTo(26);
+    }
+
+    /** Both partitions have a batch in each object. */
+    @Test
+    @Exhaustive
+    void tenTimesTheDataTakesAtMostTwelveTimesTheRequests() {
+        Tidemark writer = source.process();
+        ProduceRequest request = new ProduceRequest(
+                Optional.empty(),
+                IntStream.range(0, 2)
+                        .mapToObj(partition -> new PartitionBatch(
+                                new TopicPartition(topic.name(), partition), SweepEnvironment.batch(LARGE)))
+                        .toList());
+        List<Integer> requests = new ArrayList<>();
+        int written = 0;
+        for (int objects : List.of(320, 3_200)) {
+            for (; written < objects; written++) {
+                writer.produce(request);
+            }
+            target = new SweepEnvironment(2);
+            FaultInjector calls = new FaultInjector();
+            assertThat(copy(calls, calls, UsedObjects.MAX_KEYS).audit().findings())
+                    .isEmpty();
+            assertThat(calls.count(StoreCall.CallType.PUT_OBJECT))
+                    .as("with the mark")
+                    .isEqualTo(objects + 1L);
+            requests.add(calls.count());
+        }
+
+        assertThat(requests.get(1)).isLessThanOrEqualTo(12 * requests.get(0));
+    }
+
+    @Test
+    void storedMarkNeverChanges() {
+        assertThat(new UnfinishedCopy("b", 7, UnfinishedCopy.Phase.CONTENT)
+                        .encode()
+                        .attributes())
+                .isEqualTo(Map.of(
+                        "v",
+                        ItemValue.of(2),
+                        "bucket",
+                        ItemValue.of("b"),
+                        "source",
+                        ItemValue.of(7),
+                        "phase",
+                        ItemValue.of("CONTENT")));
+    }
+}
