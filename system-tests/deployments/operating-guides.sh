@@ -15,7 +15,7 @@ export TF_VAR_package_file=$PWD/infra/modules/tidemark/tests/function.zip
 table=$(output table_name) bucket=$(output bucket_name)
 
 past_days() {
-    "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -cp 'storage/target/test-classes:server/target/local/lib/*' \
+    "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -cp 'storage/target/test-classes:storage/target/classes:server/target/local/lib/*' \
         system-tests/deployments/PastDays.java "$TIDEMARK_TEST_ENDPOINT" "$table" "$bucket" "$1"
 }
 
