@@ -146,7 +146,7 @@ class CopyCommandIT {
             stores.items()
                     .put(
                             UnfinishedCopy.KEY,
-                            new UnfinishedCopy("", 1, UnfinishedCopy.Phase.CONTENT).encode(),
+                            new UnfinishedCopy("", 1, UnfinishedCopy.Phase.CONTENT, 1).encode(),
                             List.of());
 
             CommandResult check = CommandResult.of("check", "--url=" + server.url());

@@ -10,7 +10,6 @@ import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UnfinishedCopy.Phase;
 import io.tidemark.layout.UserItem;
-import io.tidemark.store.Item;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
@@ -23,11 +22,13 @@ import io.tidemark.sweep.BucketOwnership;
 import io.tidemark.topic.Topic;
 import io.tidemark.topic.TopicId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
@@ -40,8 +41,8 @@ import java.util.stream.Collectors;
  * and nobody may clean up. The steps:
  *
  * <ol>
- *   <li>Hash the source's items, and mark the target with that hash. If it has items of another hash, remove them.
- *   <li>Copy the objects, and then all items but the topics. Nothing is overwritten, so a second run skips what is there.
+ *   <li>Hash the source's items, and mark the target with that hash. Remove its items that the source does not have.
+ *   <li>Copy the objects, and then all items but the topics, which wait in purge entries. A second run skips what is there.
  *   <li>Hash the source again. If that differs, the items may not fit together, and the copy fails.
  *   <li>Write the topics, audit the target, and remove the mark.
  * </ol>
@@ -78,16 +79,11 @@ public final class LogCopy {
             return topics.stream().collect(Collectors.toMap(Topic::id, Topic::partitionCount));
         }
 
-        /** As in the creation of a topic, these entries make partitions known that no topic names yet. */
         List<ItemWithKey> purgeEntries() {
-            return topics.stream()
-                    .map(topic -> new PendingTopicPurge(
-                            topic.id(),
-                            topic.name(),
-                            topic.partitionCount(),
-                            PendingTopicPurge.Cause.CREATING,
-                            topic.createdAt()))
-                    .map(entry -> new ItemWithKey(PendingTopicPurge.key(entry.topic()), entry.encode()))
+            return topicItems.stream()
+                    .filter(entry ->
+                            !TopicItem.decode(entry.key(), entry.item()).topic().deleting())
+                    .map(entry -> UnfinishedCopy.waiting(Arrival.of(entry)))
                     .toList();
         }
     }
@@ -112,29 +108,43 @@ public final class LogCopy {
      * @param isDeep whether the audit reads every byte
      */
     public Summary run(boolean isDeep) {
-        Optional<UnfinishedCopy> earlier = target.retry(this::checkStores);
+        if (source.retry(() -> UnfinishedCopy.isIn(source.store()))) {
+            throw new CopyException("The source is itself an unfinished copy. Finish that one first.");
+        }
+        CopyMark mark = new CopyMark(target, to.bucket());
+        requireUsable(mark);
         Queue<NextCommand> commands = new ConcurrentLinkedQueue<>();
         UsedObjects used = new UsedObjects(source, "", maxKeys);
         Survey survey = survey("reading the source", (partition, page) -> {
             used.addAll(partition, page);
             page.forEach(entry -> Arrival.nextCommand(entry).ifPresent(commands::add));
         });
-        Phase phase = earlier.filter(
-                        mark -> mark.fingerprint() == survey.fingerprint().value())
-                .map(UnfinishedCopy::phase)
-                .orElse(Phase.CLEAR);
-        if (phase == Phase.CLEAR) {
-            begin(survey);
-        }
+        long fingerprint = survey.fingerprint().value();
+        boolean isSameSource = mark.get()
+                .filter(earlier -> earlier.fingerprint() == fingerprint)
+                .isPresent();
+        Phase phase = mark.get().map(UnfinishedCopy::phase).orElse(Phase.CLEAR);
         if (phase != Phase.TOPICS) {
+            // Reading the source has taken time.
+            requireUsable(mark);
+            if (phase == Phase.CLEAR || !isSameSource) {
+                begin(survey, mark);
+            }
+            mark.set(fingerprint, Phase.CONTENT);
             for (Optional<UsedObjects> round = Optional.of(used); round.isPresent(); ) {
                 objects.copy(round.get());
                 round = round.get().nextRound();
                 round.ifPresent(next -> source.read(survey.partitions(), next::addAll));
             }
-            copyItems(survey);
+            copyItems(survey, mark);
         }
-        AuditReport audit = finish(survey, isDeep);
+        AuditReport audit = finish(mark, isDeep);
+        if (phase == Phase.TOPICS && !isSameSource) {
+            throw new CopyException(
+                    "The target had all of an earlier copy, which is finished now. But this source differs from"
+                            + " what was copied then, and the target lacks that difference. To get it, copy into a new target.\n"
+                            + audit.text());
+        }
         return new Summary(
                 survey.topics().size(),
                 survey.fingerprint().count(),
@@ -146,19 +156,17 @@ public final class LogCopy {
                 audit);
     }
 
-    /** Returns the mark of an earlier run. */
-    private Optional<UnfinishedCopy> checkStores() {
-        if (UnfinishedCopy.isIn(source.store())) {
-            throw new CopyException("The source is itself an unfinished copy. Finish that one first.");
-        }
-        Optional<UnfinishedCopy> earlier = to.items().get(UnfinishedCopy.KEY).map(UnfinishedCopy::decode);
-        if (earlier.isEmpty()) {
+    private void requireUsable(CopyMark mark) {
+        if (mark.get().isEmpty()) {
             requireUnused();
-        } else if (!earlier.get().bucket().equals(to.bucket())) {
-            throw new CopyException("The unfinished copy into this table uses the bucket "
-                    + earlier.get().bucket() + ". Give that one.");
+        } else if (mark.get().get().phase() != Phase.TOPICS && !target.topics().isEmpty()) {
+            // A late request has stored a topic, or the first mark. Clients may have written records, so the log must
+            // go on.
+            mark.remove();
+            throw new CopyException(
+                    "The target has topics, so its unfinished copy is given up. What has arrived stays, also"
+                            + " users and schemas. A copy needs a new target.");
         }
-        return earlier;
     }
 
     private void requireUnused() {
@@ -170,7 +178,7 @@ public final class LogCopy {
                 "given out producer ids, as `tidemark check` makes it do",
                 ItemRangeQuery.ascending(ids.partitionKey(), ids.sortKey(), ids.sortKey(), 1));
         BucketOwnership bucket = new BucketOwnership(to.objects(), to.items());
-        if (bucket.isAnotherLogs()) {
+        if (target.retry(bucket::isAnotherLogs)) {
             throw new CopyException("The target's bucket belongs to "
                     + bucket.otherOwner().orElse("another log") + ". A copy needs a bucket of its own.");
         }
@@ -204,13 +212,8 @@ public final class LogCopy {
         return survey;
     }
 
-    private void begin(Survey survey) {
-        // Reading the source has taken time.
-        target.retry(this::checkStores);
-        // Clients may have written to a topic, so that is never removed.
-        requireNone(
-                "topics of another source, or of an earlier state of this one", TopicItem.range(Optional.empty(), 1));
-        mark(survey, Phase.CLEAR);
+    private void begin(Survey survey, CopyMark mark) {
+        mark.set(survey.fingerprint().value(), Phase.CLEAR);
         if (to.items().tableName().isPresent()) {
             // The new id stops a sweep that began before the mark.
             target.retry(() -> {
@@ -218,19 +221,42 @@ public final class LogCopy {
                 return true;
             });
         }
-        target.clear();
-        mark(survey, Phase.CONTENT);
+        // The purge entries name the partitions of an earlier run, so they go last.
+        List<ItemWithKey> purges = target.purgeEntries();
+        target.readToWrite(
+                purges.stream()
+                        .map(entry -> PendingTopicPurge.decode(entry.key(), entry.item()))
+                        .collect(Collectors.toMap(PendingTopicPurge::topic, PendingTopicPurge::partitionCount)),
+                (partition, page) -> deleteUnlessInSource(page, mark));
+        Set<ItemWithKey> wanted = Set.copyOf(survey.purgeEntries());
+        mark.requireUnchanged();
+        target.delete(purges.stream().filter(entry -> !wanted.contains(entry)).toList());
     }
 
-    private void copyItems(Survey survey) {
-        target.putMissing(survey.purgeEntries());
+    /** An item that would be written again must stay, because a late deletion could not tell the two apart. */
+    private void deleteUnlessInSource(List<ItemWithKey> entries, CopyMark mark) {
+        for (List<ItemWithKey> part : LogItems.inRequests(entries)) {
+            List<ItemWithKey> stale = new ArrayList<>(part);
+            source.getAll(part.stream().map(ItemWithKey::key).toList())
+                    .forEach((key, item) -> stale.remove(Arrival.of(new ItemWithKey(key, item))));
+            mark.requireUnchanged();
+            target.delete(stale);
+        }
+    }
+
+    private void copyItems(Survey survey, CopyMark mark) {
+        mark.requireUnchanged();
         LongConsumer copied = listener.begin(
                 "items", survey.fingerprint().count() - survey.topicItems().size());
         Fingerprint written = new Fingerprint();
         written.add(survey.topicItems());
-        AtomicBoolean hasOtherWriter = new AtomicBoolean();
+        AtomicBoolean hasOtherWriter =
+                new AtomicBoolean(!target.putMissing(survey.purgeEntries()).isEmpty());
         source.readToWrite(survey.partitions(), (partition, page) -> {
             written.add(page);
+            if (!page.isEmpty()) {
+                mark.requireUnchanged();
+            }
             if (!target.putMissing(page.stream().map(Arrival::of).toList()).isEmpty()) {
                 hasOtherWriter.set(true);
             }
@@ -242,21 +268,27 @@ public final class LogCopy {
                                 .fingerprint()
                                 .value()
                         != expected) {
-            mark(survey, Phase.CLEAR);
+            mark.set(expected, Phase.CLEAR);
             throw CopyException.sourceChanged();
         }
         if (hasOtherWriter.get() || !target.topics().isEmpty()) {
-            mark(survey, Phase.CLEAR);
+            mark.set(expected, Phase.CLEAR);
             throw new CopyException(
                     "A client has written to the target during the copy. Stop its clients, and run this again."
                             + " That removes their schemas, users and settings.");
         }
-        mark(survey, Phase.TOPICS);
+        mark.set(expected, Phase.TOPICS);
     }
 
-    private AuditReport finish(Survey survey, boolean isDeep) {
-        target.putMissing(survey.topicItems().stream().map(Arrival::of).toList());
-        target.delete(survey.purgeEntries());
+    private AuditReport finish(CopyMark mark, boolean isDeep) {
+        // The deletion of a topic that has arrived replaces its entry, so it does not come back.
+        List<ItemWithKey> waiting = target.purgeEntries().stream()
+                .filter(entry -> UnfinishedCopy.topicIn(entry).isPresent())
+                .toList();
+        target.putMissing(waiting.stream()
+                .flatMap(entry -> UnfinishedCopy.topicIn(entry).stream())
+                .toList());
+        target.delete(waiting);
         listener.begin("auditing the target", 0).accept(0);
         // No sweep could delete the objects of a failed run yet, so their age is no finding.
         AuditScope scope =
@@ -267,12 +299,7 @@ public final class LogCopy {
                         environment.clock(),
                         environment.executor())
                 .runAtEndOfCopy(scope));
-        target.retry(() -> to.items().delete(UnfinishedCopy.KEY, List.of()));
+        mark.remove();
         return audit;
-    }
-
-    private void mark(Survey survey, Phase phase) {
-        Item mark = new UnfinishedCopy(to.bucket(), survey.fingerprint().value(), phase).encode();
-        target.retry(() -> to.items().put(UnfinishedCopy.KEY, mark, List.of()));
     }
 }

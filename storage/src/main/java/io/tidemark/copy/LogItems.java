@@ -8,8 +8,10 @@ import io.tidemark.layout.QueueBoard;
 import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.TransactionItem;
 import io.tidemark.maintenance.Lanes;
+import io.tidemark.store.AttributePath;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.Item;
+import io.tidemark.store.ItemCondition;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.ItemQueryResult.ItemWithKey;
@@ -109,15 +111,8 @@ record LogItems(ItemStore store, RuntimeEnvironment environment) {
                 || OF_THE_LOG.matcher(key.sortKey()).matches();
     }
 
-    /** Removes all items of a log without topics. Its purge entries name the partitions, so they go last. */
-    void clear() {
-        List<ItemWithKey> purges = readAll(PendingTopicPurge.range(ITEMS_PER_QUERY));
-        readToWrite(
-                purges.stream()
-                        .map(entry -> PendingTopicPurge.decode(entry.key(), entry.item()))
-                        .collect(Collectors.toMap(PendingTopicPurge::topic, PendingTopicPurge::partitionCount)),
-                (partition, page) -> delete(page));
-        delete(purges);
+    List<ItemWithKey> purgeEntries() {
+        return readAll(PendingTopicPurge.range(ITEMS_PER_QUERY));
     }
 
     /** Writes the items that are missing, and returns the keys of those that the store has with other content. */
@@ -142,9 +137,15 @@ record LogItems(ItemStore store, RuntimeEnvironment environment) {
                 || failed.current().equals(Optional.of(entry.item()));
     }
 
+    /** Deletes the items that still have this content. So a late request spares the item that takes the key next. */
     void delete(List<ItemWithKey> entries) {
-        new Lanes(environment.executor(), WRITES_AT_ONCE)
-                .forEach(entries, entry -> retry(() -> store.delete(entry.key(), List.of())));
+        new Lanes(environment.executor(), WRITES_AT_ONCE).forEach(entries, entry -> {
+            List<ItemCondition> unchanged = new ArrayList<>();
+            entry.item()
+                    .attributes()
+                    .forEach((name, value) -> unchanged.add(ItemCondition.equal(AttributePath.of(name), value)));
+            retry(() -> store.delete(entry.key(), unchanged));
+        });
     }
 
     Map<ItemKey, Item> getAll(List<ItemKey> keys) {

@@ -9,7 +9,9 @@ import io.tidemark.admin.NewTopic;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.layout.BucketMark;
 import io.tidemark.layout.ProducerIdBlock;
+import io.tidemark.layout.StoreLayout;
 import io.tidemark.layout.Subscription;
+import io.tidemark.layout.TopicItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.maintenance.MaintenanceRequest;
 import io.tidemark.migration.ReleasedSample;
@@ -44,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -183,16 +186,71 @@ final class LogCopyTest {
     }
 
     @Test
-    void recordThatIsWrittenAfterItsTopicHasArrivedIsNeverLost() {
-        stopAt(call -> call.kind() == StoreCall.CallType.DELETE && call.isFor(UnfinishedCopy.KEY));
+    void stopAmongTheTopicsIsFinishedWithAnySourceAndKeepsWhatClientsDid() {
+        Topic deleted = source.create("deleted", 1);
+        Topic late = source.create("late", 1);
+        stopAt(call -> call.kind() == StoreCall.CallType.DELETE && call.key().contains("purge#"));
+        target.items().delete(TopicItem.key(late.name()), List.of());
         target.append(topic, 0, 5);
-        TestEnvironment same = source.copyOfTable();
+        target.process().topics().delete(deleted.name());
         source.append(topic, 1, 5);
 
-        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContaining("topics of another source");
-        copy(new LogCopy.Stores(same.objects(), same.items(), ""), StoreInterceptor.NONE, 5);
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContainingAll("finished now", "lacks");
 
         assertThat(target.readAll(topic, 0)).isOne();
+        assertThat(target.process().topics().all()).containsExactly(late, topic);
+        assertThat(target.audit().findings()).isEmpty();
+    }
+
+    @Test
+    void requestsOfASecondRunThatLandAgainAfterItsEndChangeNothing() {
+        fill();
+        stopAt(write(StoreLayout.key()));
+        source.append(topic, 0, 5);
+        List<Supplier<?>> late = new ArrayList<>();
+        copy(new StoreInterceptor() {
+            @Override
+            public <T> T intercept(StoreCall call, Supplier<T> action) {
+                if (call.isWrite() && (call.kind() == StoreCall.CallType.DELETE) != call.isFor(UnfinishedCopy.KEY)) {
+                    late.add(action);
+                }
+                return action.get();
+            }
+        });
+
+        late.forEach(Supplier::get);
+
+        assertThat(late).hasSizeGreaterThan(4);
+        assertCopied();
+    }
+
+    @Test
+    void frozenRunStopsWhenAnotherHasFinished() {
+        fill();
+        FaultInjector frozen = new FaultInjector()
+                .beforeFirst(call -> call.key().contains("purge#"), () -> {
+                    copy(StoreInterceptor.NONE);
+                    target.items()
+                            .put(ProducerIdBlock.key(), ProducerIdBlock.first().encode(), List.of());
+                });
+
+        assertThatThrownBy(() -> copy(frozen)).hasMessageContaining("taken over");
+
+        assertThat(target.items().get(ProducerIdBlock.key())).isPresent();
+    }
+
+    @Test
+    void firstMarkThatLandsAfterTheEndIsRemovedByTheNextRun() {
+        copy(StoreInterceptor.NONE);
+        target.items()
+                .put(
+                        UnfinishedCopy.KEY,
+                        new UnfinishedCopy("bucket", 1, UnfinishedCopy.Phase.CLEAR, 1).encode(),
+                        List.of());
+
+        assertThatThrownBy(() -> copy(StoreInterceptor.NONE)).hasMessageContaining("given up");
+
+        assertCopied();
     }
 
     @Test
@@ -383,7 +441,7 @@ final class LogCopyTest {
 
     @Test
     void storedMarkNeverChanges() {
-        assertThat(new UnfinishedCopy("b", 7, UnfinishedCopy.Phase.CONTENT)
+        assertThat(new UnfinishedCopy("b", 7, UnfinishedCopy.Phase.CONTENT, 9)
                         .encode()
                         .attributes())
                 .isEqualTo(Map.of(
@@ -394,6 +452,8 @@ final class LogCopyTest {
                         "source",
                         ItemValue.of(7),
                         "phase",
-                        ItemValue.of("CONTENT")));
+                        ItemValue.of("CONTENT"),
+                        "revision",
+                        ItemValue.of(9)));
     }
 }
