@@ -276,6 +276,7 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
     private final class LocalObjectWriter implements ObjectWriter {
         private final String key;
         private final ObjectWriter file;
+        private long uncheckedBytes;
 
         private LocalObjectWriter(String key, ObjectWriter file) {
             this.key = key;
@@ -284,6 +285,13 @@ public final class DiskObjectStore implements ObjectStore, Closeable {
 
         @Override
         public void append(Bytes part) {
+            uncheckedBytes += part.size();
+            if (uncheckedBytes > MAX_PACKED_BYTES) {
+                checkFree(
+                        part.size() + LEFT_BY_COPIES,
+                        "Trim or delete more: a merge or trim writes a segment, and needs another ");
+                uncheckedBytes = 0;
+            }
             file.append(part);
         }
 

@@ -138,6 +138,17 @@ class DiskObjectStoreTest extends ObjectStoreContract {
     }
 
     @Test
+    void segmentStopsBeforeItTakesTheLastFreeBytes() throws IOException {
+        try (DiskObjectStore full =
+                        open(directory.resolve("full"), SmallObjectDiskStore.CapacityLimits.DEFAULT, 8 << 20);
+                ObjectWriter writer = full.write("segment")) {
+            writer.append(Bytes.wrap(new byte[600_000]));
+            assertThatThrownBy(() -> writer.append(Bytes.wrap(new byte[600_000])))
+                    .hasMessageContaining("free bytes");
+        }
+    }
+
+    @Test
     void checkFreeSpaceThrowsIfTheDiskIsAlmostFull() throws IOException {
         SmallObjectDiskStore.CapacityLimits limits = SmallObjectDiskStore.CapacityLimits.DEFAULT;
         try (DiskObjectStore full = open(directory.resolve("full"), limits, DiskObjectStore.RESERVED_BYTES - 1)) {
