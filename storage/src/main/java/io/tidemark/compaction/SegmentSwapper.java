@@ -17,8 +17,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes the segments of one partition, through its {@link SwapItem}. Open it before you read the segments: a change
- * then commits only if they are still the same. Used by one thread.
+ * Replaces consecutive segments of one partition with one, for a join, a trim or a compaction. Used by one thread.
+ *
+ * <p><b>The problem.</b> Say the items S#0, S#10 and S#20 name the objects a, b and c, and a join has copied these into d. Three
+ * items must now change, but the store changes only one at a time. The process can stop in between. And another run may have
+ * compacted b meanwhile, so that d would bring removed records back.
+ *
+ * <p><b>What must hold.</b> After each write, a reader finds every live record once. A copy counts only if no other swap has
+ * committed since its segments were read.
+ *
+ * <p><b>The steps.</b> Each swap first commits in one item, the partition's {@link SwapItem}.
+ *
+ * <ol>
+ *   <li>{@link #open} reads that item, and finishes a swap that it finds there. Only then may the caller read the segments.
+ *   <li>{@link #copy} writes d. Nothing refers to it yet.
+ *   <li>{@link #swap} stores "d replaces a, b and c" in the item, if that is unchanged since step 1. This is the commit. A
+ *       compaction of b would have changed the item.
+ *   <li>S#0 now gets d, with the offsets 0 to 29. A reader that comes from there skips S#10 and S#20.
+ *   <li>S#10 is deleted, and then S#20. A reader that starts at offset 15 finds either both of them, or S#0.
+ * </ol>
+ *
+ * <p>The writes of steps 4 and 5 require that the item names its old object. So any run can repeat them, however late.
  */
 public final class SegmentSwapper {
 

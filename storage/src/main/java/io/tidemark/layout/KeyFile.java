@@ -15,7 +15,7 @@ import io.tidemark.topic.PartitionId;
  *
  * @param entries 0 if there is no object; -1 if the records of these offsets could not be read, so that readers must scan them
  * @param checksum the CRC-32C of the directory
- * @param builtMs the entries are those of the records at this time; 0 if the object has further entries below {@code from}
+ * @param builtMs the entries are those of the records at this time; 0 if the file {@link #isHalfRebuilt}
  */
 public record KeyFile(ObjectId id, long from, long end, int entries, int checksum, long builtMs) {
 
@@ -55,6 +55,19 @@ public record KeyFile(ObjectId id, long from, long end, int entries, int checksu
 
     public boolean isGap() {
         return entries < 0;
+    }
+
+    /**
+     * Returns whether a rebuild has replaced the first offsets of this file, and has stopped at {@link #from}. The object still has
+     * their old entries, so the rest of the rebuild is due at once.
+     */
+    public boolean isHalfRebuilt() {
+        return builtMs == 0;
+    }
+
+    /** Returns what is left of this file when a rebuild has come to an offset. */
+    public KeyFile halfRebuiltTo(long offset) {
+        return new KeyFile(id, offset, end, entries, checksum, 0);
     }
 
     public boolean hasObject() {

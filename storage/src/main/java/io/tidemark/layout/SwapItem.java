@@ -19,16 +19,19 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The item {@code C} of a partition in layout 5. Each change of existing segments is first committed here, as a
- * {@link Swap}. Anyone can finish it, and the next one waits for that. The rest says what maintenance has left to do.
+ * The one item of a partition through which its existing segments change, from layout 5 on. A join must write several items, and
+ * can stop in between. So each change is first committed here, as a {@link Swap}. Anyone can finish it, and the next one waits for
+ * that. The rest says what maintenance has left to do.
+ *
+ * <p>Its sort key is {@code C}, where earlier layouts store the {@link CompactionCursor}. The documents call it "item C".
  *
  * @param revision a random number that each write compares and replaces; 0 if the item is not stored in layout 5 yet
  */
 public record SwapItem(
         long revision, Optional<Swap> swap, Passes passes, Settling settling, Search search, FollowUp followUp) {
 
-    public static final SwapItem NONE =
-            new SwapItem(0, Optional.empty(), Passes.NONE, new Settling(0, 0, 0), Search.NONE, new FollowUp(-1, -1, 0));
+    public static final SwapItem NONE = new SwapItem(
+            0, Optional.empty(), Passes.NONE, new Settling(0, 0, 0), Search.NONE, FollowUp.nothingLeftOfTrimAt(0));
 
     private static final AttributePath REVISION = AttributePath.of("revision");
     private static final String PASS = "pass";
@@ -114,6 +117,15 @@ public record SwapItem(
      * @param trimmedMs the time of the last trim
      */
     public record FollowUp(long unindexed, long staleIndex, long trimmedMs) {
+
+        /** The time index needs no work. The time of the last trim, or of a failed one, only delays the next. */
+        public static FollowUp nothingLeftOfTrimAt(long timeMs) {
+            return new FollowUp(-1, -1, timeMs);
+        }
+
+        public FollowUp withStaleIndex(long version) {
+            return new FollowUp(unindexed, version, trimmedMs);
+        }
 
         public FollowUp withUnindexed(long offset) {
             return new FollowUp(offset, staleIndex, trimmedMs);

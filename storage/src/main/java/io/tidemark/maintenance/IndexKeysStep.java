@@ -136,7 +136,7 @@ final class IndexKeysStep implements MaintenanceStep {
         }
 
         private boolean isStale(KeyFile file) {
-            return file.builtMs() == 0 || stale.contains(file.id());
+            return file.isHalfRebuilt() || stale.contains(file.id());
         }
 
         MaintenanceStepResult next() {
@@ -232,8 +232,7 @@ final class IndexKeysStep implements MaintenanceStep {
             if (joined.stream().anyMatch(this::isStale)) {
                 stale.add(built.id());
             }
-            Optional<KeyFile> rest = old.filter(file -> end < file.end())
-                    .map(file -> new KeyFile(file.id(), end, file.end(), file.entries(), file.checksum(), 0));
+            Optional<KeyFile> rest = old.filter(file -> end < file.end()).map(file -> file.halfRebuiltTo(end));
             return replace(
                     Stream.concat(joined.stream(), old.stream()).toList(),
                     Stream.concat(Stream.of(built), rest.stream()).toList());
@@ -258,7 +257,7 @@ final class IndexKeysStep implements MaintenanceStep {
                 if (file.end() == first
                         && !file.isGap()
                         // A join with the rest of a rebuild would begin that again.
-                        && file.builtMs() != 0
+                        && !file.isHalfRebuilt()
                         && (end % KeyFile.MAX_OFFSETS == 0
                                 || file.entries() < Math.max(SMALL_ENTRIES, GROWTH * entries))) {
                     joined.add(0, file);

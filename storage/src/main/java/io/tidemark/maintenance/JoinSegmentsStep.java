@@ -129,15 +129,16 @@ final class JoinSegmentsStep implements MaintenanceStep {
         }
 
         private MaintenanceStepResult trim(LogSegment first) {
-            long nowMs = job.now().toEpochMilli();
-            LogSegment result = copy(List.of(first), offsets.low(), state.with(new SwapItem.FollowUp(-1, -1, nowMs)));
+            SwapItem.FollowUp done =
+                    SwapItem.FollowUp.nothingLeftOfTrimAt(job.now().toEpochMilli());
+            LogSegment result = copy(List.of(first), offsets.low(), state.with(done));
             PartitionHead.TimeIndexState index = job.head().timeIndex();
             boolean losesLargest = first.maxTimestampMs() >= index.maxTimestampMs()
                     && result.maxTimestampMs() < index.maxTimestampMs();
             return swap(
                     List.of(first),
                     result,
-                    state.with(new SwapItem.FollowUp(-1, losesLargest ? index.indexVersion() : -1, nowMs)));
+                    state.with(losesLargest ? done.withStaleIndex(index.indexVersion()) : done));
         }
 
         private MaintenanceStepResult join() {

@@ -23,8 +23,26 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
 /**
- * Opens the stretches of one partition for one call. With a key index, they have only the ranges that may have the wanted
- * keys. Otherwise, and where the index has a gap, they have all. Used by one thread at a time.
+ * Chooses the parts of one partition that a read by key must load. One instance for each call. Used by one thread at a time.
+ *
+ * <p><b>The problem.</b> Say the key "ann" is at the offsets 120 and 9,050 of 10,000. A scan would load them all. The index knows
+ * only hashes, and only of some offsets: here a key file covers 0 to 7,999, the segment up to 8,999 has no file yet, and the rest
+ * is in pages and the tail.
+ *
+ * <p><b>What must hold.</b> An offset is left out only if the index proves that it has another key, or if its time is not wanted. A
+ * <i>hit</i>, an offset with the right hash, proves nothing, so the caller still compares each key. Aborted transactions are loaded
+ * before the items of their offsets, because a compaction in between removes what says that a record was aborted.
+ *
+ * <p><b>The steps.</b> Each call of {@link #open} returns a {@link LogStretch}: the next offsets, and the byte ranges to load of them.
+ *
+ * <ol>
+ *   <li>For 0 to 7,999, {@link KeyHits} finds the hit 120. The item of its segment names the one block to load.
+ *   <li>For 8,000 to 8,999, no file says anything. This stretch has all blocks.
+ *   <li>From 9,000 on, each reference of a page has a filter of its keys. The stretch has those that may have "ann", and those
+ *       without a filter, such as the tail.
+ * </ol>
+ *
+ * <p>A read backwards takes these steps in reverse. In a topic without the index, each stretch is like the second.
  */
 final class KeySearch {
 
