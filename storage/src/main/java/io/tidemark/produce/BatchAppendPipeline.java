@@ -63,6 +63,7 @@ final class BatchAppendPipeline {
     private static final int MAX_USED_SEQUENCES = 1_000;
 
     private final BatchObjectWriter objects;
+    private final FirstWrite firstWrite;
     private final TopicAndPartitionFinder partitions;
     private final TailWriter tails;
     private final PartitionHeadStore heads;
@@ -95,6 +96,7 @@ final class BatchAppendPipeline {
         this.partitionAdder = partitionAdder;
         this.environment = environment;
         this.objects = new BatchObjectWriter(objects, heads, environment);
+        this.firstWrite = new FirstWrite(environment.executor(), objects.isLocal());
     }
 
     /** Checks the producers, and stores the batches in one object, in list order. Call {@link #commit} next. */
@@ -109,7 +111,22 @@ final class BatchAppendPipeline {
         }
         checkProducers(batches);
         refuseReusedKeys(batches);
-        store(unanswered(batches));
+        List<PendingBatch> accepted = unanswered(batches);
+        // The commits of several partitions read their heads side by side anyway.
+        if (accepted.size() == 1) {
+            firstWrite.run(
+                    FirstWrite.Stage.UPLOAD,
+                    () -> store(accepted),
+                    () -> heads.cachedOrRead(accepted.get(0).partition()));
+        } else {
+            store(accepted);
+        }
+    }
+
+    <T> T besideLayout(Supplier<T> read) {
+        List<T> result = new ArrayList<>(1);
+        firstWrite.run(FirstWrite.Stage.TOPIC, () -> result.add(read.get()), objects::readLayout);
+        return result.get(0);
     }
 
     /**

@@ -55,6 +55,11 @@ final class BatchObjectWriter {
         return failure;
     }
 
+    /** Reads the layout now, so that {@link #store} need not wait for it. */
+    void readLayout() {
+        layout.allowsRuns();
+    }
+
     private boolean allowsRuns() {
         try {
             return layout.allowsRuns();

@@ -148,6 +148,11 @@ public final class BatchProduceService {
         return List.of(growth.budget(), recordErrors);
     }
 
+    /** Runs the read of a topic. The first write of a process needs the layout too, and waits for both at once. */
+    <T> T besideLayout(Supplier<T> read) {
+        return pipeline.besideLayout(read);
+    }
+
     FailedBatches failedBatches() {
         return failed;
     }

@@ -68,7 +68,8 @@ public final class RecordProduceService {
         // for the error message, so we can pass any partition.
         int anyPartition = named.isEmpty() ? 0 : Collections.min(named);
         ResultOrError<Topic> topic = PartitionErrorConverter.guard(
-                new TopicPartition(request.topic(), anyPartition), () -> partitions.topic(request.topic(), named));
+                new TopicPartition(request.topic(), anyPartition),
+                () -> append.besideLayout(() -> partitions.topic(request.topic(), named)));
         if (topic instanceof ResultOrError.Failure<Topic> refused) {
             return Collections.nCopies(request.records().size(), ResultOrError.failure(refused.details()));
         }

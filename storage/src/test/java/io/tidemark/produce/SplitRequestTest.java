@@ -111,10 +111,12 @@ final class SplitRequestTest {
     @EnumSource(FaultInjector.Stop.class)
     void failureOfAnyStoreCallLeavesTheAcknowledgedRecordsAndNoGap(FaultInjector.Stop stop) {
         List<String> seen = new ArrayList<>();
-        for (int call = 1; call < 20; call++) {
+        for (int run = 2; run < 40; run++) {
+            int call = run / 2;
             TestEnvironment fresh = new TestEnvironment(call);
             fresh.create("orders", 1, SMALL);
-            FaultInjector faults = new FaultInjector().failAt(call, stop);
+            FaultInjector faults =
+                    (run % 2 == 0 ? new FaultInjector() : new FaultInjector().local()).failAt(call, stop);
             List<RecordWithPartition> records = records(0, 9);
 
             List<String> outcomes = outcomes(fresh.process(faults).produceRecords(request(records)));
