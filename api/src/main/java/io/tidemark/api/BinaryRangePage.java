@@ -109,7 +109,7 @@ public record BinaryRangePage(Bytes progress, List<RangeRecord> records) {
 
     private static void putField(ByteBuffer page, Optional<Bytes> field) {
         if (field.isPresent()) {
-            page.putInt(field.get().size()).put(field.get().asByteBuffer());
+            page.putInt(field.get().size()).put(field.get().toByteArray());
         } else {
             page.putInt(-1);
         }

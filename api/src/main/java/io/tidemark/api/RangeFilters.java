@@ -65,6 +65,11 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
 
     @Override
     public boolean isSpent() {
-        return all.stream().anyMatch(RecordFilter::isSpent);
+        for (RecordFilter filter : all) {
+            if (filter.isSpent()) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -69,11 +69,10 @@ public abstract class HttpEventHandler implements RequestStreamHandler {
         JsonNode event = read(input);
         Optional<APIGatewayV2HTTPEvent> request = asRequest(event);
         CallContext known = LambdaCalls.of(context, request.map(APIGatewayV2HTTPEvent::getRequestContext));
-        output.write(invocations.run(
-                function.handlerName(),
-                known,
-                call -> request.map(http -> GatewayResponse.encode(answer(fields(http), call)))
-                        .orElseGet(() -> answerOther(event, call))));
+        output.write(invocations.run(function.handlerName(), known, call -> {
+            request.ifPresent(http -> GatewayResponse.write(answer(fields(http), call), output));
+            return request.isPresent() ? new byte[0] : answerOther(event, call);
+        }));
     }
 
     /** Returns a missing node for an event that has more tokens than any request. */

@@ -31,6 +31,7 @@ final class KeyOffsetTable {
     private final int capacity;
     private final MessageDigest digest;
     private final byte[] hash = new byte[DIGEST_SIZE_BYTES];
+    private final ByteBuffer halves = ByteBuffer.wrap(hash);
     private int size;
 
     /** Creates a table for {@code maxKeys} distinct keys, or for fewer if they do not fit into {@code maxSizeBytes}. */
@@ -59,9 +60,8 @@ final class KeyOffsetTable {
             }
             size++;
         }
-        ByteBuffer halves = ByteBuffer.wrap(hash);
-        table[slot] = halves.getLong();
-        table[slot + 1] = halves.getLong();
+        table[slot] = halves.getLong(0);
+        table[slot + 1] = halves.getLong(Long.BYTES);
         table[slot + 2] = Math.max(table[slot + 2], offset + 1);
         return true;
     }
@@ -80,15 +80,14 @@ final class KeyOffsetTable {
      * the index of an empty slot for it. Also writes the key's hash into {@link #hash}.
      */
     private int slotOf(Bytes key) {
-        digest.update(key.asByteBuffer());
+        digest.update(key.toByteArray());
         try {
             digest.digest(hash, 0, DIGEST_SIZE_BYTES);
         } catch (DigestException e) {
             throw new IllegalStateException("a SHA-256 has " + DIGEST_SIZE_BYTES + " bytes", e);
         }
-        ByteBuffer halves = ByteBuffer.wrap(hash);
-        long high = halves.getLong();
-        long low = halves.getLong();
+        long high = halves.getLong(0);
+        long low = halves.getLong(Long.BYTES);
         int slot = Math.floorMod(high, slots) * LONGS_PER_SLOT;
         // linear probing; the loop always ends, because at least 10 % of the slots are empty
         while (table[slot + 2] != 0 && (table[slot] != high || table[slot + 1] != low)) {

@@ -180,7 +180,9 @@ final class PartitionScanner {
 
     void removeMatch() {
         foundBytes -= found.remove().sizeBytes();
-        peek().ifPresent(next -> timeMs = timeOf(next));
+        if (!found.isEmpty()) {
+            timeMs = timeOf(found.element());
+        }
     }
 
     int matchCount() {
@@ -368,7 +370,7 @@ final class PartitionScanner {
                 unread,
                 query.selection().isolation(),
                 limits.maxBytes(),
-                (batch, record, isTooLarge) -> (unread.equals(before) || !budget.mustStopTesting(query))
+                (batch, record, isTooLarge) -> (unread.next() == before.next() || !budget.mustStopTesting(query))
                         && test(stretch, batch, record, isTooLarge, isFirst));
         // A read by time alone also searches, if batches span its times but have no record of them.
         if (query.testsContent() || (hasSeenAll && found.size() == foundBefore)) {

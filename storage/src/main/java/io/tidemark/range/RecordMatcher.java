@@ -4,6 +4,7 @@ import io.tidemark.range.RecordFilter.Verdict;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.record.TwoWaySearch;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -20,7 +21,7 @@ final class RecordMatcher {
         this.maxRecordBytes = maxRecordBytes;
         this.spellings = Stream.concat(query.contains().stream(), query.orContains().stream())
                 .<Predicate<Bytes>>map(
-                        text -> query.ignoresCase() ? new CaselessText(text)::occursIn : data -> data.contains(text))
+                        text -> query.ignoresCase() ? new CaselessText(text)::occursIn : new TwoWaySearch(text))
                 .toList();
     }
 
@@ -28,17 +29,21 @@ final class RecordMatcher {
         if (!query.selection().times().contains(record.timestampMs()) || !(isTooLarge || hasText(record))) {
             return Verdict.NO;
         }
-        Verdict verdict = query.filter()
-                .map(filter -> filter.test(
-                        isTooLarge ? batch.withoutValue(record.offset(), maxRecordBytes) : record, isTooLarge))
-                .orElse(Verdict.YES);
+        Verdict verdict = query.filter().isEmpty()
+                ? Verdict.YES
+                : query.filter()
+                        .get()
+                        .test(isTooLarge ? batch.withoutValue(record.offset(), maxRecordBytes) : record, isTooLarge);
         return verdict == Verdict.YES && isTooLarge && !spellings.isEmpty() ? Verdict.UNKNOWN : verdict;
     }
 
     private boolean hasText(StoredRecord record) {
-        return spellings.isEmpty()
-                || spellings.stream()
-                        .anyMatch(occursIn -> record.key().filter(occursIn).isPresent()
-                                || record.value().filter(occursIn).isPresent());
+        for (int i = 0; i < spellings.size(); i++) {
+            if (record.key().filter(spellings.get(i)).isPresent()
+                    || record.value().filter(spellings.get(i)).isPresent()) {
+                return true;
+            }
+        }
+        return spellings.isEmpty();
     }
 }

@@ -135,7 +135,7 @@ public final class BatchCompactor {
                 if (kept.get(i)) {
                     maxMs = Math.max(maxMs, reader.copyNext(records, baseMs, OptionalInt.empty()));
                 } else {
-                    reader.nextOutline();
+                    reader.skipNext();
                 }
             }
         } catch (IOException e) {

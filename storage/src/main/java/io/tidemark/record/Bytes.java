@@ -96,7 +96,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Returns where {@code part} first occurs in these bytes, or -1. The time is linear in their size. */
     public int indexOf(Bytes part) {
-        return TwoWaySearch.indexOf(this, part);
+        return part.size > size ? -1 : new TwoWaySearch(part).indexIn(this);
     }
 
     /** Returns a read-only buffer with these bytes. Its position is 0, and its byte order is big-endian. */
@@ -112,6 +112,15 @@ public final class Bytes implements Comparable<Bytes> {
         return ByteBuffer.wrap(array, from, size).slice();
     }
 
+    /** Returns the array that has these bytes from {@link #start} on. Callers must not write to it. */
+    byte[] sharedArray() {
+        return array;
+    }
+
+    int start() {
+        return from;
+    }
+
     /** Writes the bytes without copying them first. */
     public void writeTo(DataOutput output) throws IOException {
         output.write(array, from, size);
@@ -124,7 +133,10 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     public byte[] toByteArray() {
-        return Arrays.copyOfRange(array, from, from + size);
+        // Arrays.copyOfRange may clone, which the quick compiler does with a slow call of native code.
+        byte[] copy = new byte[size];
+        System.arraycopy(array, from, copy, 0, size);
+        return copy;
     }
 
     public String utf8() {

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /** Resolves the escapes of JSON. The data need not be JSON as a whole: a line of a log can have some in it. */
 public final class JsonEscapes {
-    private static final Bytes BACKSLASH = Bytes.utf8("\\");
+    private static final TwoWaySearch BACKSLASH = new TwoWaySearch(Bytes.utf8("\\"));
     private static final Bytes QUOTE = Bytes.utf8("\"");
     private static final String LETTERS = "\"\\/bfnrt";
     private static final String MEANINGS = "\"\\/\b\f\n\r\t";
@@ -16,12 +16,16 @@ public final class JsonEscapes {
 
     private JsonEscapes() {}
 
+    public static boolean mayBeIn(Bytes data) {
+        return BACKSLASH.test(data);
+    }
+
     /** Tests data as it is, and then with each escape resolved that follows its first quote. */
     public static boolean testWithAndWithout(Bytes data, Predicate<Bytes> test) {
         if (test.test(data)) {
             return true;
         }
-        int quote = data.contains(BACKSLASH) ? data.indexOf(QUOTE) : -1;
+        int quote = mayBeIn(data) ? data.indexOf(QUOTE) : -1;
         return quote >= 0 && WorkMemory.PROCESS.call(data.size(), () -> test.test(resolved(data, quote)));
     }
 

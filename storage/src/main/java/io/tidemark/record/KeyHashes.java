@@ -85,6 +85,9 @@ public final class KeyHashes {
                 || (!record.headers().isEmpty()
                         && record.headers().stream()
                                 .anyMatch(header -> header.name().equals(SCHEMA_HEADER)));
+        if (!hasSchema && !JsonEscapes.mayBeIn(key)) {
+            return List.of(hash(key));
+        }
         List<Long> hashes = new ArrayList<>(MAX_PER_RECORD);
         if (hasSchema) {
             hashes.add(SCHEMA);

@@ -66,6 +66,16 @@ final class RecordReader implements AutoCloseable {
     private final int count;
     private final WorkMemory.Share codecMemory;
     private final WorkMemory.Share recordMemory = WorkMemory.PROCESS.newShare();
+    private final RecordFields fields = new RecordFields();
+    private final long baseTimestampMs;
+    private final @Nullable Long appendTimeMs;
+
+    /** The length of the next record, if {@link #takeSmall} has left the record to Kafka's parser. */
+    private OptionalInt leftSize = OptionalInt.empty();
+
+    /** Whether that record is already in the buffer. */
+    private boolean isBuffered;
+
     private int read;
     private long copiedOffset;
     private byte[] buffer = new byte[FIRST_BUFFER_SIZE_BYTES];
@@ -77,6 +87,8 @@ final class RecordReader implements AutoCloseable {
         this.baseOffset = baseOffset;
         this.input = input;
         this.count = batch.recordCount();
+        this.baseTimestampMs = batch.kafka().baseTimestamp();
+        this.appendTimeMs = logAppendTimeMs();
     }
 
     /**
@@ -132,6 +144,55 @@ final class RecordReader implements AutoCloseable {
 
     boolean hasNext() {
         return read < count;
+    }
+
+    /** Reads the next record like {@link #nextUpTo}, but as a copy. Returns what the visitor returns. */
+    boolean visitNext(int maxSizeBytes, StoredBatch.RecordVisitor visitor) {
+        if (takeSmall(maxSizeBytes)) {
+            return visitor.visit(
+                    new StoredRecord(
+                            baseOffset + fields.offsetDelta(),
+                            timestampMs(fields.timestampDelta()),
+                            fields.key(),
+                            fields.value(),
+                            fields.headers()),
+                    false);
+        }
+        DefaultRecord record = nextUpTo(maxSizeBytes);
+        return record instanceof PartialDefaultRecord
+                ? visitor.visit(StoredRecord.withoutContent(record.offset(), record.timestamp()), true)
+                : visitor.visit(StoredBatch.logRecord(record), false);
+    }
+
+    /** Checks the next record like {@link #nextOutline}, and returns its timestamp. */
+    long skipNext() {
+        return takeSmall(SMALL_RECORD_BYTES)
+                ? timestampMs(fields.timestampDelta())
+                : nextOutline().timestamp();
+    }
+
+    /** Reads a small and sound record into {@link #fields}. Any other record stays the next one. */
+    private boolean takeSmall(int maxSizeBytes) {
+        try {
+            int size = ByteUtils.readVarint(input);
+            if (size <= Math.min(maxSizeBytes, SMALL_RECORD_BYTES)) {
+                int start = ByteUtils.sizeOfVarint(size);
+                fill(start, size);
+                if (fields.find(buffer, start, size)) {
+                    countRecord();
+                    return true;
+                }
+                isBuffered = true;
+            }
+            leftSize = OptionalInt.of(size);
+            return false;
+        } catch (IOException | RuntimeException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private long timestampMs(long delta) {
+        return appendTimeMs == null ? baseTimestampMs + delta : appendTimeMs;
     }
 
     /**
@@ -223,6 +284,9 @@ final class RecordReader implements AutoCloseable {
      * @throws CorruptBatchException for the same reasons as {@link #open}
      */
     KeyedRecord nextKey() {
+        if (takeSmall(MAX_KEY_BYTES)) {
+            return new KeyedRecord(baseOffset + fields.offsetDelta(), fields.key(), fields.hasValue());
+        }
         return next(size -> {
             if (size > MAX_KEY_BYTES) {
                 return parseKey(size);
@@ -265,16 +329,22 @@ final class RecordReader implements AutoCloseable {
 
     private <T> T next(Parser<T> parser) {
         try {
-            T record = parser.parse(ByteUtils.readVarint(input));
-            read++;
-            if (read == count && input.read() >= 0) {
-                throw new IllegalArgumentException("there are more bytes after the last of " + count + " records");
-            }
+            T record = parser.parse(leftSize.isPresent() ? leftSize.getAsInt() : ByteUtils.readVarint(input));
+            leftSize = OptionalInt.empty();
+            isBuffered = false;
+            countRecord();
             return record;
         } catch (IOException | RuntimeException e) {
             // If the data is damaged, Kafka's classes and the codecs throw many different exceptions. So catch all of
             // them.
             throw unreadable(e);
+        }
+    }
+
+    private void countRecord() throws IOException {
+        read++;
+        if (read == count && input.read() >= 0) {
+            throw new IllegalArgumentException("there are more bytes after the last of " + count + " records");
         }
     }
 
@@ -304,7 +374,9 @@ final class RecordReader implements AutoCloseable {
     private DefaultRecord parse(int size, int maxHeaders) throws IOException {
         recordMemory.growTo((long) size * COPIES);
         int start = ByteUtils.sizeOfVarint(size);
-        fill(start, size);
+        if (!isBuffered) {
+            fill(start, size);
+        }
         ByteBuffer body = ByteBuffer.wrap(buffer, 0, start + size);
         ByteUtils.writeVarint(size, body);
         int headers = size > FIRST_BUFFER_SIZE_BYTES ? headerCount(body) : 0;
@@ -314,7 +386,7 @@ final class RecordReader implements AutoCloseable {
         recordMemory.growTo((long) size * COPIES + (long) headers * HEADER_BYTES);
         body.rewind();
         return DefaultRecord.readFrom(
-                body, baseOffset, batch.kafka().baseTimestamp(), batch.kafka().baseSequence(), logAppendTimeMs());
+                body, baseOffset, baseTimestampMs, batch.kafka().baseSequence(), appendTimeMs);
     }
 
     /** Skipping takes no memory, so Kafka need not limit the size of the record. */
@@ -346,9 +418,7 @@ final class RecordReader implements AutoCloseable {
     private Start parseStart(int size) throws IOException {
         long end = input.position() + size;
         transfer(1, OutputStream.nullOutputStream());
-        long timestampMs = batch.kafka().baseTimestamp() + ByteUtils.readVarlong(input);
-        Long appendTimeMs = logAppendTimeMs();
-        return new Start(appendTimeMs == null ? timestampMs : appendTimeMs, ByteUtils.readVarint(input), end);
+        return new Start(timestampMs(ByteUtils.readVarlong(input)), ByteUtils.readVarint(input), end);
     }
 
     private KeyedRecord parseKey(int size) throws IOException {

@@ -12,7 +12,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.DefaultRecord;
-import org.apache.kafka.common.record.internal.PartialDefaultRecord;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.utils.BufferSupplier;
@@ -38,10 +37,12 @@ public final class StoredBatch {
 
     private final SerializedBatch batch;
     private final long baseOffset;
+    private final long lastOffset;
 
     private StoredBatch(SerializedBatch batch, long baseOffset) {
         this.batch = batch;
         this.baseOffset = baseOffset;
+        this.lastOffset = baseOffset + batch.lastOffsetDelta();
     }
 
     /**
@@ -92,7 +93,7 @@ public final class StoredBatch {
     }
 
     public long lastOffset() {
-        return baseOffset + batch.lastOffsetDelta();
+        return lastOffset;
     }
 
     /**
@@ -122,7 +123,7 @@ public final class StoredBatch {
         long minMs = maxTimestampMs();
         try (RecordReader reader = open()) {
             while (reader.hasNext()) {
-                minMs = Math.min(minMs, reader.nextOutline().timestamp());
+                minMs = Math.min(minMs, reader.skipNext());
             }
         }
         return Math.max(RecordBatch.NO_TIMESTAMP, minMs);
@@ -229,11 +230,9 @@ public final class StoredBatch {
      * @throws CorruptBatchException for the same reasons as {@link #records}
      */
     public void read(int maxRecordSizeBytes, RecordSink sink) {
-        readWhile(
+        visit(
                 maxRecordSizeBytes,
-                record -> record instanceof PartialDefaultRecord
-                        ? sink.tooLarge(record.offset())
-                        : sink.take(logRecord(record)));
+                (record, isTooLarge) -> isTooLarge ? sink.tooLarge(record.offset()) : sink.take(record));
     }
 
     /** Receives the records of a batch one by one. Returns true to get the next record, and false to stop. */
@@ -244,11 +243,16 @@ public final class StoredBatch {
 
     /** Works like {@link #read}, but also gives the timestamp of a record that is too large. */
     public void visit(int maxRecordSizeBytes, RecordVisitor visitor) {
-        readWhile(
-                maxRecordSizeBytes,
-                record -> record instanceof PartialDefaultRecord
-                        ? visitor.visit(StoredRecord.withoutContent(record.offset(), record.timestamp()), true)
-                        : visitor.visit(logRecord(record), false));
+        RecordVisitor checking = (record, isTooLarge) -> {
+            checkOffset(record.offset());
+            return visitor.visit(record, isTooLarge);
+        };
+        try (RecordReader reader = open()) {
+            boolean more = true;
+            while (more && reader.hasNext()) {
+                more = reader.visitNext(maxRecordSizeBytes, checking);
+            }
+        }
     }
 
     /**
@@ -295,14 +299,6 @@ public final class StoredBatch {
                 RecordReader::next,
                 record -> sink.take(
                         record.offset(), Optional.ofNullable(record.key()).map(Bytes::copyOf)));
-    }
-
-    /**
-     * Gives the records to {@code consumer}, until {@code consumer} returns false. If a record is larger than the
-     * limit, {@code consumer} gets the record without key, value and headers.
-     */
-    private void readWhile(int maxRecordSizeBytes, Predicate<DefaultRecord> consumer) {
-        readWhile(reader -> reader.nextUpTo(maxRecordSizeBytes), consumer);
     }
 
     private void readWhile(Function<RecordReader, DefaultRecord> next, Predicate<DefaultRecord> consumer) {
@@ -427,7 +423,7 @@ public final class StoredBatch {
         }
     }
 
-    private static StoredRecord logRecord(DefaultRecord record) {
+    static StoredRecord logRecord(DefaultRecord record) {
         Optional<Bytes> key = Optional.ofNullable(record.key()).map(Bytes::copyOf);
         Optional<Bytes> value = Optional.ofNullable(record.value()).map(Bytes::copyOf);
         return new StoredRecord(record.offset(), record.timestamp(), key, value, headersOf(record));

@@ -1,34 +1,59 @@
 package io.tidemark.record;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.function.Predicate;
+
 /**
  * Finds bytes in other bytes with the two-way algorithm of Crochemore and Perrin. Clients choose both, so the time is
- * linear for any input, and it needs no table.
+ * linear for any input, and it needs no table. One instance finds one text. Thread-safe.
  */
-final class TwoWaySearch {
-    private TwoWaySearch() {}
+public final class TwoWaySearch implements Predicate<Bytes> {
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long LOW_BITS = 0x0101010101010101L;
+    private static final long HIGH_BITS = 0x8080808080808080L;
+
+    private final Bytes part;
+    private final int cut;
+    private final boolean isPeriodic;
+    private final int shift;
+
+    public TwoWaySearch(Bytes part) {
+        Suffix ascending = largestSuffix(part, 1);
+        Suffix descending = largestSuffix(part, -1);
+        Suffix right = ascending.start() > descending.start() ? ascending : descending;
+        this.part = part;
+        this.cut = right.start();
+        this.isPeriodic = part.slice(0, cut).equals(part.part(right.period(), cut));
+        this.shift = isPeriodic ? right.period() : Math.max(cut, part.size() - cut) + 1;
+    }
 
     /** The largest suffix of a text: where it begins, and its period. */
     private record Suffix(int start, int period) {}
 
-    /** Returns where {@code part} first occurs in {@code data}, or -1. */
-    static int indexOf(Bytes data, Bytes part) {
+    /** Returns whether the text occurs in the data. */
+    @Override
+    public boolean test(Bytes data) {
+        return indexIn(data) >= 0;
+    }
+
+    /** Returns where the text first occurs in the data, or -1. */
+    int indexIn(Bytes data) {
         int size = part.size();
         if (size == 0 || size > data.size()) {
             return size == 0 ? 0 : -1;
         }
-        Suffix ascending = largestSuffix(part, 1);
-        Suffix descending = largestSuffix(part, -1);
-        Suffix right = ascending.start() > descending.start() ? ascending : descending;
-        int cut = right.start();
-        boolean isPeriodic = part.slice(0, cut).equals(part.slice(right.period(), cut));
-        int shift = isPeriodic ? right.period() : Math.max(cut, size - cut) + 1;
         int last = data.size() - size;
         // So many bytes at the beginning of the part have matched in the attempt before.
         int known = 0;
         int at = 0;
         while (at <= last) {
             if (known == 0) {
-                at = skipTo(data, part.at(cut), at + cut, last + cut) - cut;
+                at = skipTo(data.sharedArray(), data.start() + at, data.start() + last) - data.start();
+                if (at > last) {
+                    return -1;
+                }
             }
             int end = Math.max(cut, known);
             while (end < size && part.at(end) == data.at(at + end)) {
@@ -47,10 +72,24 @@ final class TwoWaySearch {
         return -1;
     }
 
-    /** Returns the first place of a byte from {@code from} on, but at most {@code last}. */
-    private static int skipTo(Bytes data, byte wanted, int from, int last) {
+    /** Returns the first place at which both ends of the text match, or {@code last + 1}. Tries eight places at once. */
+    private int skipTo(byte[] data, int from, int last) {
+        int distance = part.size() - 1;
+        byte begin = part.sharedArray()[part.start()];
+        byte end = part.sharedArray()[part.start() + distance];
+        long begins = LOW_BITS * (begin & 0xff);
+        long ends = LOW_BITS * (end & 0xff);
         int at = from;
-        while (at < last && data.at(at) != wanted) {
+        for (; at <= last - Long.BYTES; at += Long.BYTES) {
+            long differences = (long) WORDS.get(data, at) ^ begins;
+            if (distance > 0) {
+                differences |= (long) WORDS.get(data, at + distance) ^ ends;
+            }
+            if (((differences - LOW_BITS) & ~differences & HIGH_BITS) != 0) {
+                break;
+            }
+        }
+        while (at <= last && (data[at] != begin || data[at + distance] != end)) {
             at++;
         }
         return at;

@@ -1,18 +1,24 @@
 package io.tidemark.record;
 
 import static io.tidemark.record.HandmadeBatchBuilder.COUNT;
+import static io.tidemark.record.HandmadeBatchBuilder.LAST_OFFSET_DELTA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import io.tidemark.record.HandmadeBatchBuilder.ForgedRecord;
+import io.tidemark.store.SeededTestRunner;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.function.Function;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.utils.BufferSupplier;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +27,43 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordReaderTest {
     private static final int LARGE_SIZE_BYTES = 32 << 20;
     private static final int LITTLE_MEMORY_BYTES = 8 << 20;
+
+    @Test
+    void changedRecordsGiveTheSameContentOrErrorAsWithKafkasParser() throws InterruptedException {
+        // Two records: one with a key, a value and two headers, and one with nothing.
+        byte[] sound = HexFormat.of().parseHex("2200d00f00026b0476760402680274026901" + "0c000102010100");
+        assertThat(outcome(sound, StoredBatch::records))
+                .asInstanceOf(InstanceOfAssertFactories.LIST)
+                .hasSize(2);
+        SeededTestRunner.forEach(1, 100, seed -> {
+            Random random = new Random(seed);
+            for (int i = 0; i < 3_000; i++) {
+                byte[] changed = sound.clone();
+                for (int left = random.nextInt(3); left >= 0; left--) {
+                    changed[random.nextInt(changed.length)] = (byte) random.nextInt(random.nextBoolean() ? 8 : 256);
+                }
+                assertThat(outcome(changed, batch -> {
+                            List<StoredRecord> records = new ArrayList<>();
+                            batch.visit(Integer.MAX_VALUE, (record, isTooLarge) -> records.add(record));
+                            return records;
+                        }))
+                        .isEqualTo(outcome(changed, StoredBatch::records));
+            }
+        });
+    }
+
+    private static Object outcome(byte[] records, Function<StoredBatch, List<StoredRecord>> read) {
+        try {
+            return read.apply(StoredBatch.at(
+                    7,
+                    HandmadeBatchBuilder.of(ByteBuffer.wrap(records))
+                            .set(COUNT, 2)
+                            .set(LAST_OFFSET_DELTA, 2)
+                            .build()));
+        } catch (CorruptBatchException e) {
+            return e.error() + " " + e.getMessage();
+        }
+    }
 
     @ParameterizedTest
     @EnumSource(CompressionCodec.class)

@@ -15,6 +15,7 @@ import io.tidemark.api.delivery.FilterCondition.Nested;
 import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.api.route.StrictUtf8Codec;
 import io.tidemark.concurrent.LruCache;
 import io.tidemark.concurrent.WorkMemory;
 import io.tidemark.delivery.DeliveredRecord;
@@ -31,15 +32,12 @@ import io.tidemark.schemas.record.ValueType;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -68,7 +66,7 @@ public final class EventFilter implements RecordFilter {
     /** Bytes of memory for each byte of a part: its text, a copy of one string, and that string in UTF-8. */
     private static final int MEMORY_PER_BYTE = 8;
 
-    private static final String HEADERS = "headers";
+    static final String HEADERS = "headers";
     private static final List<String> PARTS = List.of("key", "value", HEADERS);
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,100}(\\.\\d{1,100})?([eE][-+]?\\d{1,3})?");
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -87,8 +85,7 @@ public final class EventFilter implements RecordFilter {
     private static final LruCache<List<String>, Compiled> COMPILED =
             LruCache.ofVaryingEntries(MAX_CACHED, Compiled::sizeBytes);
 
-    private final FilterCondition patterns;
-    private final List<Field> onParts;
+    private final Compiled compiled;
     private final boolean isForSearch;
     private final RecordDecoder decoder;
     private long stepsOfEarlierRecords;
@@ -103,7 +100,7 @@ public final class EventFilter implements RecordFilter {
     /** @param isShown false if the record does not have this JSON, but means it */
     private record Input(JsonParser json, String text, boolean isShown) {}
 
-    private record Compiled(FilterCondition patterns, int sizeBytes) {}
+    private record Compiled(FilterCondition patterns, List<Field> onParts, int sizeBytes) {}
 
     /** A condition whose name has dots also looks into objects. Then only the rest of its name is still to be found. */
     private record Search(Field condition, String rest) {}
@@ -119,10 +116,10 @@ public final class EventFilter implements RecordFilter {
 
         boolean meet(FilterCondition condition) {
             if (condition instanceof AllOf all) {
-                return all.parts().stream().allMatch(this::meet);
+                return !hasOne(all.parts(), /* isMet= */ false);
             }
             if (condition instanceof AnyOf any) {
-                return any.parts().stream().anyMatch(this::meet);
+                return hasOne(any.parts(), /* isMet= */ true);
             }
             Boolean isMet = met.get(condition);
             if (isMet != null) {
@@ -130,18 +127,27 @@ public final class EventFilter implements RecordFilter {
             }
             return condition instanceof Nested nested ? meet(nested.content()) : ((Leaf) condition).allowsAbsence();
         }
+
+        private boolean hasOne(List<FilterCondition> conditions, boolean isMet) {
+            for (FilterCondition condition : conditions) {
+                if (meet(condition) == isMet) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
-    private EventFilter(FilterCondition patterns, boolean isForSearch, RecordDecoder decoder) {
-        this.patterns = patterns;
+    private EventFilter(Compiled compiled, boolean isForSearch, RecordDecoder decoder) {
+        this.compiled = compiled;
         this.decoder = decoder;
         this.isForSearch = isForSearch;
-        this.onParts = patterns.fields().toList();
     }
 
     /** Returns what makes the filters of subscriptions: for the records that match at least one pattern. */
     public static RecordFilter.Compiler compiler(SchemaLookup schemas) {
         return patterns -> ofSubscription(patterns)
+                .then(valid -> cached(patterns))
                 .map(valid -> new EventFilter(valid, /* isForSearch= */ false, new RecordDecoder(schemas)));
     }
 
@@ -157,10 +163,37 @@ public final class EventFilter implements RecordFilter {
      * for text sees JSON as its text, and of other bytes only that they exist.
      */
     public static ResultOrError<RecordTest> compileForSearch(List<String> patterns, SchemaLookup schemas) {
+        return compileForSearch(patterns, schemas, /* takesShortcut= */ true);
+    }
+
+    static ResultOrError<RecordTest> compileForSearch(
+            List<String> patterns, SchemaLookup schemas, boolean takesShortcut) {
         RecordDecoder decoder = new RecordDecoder(schemas);
-        return cached(patterns)
-                .map(compiled -> record -> new EventFilter(compiled.patterns(), /* isForSearch= */ true, decoder)
-                        .test(record, part -> decoder.decode(part, record).flatMap(Decoded::json)));
+        return cached(patterns).map(compiled -> {
+            FilterShortcut shortcut =
+                    new FilterShortcut(compiled.patterns(), MAX_STEPS_PER_RECORD / maxStepsPerByte(compiled.onParts()));
+            boolean readsKey = compiled.onParts().stream().map(Field::name).anyMatch("key"::equals);
+            boolean readsValue = compiled.onParts().stream().map(Field::name).anyMatch("value"::equals);
+            return record -> {
+                Optional<Bytes> key =
+                        readsKey ? decoder.decode(RecordPart.KEY, record).flatMap(Decoded::json) : Optional.empty();
+                Optional<Bytes> value =
+                        readsValue ? decoder.decode(RecordPart.VALUE, record).flatMap(Decoded::json) : Optional.empty();
+                return takesShortcut && key.isEmpty() && value.isEmpty() && shortcut.rulesOut(record)
+                        ? Verdict.PASSED_OVER
+                        : new EventFilter(compiled, /* isForSearch= */ true, decoder).test(record, key, value);
+            };
+        });
+    }
+
+    /** Assumes a comparison of each condition for each byte. JSON without a schema has at most half as many values. */
+    private static long maxStepsPerByte(List<Field> conditions) {
+        return 1
+                + conditions.stream()
+                        .mapToLong(field -> field instanceof Leaf leaf
+                                ? stepsToCompare(leaf, 1)
+                                : STEPS_PER_COMPARISON + maxStepsPerByte(((Nested) field).inner()))
+                        .sum();
     }
 
     private static ResultOrError<Compiled> cached(List<String> patterns) {
@@ -196,8 +229,9 @@ public final class EventFilter implements RecordFilter {
                 return refused("Filter " + (conditions.size() + 1) + " is wrong: " + e.getMessage() + ".");
             }
         }
+        AnyOf any = new AnyOf(conditions);
         Compiled compiled =
-                new Compiled(new AnyOf(conditions), BYTES_PER_CHAR * (int) chars + BYTES_PER_OPERATOR * operators);
+                new Compiled(any, any.fields().toList(), BYTES_PER_CHAR * (int) chars + BYTES_PER_OPERATOR * operators);
         COMPILED.put(List.copyOf(patterns), compiled);
         return ResultOrError.of(compiled);
     }
@@ -235,17 +269,18 @@ public final class EventFilter implements RecordFilter {
         steps = STEPS_PER_COMPARISON + delivered.maxJsonBytes();
         return test(
                 delivered.record(),
-                part -> (part == RecordPart.KEY ? delivered.decodedKey() : delivered.decodedValue())
-                        .map(DeliveredRecord.Json::text));
+                delivered.decodedKey().map(DeliveredRecord.Json::text),
+                delivered.decodedValue().map(DeliveredRecord.Json::text));
     }
 
-    private Verdict test(StoredRecord record, Function<RecordPart, Optional<Bytes>> decoded) {
+    private Verdict test(StoredRecord record, Optional<Bytes> decodedKey, Optional<Bytes> decodedValue) {
+        List<Field> onParts = compiled.onParts();
         Findings found = new Findings();
         try {
-            for (RecordPart part : RecordPart.values()) {
+            for (RecordPart part : List.of(RecordPart.KEY, RecordPart.VALUE)) {
                 List<Field> conditions = named(onParts, part == RecordPart.KEY ? "key" : "value");
-                Optional<Bytes> json = conditions.isEmpty() ? Optional.empty() : decoded.apply(part);
-                if (json.isPresent()) {
+                Optional<Bytes> json = part == RecordPart.KEY ? decodedKey : decodedValue;
+                if (json.isPresent() && !conditions.isEmpty()) {
                     testPart(conditions, json.get(), decoder.typeOf(part, record), found);
                 } else {
                     testPart(conditions, part.of(record), found);
@@ -254,7 +289,7 @@ public final class EventFilter implements RecordFilter {
             for (Field condition : named(onParts, HEADERS)) {
                 found.add(condition, meets((Nested) condition, record.headers()));
             }
-            return found.meet(patterns) ? Verdict.MATCHES : Verdict.PASSED_OVER;
+            return found.meet(compiled.patterns()) ? Verdict.MATCHES : Verdict.PASSED_OVER;
         } catch (StreamConstraintsException e) {
             return Verdict.TOO_COSTLY;
         } catch (IOException e) {
@@ -284,7 +319,13 @@ public final class EventFilter implements RecordFilter {
 
     private List<Field> named(List<Field> conditions, String name) throws StreamConstraintsException {
         spend((long) STEPS_PER_NAME * conditions.size());
-        return conditions.stream().filter(field -> field.name().equals(name)).toList();
+        List<Field> named = new ArrayList<>();
+        for (Field field : conditions) {
+            if (field.name().equals(name)) {
+                named.add(field);
+            }
+        }
+        return named;
     }
 
     private void testPart(List<Field> conditions, Optional<Bytes> part, Findings found) throws IOException {
@@ -303,15 +344,13 @@ public final class EventFilter implements RecordFilter {
         spend(STEPS_PER_COMPARISON + part.size());
         try (WorkMemory.Share memory = WorkMemory.PROCESS.newShare()) {
             memory.growTo((long) MEMORY_PER_BYTE * part.size());
-            Optional<String> text = utf8(part);
-            List<Field> nested =
-                    conditions.stream().filter(Nested.class::isInstance).toList();
+            Optional<String> text = StrictUtf8Codec.decode(part.toByteArray());
             // What a scan finds counts only if the text is JSON up to its end.
             Findings scanned = new Findings();
             Optional<String> plain =
-                    text.isPresent() ? scanOrReturnText(nested, text.get(), type, scanned) : Optional.empty();
+                    text.isPresent() ? scanOrReturnText(conditions, text.get(), type, scanned) : Optional.empty();
             boolean isJson = text.isPresent() && plain.isEmpty();
-            Optional<String> compared = isForSearch ? plain.or(() -> text) : plain;
+            Optional<String> compared = isForSearch && plain.isEmpty() ? text : plain;
             for (Field condition : conditions) {
                 if (condition instanceof Leaf leaf && compared.isPresent()) {
                     boolean isNumber =
@@ -328,17 +367,6 @@ public final class EventFilter implements RecordFilter {
         }
     }
 
-    private static Optional<String> utf8(Bytes bytes) {
-        try {
-            return Optional.of(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(bytes.asByteBuffer())
-                    .toString());
-        } catch (CharacterCodingException e) {
-            return Optional.empty();
-        }
-    }
-
     /** Returns empty for a JSON object or array, which it scans. Returns any other text, a JSON string without quotes. */
     private Optional<String> scanOrReturnText(List<Field> conditions, String text, ValueType type, Findings found)
             throws IOException {
@@ -349,8 +377,12 @@ public final class EventFilter implements RecordFilter {
         try (JsonParser json = (isForSearch ? JSON_OF_SEARCH : JSON).createParser(text)) {
             Optional<String> string =
                     json.nextToken() == JsonToken.VALUE_STRING ? Optional.of(json.getText()) : Optional.empty();
-            List<Search> searches =
-                    conditions.stream().map(field -> new Search(field, "")).toList();
+            List<Search> searches = new ArrayList<>();
+            for (Field field : conditions) {
+                if (field instanceof Nested) {
+                    searches.add(new Search(field, ""));
+                }
+            }
             scan(new Input(json, text, /* isShown= */ true), type, searches, found);
             return json.nextToken() == null ? string : Optional.of(text);
         } catch (JsonParseException e) {
@@ -428,7 +460,9 @@ public final class EventFilter implements RecordFilter {
                 inner.add(search);
             } else if (search.condition() instanceof Nested nested) {
                 entered.add(nested);
-                nested.inner().forEach(field -> inner.add(new Search(field, field.name())));
+                for (Field field : nested.inner()) {
+                    inner.add(new Search(field, field.name()));
+                }
             }
         }
         spend(STEPS_PER_COMPARISON / 5L * (searches.size() + inner.size()));
@@ -451,7 +485,9 @@ public final class EventFilter implements RecordFilter {
                 scanMeant(leftOut.unset(), leftOut, List.of(new Search(search.condition(), "")), inObject);
             }
         }
-        entered.forEach(nested -> found.add(nested, inObject.meet(nested.content())));
+        for (Nested nested : entered) {
+            found.add(nested, inObject.meet(nested.content()));
+        }
         for (Search search : searches) {
             Boolean isMet = inObject.met.get(search.condition());
             if (isMet != null) {
@@ -478,10 +514,14 @@ public final class EventFilter implements RecordFilter {
     private void compare(Field condition, String value, ValueType type, boolean isShown, Findings found)
             throws StreamConstraintsException {
         if (condition instanceof Leaf leaf) {
-            long perChar = 1 + (long) STEPS_PER_CHAR_AND_STATE * leaf.wildcardStates();
-            spend(STEPS_PER_COMPARISON + (long) STEPS_PER_OPERATOR * leaf.operators() + perChar * value.length());
+            spend(stepsToCompare(leaf, value.length()));
             found.add(leaf, leaf.matches(value, type, isShown));
         }
+    }
+
+    private static long stepsToCompare(Leaf leaf, int chars) {
+        long perChar = 1 + (long) STEPS_PER_CHAR_AND_STATE * leaf.wildcardStates();
+        return STEPS_PER_COMPARISON + (long) STEPS_PER_OPERATOR * leaf.operators() + perChar * chars;
     }
 
     private static String quoted(String text) {

@@ -95,6 +95,9 @@ sealed interface FilterCondition {
             if (!isShown && value.equals("null")) {
                 return allowed.valueStream().anyMatch(JsonNode::isNull);
             }
+            if (isShown && type.equals(ValueType.ANY) && comparisons.isEmpty()) {
+                return matches(machine, value);
+            }
             List<String> spellings = type.spellings(value);
             return (isShown ? matches(machine, value) : spellings.stream().allMatch(each -> matches(machine, each)))
                     || (spellings.size() > 1 && spellings.stream().anyMatch(each -> matches(affirming, each)))
@@ -115,7 +118,12 @@ sealed interface FilterCondition {
             }
             try {
                 BigDecimal number = new BigDecimal(value);
-                return ranges.stream().anyMatch(range -> contains(range, number));
+                for (JsonNode range : ranges) {
+                    if (contains(range, number)) {
+                        return true;
+                    }
+                }
+                return false;
             } catch (NumberFormatException exponentBeyondAnInt) {
                 return false;
             }

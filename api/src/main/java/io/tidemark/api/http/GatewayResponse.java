@@ -3,8 +3,12 @@ package io.tidemark.api.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tidemark.api.route.MediaType;
 import io.tidemark.record.Bytes;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -17,6 +21,15 @@ import java.util.stream.IntStream;
  * they escape. So no other class writes this format, and the size of each byte is measured on the writer.
  */
 public final class GatewayResponse {
+    /** What the writer makes of each value of a byte in a string. */
+    private static final byte[][] ESCAPED = IntStream.range(0, 256)
+            .mapToObj(value -> StrictJsonMapper.write(json -> writeText(json, new byte[] {(byte) value})))
+            .map(quoted -> Arrays.copyOfRange(quoted, 1, quoted.length - 1))
+            .toArray(byte[][]::new);
+
+    /** A body is copied in parts that stay in the processor's cache. Base64 needs a multiple of 3. */
+    private static final int PART_BYTES = 12 << 10;
+
     /** For each value of a byte: its size in the response if it is in the body. */
     private static final int[] IN_BODY = measure(Bytes::size);
 
@@ -30,7 +43,47 @@ public final class GatewayResponse {
 
     /** Returns what a function answers. A reply without content gets an empty body: API Gateway does not accept null. */
     public static byte[] encode(ApiReply reply) {
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
+        write(reply, response);
+        return response.toByteArray();
+    }
+
+    /** Works like {@link #encode}, without a copy of the whole response. */
+    public static void write(ApiReply reply, OutputStream response) {
         boolean isBinary = reply.is(MediaType.OCTETS);
+        byte[] frame = withEmptyBody(reply, isBinary);
+        int afterBody = ("\",\"isBase64Encoded\":" + isBinary + "}").length();
+        Bytes body = reply.body();
+        byte[] encoded = new byte[Math.min(body.size(), PART_BYTES) * LONGEST_IN_STRING];
+        try {
+            response.write(frame, 0, frame.length - afterBody);
+            for (int from = 0; from < body.size(); from += PART_BYTES) {
+                byte[] part = body.part(from, PART_BYTES).toByteArray();
+                response.write(
+                        encoded, 0, isBinary ? Base64.getEncoder().encode(part, encoded) : escape(part, encoded));
+            }
+            response.write(frame, frame.length - afterBody, afterBody);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns where the escaped text ends in the target. */
+    private static int escape(byte[] text, byte[] target) {
+        int at = 0;
+        for (byte each : text) {
+            if (IN_BODY[each & 0xff] == 1) {
+                target[at++] = each;
+            } else {
+                for (byte escaped : ESCAPED[each & 0xff]) {
+                    target[at++] = escaped;
+                }
+            }
+        }
+        return at;
+    }
+
+    private static byte[] withEmptyBody(ApiReply reply, boolean isBinary) {
         return StrictJsonMapper.write(json -> {
             json.writeStartObject();
             json.writeNumberField("statusCode", reply.status());
@@ -41,12 +94,7 @@ public final class GatewayResponse {
             json.writeEndObject();
             json.writeNullField("multiValueHeaders");
             json.writeNullField("cookies");
-            json.writeFieldName("body");
-            if (isBinary) {
-                json.writeBinary(reply.body().toByteArray());
-            } else {
-                writeText(json, reply.body().toByteArray());
-            }
+            json.writeStringField("body", "");
             json.writeBooleanField("isBase64Encoded", isBinary);
             json.writeEndObject();
         });
@@ -79,17 +127,23 @@ public final class GatewayResponse {
 
     private static long sum(int[] sizes, Bytes text) {
         long size = 0;
-        for (int i = 0; i < text.size(); i++) {
-            size += sizes[text.at(i) & 0xff];
+        for (int from = 0; from < text.size(); from += PART_BYTES) {
+            size += sum(sizes, text.part(from, PART_BYTES).toByteArray());
+        }
+        return size;
+    }
+
+    private static int sum(int[] sizes, byte[] part) {
+        int size = 0;
+        for (byte each : part) {
+            size += sizes[each & 0xff];
         }
         return size;
     }
 
     private static int[] measure(ToLongFunction<Bytes> sizeOfEscaped) {
-        return IntStream.range(0, 256)
-                .mapToObj(value ->
-                        Bytes.wrap(StrictJsonMapper.write(json -> writeText(json, new byte[] {(byte) value}))))
-                .mapToInt(quoted -> (int) sizeOfEscaped.applyAsLong(quoted.slice(1, quoted.size() - 2)))
+        return Arrays.stream(ESCAPED)
+                .mapToInt(escaped -> (int) sizeOfEscaped.applyAsLong(Bytes.wrap(escaped)))
                 .toArray();
     }
 }

@@ -100,6 +100,13 @@ public final class StrictJsonMapper {
         return out.toByteArray();
     }
 
+    /** Copies a value that is already JSON in UTF-8. The generator must come from {@link #write}. */
+    public static void writeRaw(JsonGenerator json, byte[] value) throws IOException {
+        json.writeRawValue("");
+        json.flush();
+        ((ByteArrayBuilder) json.getOutputTarget()).write(value);
+    }
+
     /** Returns the text of a JSON object with these fields. */
     public static String text(Map<String, ?> fields) {
         return text(MAPPER.<JsonNode>valueToTree(fields));

@@ -16,6 +16,7 @@ import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Selects the records of one page by the parameter {@code key}. Thread-safe. */
@@ -27,8 +28,8 @@ public final class KeyFilter implements RecordFilter {
 
     private final String typed;
     private final Bytes text;
-    /** What a writer of JSON stores for this text, without its escapes. */
-    private final Bytes quoted;
+    /** Also takes what a writer of JSON stores for this text, without its escapes. */
+    private final Predicate<Bytes> isText;
 
     private final Optional<Bytes> binary;
     private final Optional<JsonNode> json;
@@ -37,7 +38,8 @@ public final class KeyFilter implements RecordFilter {
     private KeyFilter(String typed, SchemaLookup schemas) {
         this.typed = typed;
         this.text = Bytes.utf8(typed);
-        this.quoted = Bytes.utf8('"' + typed + '"');
+        Bytes quoted = Bytes.utf8('"' + typed + '"');
+        this.isText = plain -> plain.equals(quoted) || plain.equals(text);
         this.binary = fromBase64(typed);
         this.json = parse(typed);
         this.decoder = new RecordDecoder(schemas);
@@ -59,15 +61,18 @@ public final class KeyFilter implements RecordFilter {
 
     @Override
     public boolean matches(StoredRecord record) {
-        return record.key().isPresent()
-                && (isSpelledAsTyped(record.key().get())
-                        || record.key().equals(binary)
-                        || decoder.decode(RecordPart.KEY, record)
-                                .flatMap(Decoded::json)
-                                .filter(decoded -> decoded.size() <= MAX_JSON_BYTES)
-                                .flatMap(decoded -> parse(decoded.utf8()))
-                                .filter(decoded -> isWanted(decoded, decoder.typeOf(RecordPart.KEY, record)))
-                                .isPresent());
+        if (record.key().isEmpty()) {
+            return false;
+        }
+        if (isSpelledAsTyped(record.key().get()) || record.key().equals(binary)) {
+            return true;
+        }
+        Optional<Bytes> shown = decoder.decode(RecordPart.KEY, record).flatMap(Decoded::json);
+        return shown.isPresent()
+                && shown.filter(decoded -> decoded.size() <= MAX_JSON_BYTES)
+                        .flatMap(decoded -> parse(decoded.utf8()))
+                        .filter(decoded -> isWanted(decoded, decoder.typeOf(RecordPart.KEY, record)))
+                        .isPresent();
     }
 
     @Override
@@ -88,8 +93,7 @@ public final class KeyFilter implements RecordFilter {
 
     /** The escapes of JSON do not count, nor the quotes around a string. */
     private boolean isSpelledAsTyped(Bytes key) {
-        return key.size() <= MAX_JSON_BYTES
-                && JsonEscapes.testWithAndWithout(key, plain -> plain.equals(quoted) || plain.equals(text));
+        return key.size() <= MAX_JSON_BYTES && JsonEscapes.testWithAndWithout(key, isText);
     }
 
     /** Spaces, the order of fields and the spelling of numbers do not count. A string needs no quotes. */

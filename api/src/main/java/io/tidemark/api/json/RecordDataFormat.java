@@ -77,12 +77,11 @@ public enum RecordDataFormat {
 
     private static void writeFields(JsonGenerator json, Optional<RecordDataFormat> wanted, byte[] bytes)
             throws IOException {
-        Optional<String> text = wanted.equals(Optional.of(BINARY)) ? Optional.empty() : StrictUtf8Codec.decode(bytes);
-        RecordDataFormat format = text.map(utf8 -> forText(wanted, utf8)).orElse(BINARY);
+        RecordDataFormat format = forBytes(wanted, bytes);
         json.writeStringField("type", format.name());
         json.writeFieldName("data");
         switch (format) {
-            case JSON -> json.writeRawValue(text.orElseThrow());
+            case JSON -> StrictJsonMapper.writeRaw(json, bytes);
             case STRING -> GatewayResponse.writeText(json, bytes);
             case BINARY -> json.writeBinary(bytes);
         }
@@ -94,6 +93,15 @@ public enum RecordDataFormat {
                         .map(RecordDataFormat::readable)
                         .orElse(BINARY)
                 != BINARY;
+    }
+
+    private static RecordDataFormat forBytes(Optional<RecordDataFormat> wanted, byte[] bytes) {
+        RecordDataFormat best = wanted.orElse(JSON);
+        if (best == BINARY || (best == JSON && PlainJson.isObjectOrArray(bytes))) {
+            return best;
+        }
+        Optional<String> text = StrictUtf8Codec.decode(bytes);
+        return text.isPresent() ? forText(wanted, text.get()) : BINARY;
     }
 
     private static RecordDataFormat forText(Optional<RecordDataFormat> wanted, String text) {

@@ -71,17 +71,28 @@ public final class RecordSearch implements RecordFilter {
     @Override
     public boolean matches(StoredRecord record) {
         DecodedParts decoded = scope == Scope.STORED ? DecodedParts.NONE : decode(record);
-        Optional<Bytes> key = decoded.key().flatMap(Decoded::json).or(record::key);
-        Optional<Bytes> value = decoded.value().flatMap(Decoded::json).or(record::value);
+        Optional<Bytes> key = shown(decoded.key(), record.key());
+        Optional<Bytes> value = shown(decoded.value(), record.value());
         long size = sizeOf(key) + sizeOf(value);
         for (RecordHeader header : record.headers()) {
             size += header.name().length() + sizeOf(header.value());
         }
         searchedBytes.addAndGet(size);
-        return spellings.stream()
-                .anyMatch(text -> (scope == Scope.ALL || !decoded.isEmpty())
-                        ? text.isShownIn(record, key, value)
-                        : Stream.concat(key.stream(), value.stream()).anyMatch(text::isIn));
+        for (int i = 0; i < spellings.size(); i++) {
+            SearchText text = spellings.get(i);
+            if ((scope == Scope.ALL || !decoded.isEmpty())
+                    ? text.isShownIn(record, key, value)
+                    : (key.isPresent() && text.isIn(key.get())) || (value.isPresent() && text.isIn(value.get()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Optional<Bytes> shown(Optional<Decoded> decoded, Optional<Bytes> stored) {
+        return decoded.isPresent() && decoded.get().json().isPresent()
+                ? decoded.get().json()
+                : stored;
     }
 
     @Override

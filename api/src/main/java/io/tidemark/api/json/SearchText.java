@@ -6,10 +6,10 @@ import io.tidemark.record.Bytes;
 import io.tidemark.record.JsonEscapes;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.StoredRecord;
+import io.tidemark.record.TwoWaySearch;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** A text that a user searches for, in the spellings that records can have for it. Thread-safe. */
 public final class SearchText {
@@ -32,7 +32,7 @@ public final class SearchText {
 
     private static Predicate<Bytes> finder(String text, boolean ignoresCase) {
         Bytes bytes = Bytes.utf8(text);
-        return ignoresCase ? new CaselessText(bytes)::occursIn : data -> data.contains(bytes);
+        return ignoresCase ? new CaselessText(bytes)::occursIn : new TwoWaySearch(bytes);
     }
 
     /** Returns whether a key or value has the text as it is, or in any way in which JSON can escape it. */
@@ -42,13 +42,17 @@ public final class SearchText {
 
     /** Returns whether a record has the text in any form in which it is shown, headers included. */
     boolean isShownIn(StoredRecord record, Optional<Bytes> shownKey, Optional<Bytes> shownValue) {
-        return Stream.concat(shownKey.stream(), shownValue.stream()).anyMatch(this::isShownIn)
-                || record.headers().stream().anyMatch(this::isShownIn);
+        boolean isShown = (shownKey.isPresent() && isShownIn(shownKey.get()))
+                || (shownValue.isPresent() && isShownIn(shownValue.get()));
+        for (int i = 0; !isShown && i < record.headers().size(); i++) {
+            isShown = isShownIn(record.headers().get(i));
+        }
+        return isShown;
     }
 
     private boolean isShownIn(RecordHeader header) {
         return plain.test(Bytes.utf8(header.name()))
-                || header.value().filter(this::isShownIn).isPresent();
+                || (header.value().isPresent() && isShownIn(header.value().get()));
     }
 
     private boolean isShownIn(Bytes data) {

@@ -38,8 +38,10 @@ public final class RecordDecoder {
      * @throws io.tidemark.store.StoreUnavailableException if the store fails
      */
     public Optional<Decoded> decode(RecordPart part, StoredRecord record) {
-        return tagged(part, record)
-                .flatMap(data -> schemas.find(data.tag())
+        Optional<TaggedBytes> tagged = tagged(part, record);
+        return tagged.isEmpty()
+                ? Optional.empty()
+                : tagged.flatMap(data -> schemas.find(data.tag())
                         .map(schema -> decode(schema, data))
                         .filter(decoded -> !data.mayBeLongKey(part) || hasContent(decoded)));
     }
@@ -67,7 +69,8 @@ public final class RecordDecoder {
     }
 
     private static Optional<TaggedBytes> tagged(RecordPart part, StoredRecord record) {
-        return part.of(record).flatMap(bytes -> TaggedBytes.find(part, bytes, record.headers()));
+        Optional<Bytes> bytes = part.of(record);
+        return bytes.isEmpty() ? Optional.empty() : TaggedBytes.find(part, bytes.get(), record.headers());
     }
 
     /** Returns the record with the JSON of each part that can be decoded. */

@@ -4,14 +4,18 @@ import io.tidemark.record.Bytes;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
 import io.tidemark.store.StoredObject;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import software.amazon.awssdk.core.sync.ResponseTransformer;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.services.s3.model.Delete;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
@@ -62,10 +66,7 @@ final class S3ObjectStore implements ObjectStore {
                 .range("bytes=" + position + "-" + (position + length - 1));
         return bucket.read(READ_PERMISSIONS, request, () -> {
             try {
-                byte[] range = bucket.s3()
-                        .getObject(request.build(), ResponseTransformer.toBytes())
-                        .asByteArrayUnsafe();
-                return Optional.of(Bytes.wrap(range));
+                return Optional.of(bucket.s3().getObject(request.build(), (head, body) -> read(head, body, length)));
             } catch (NoSuchKeyException e) {
                 return Optional.empty();
             } catch (S3Exception e) {
@@ -75,6 +76,20 @@ final class S3ObjectStore implements ObjectStore {
                 throw e;
             }
         });
+    }
+
+    /** Reads straight into one array. The SDK's own way copies each byte about four times. */
+    private static Bytes read(GetObjectResponse head, InputStream body, int wantedBytes) {
+        try {
+            byte[] content =
+                    new byte[(int) Math.min(wantedBytes, Objects.requireNonNullElse(head.contentLength(), 0L))];
+            Bytes announced = Bytes.wrap(content).slice(0, body.readNBytes(content, 0, content.length));
+            // The SDK checks the checksum at the end of the stream.
+            byte[] rest = body.readAllBytes();
+            return rest.length == 0 ? announced : Bytes.concat(List.of(announced, Bytes.wrap(rest)));
+        } catch (IOException e) {
+            throw RetryableException.create("cannot read the reply", e);
+        }
     }
 
     @Override
