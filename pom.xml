@@ -56,6 +56,7 @@
     <version.commons-collections>4.5.0</version.commons-collections>
     <version.commons-csv>1.14.1</version.commons-csv>
     <version.commons-validator>1.10.1</version.commons-validator>
+    <version.corretto-crypto>2.5.0</version.corretto-crypto>
     <version.error-prone>2.42.0</version.error-prone>
     <version.event-ruler>1.8.1</version.event-ruler>
     <version.h2>2.3.232</version.h2>

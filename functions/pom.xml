@@ -88,6 +88,20 @@
       <version>${version.powertools}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>${version.corretto-crypto}</version>
+      <classifier>linux-aarch_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>${version.corretto-crypto}</version>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -176,11 +190,11 @@
             <configuration>
               <rules>
                 <requireFilesSize>
-                  <maxsize>47185920</maxsize>
+                  <maxsize>50000000</maxsize>
                   <files>
                     <file>${project.build.directory}/function.zip</file>
                   </files>
-                  <message>The function package is limited to 45 MiB.</message>
+                  <message>The function package is limited to 50 MB, so that Lambda takes it without a bucket.</message>
                 </requireFilesSize>
               </rules>
             </configuration>

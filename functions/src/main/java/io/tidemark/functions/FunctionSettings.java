@@ -42,6 +42,7 @@ record FunctionSettings(
         DeliverySettings delivery) {
     static final String HANDLER = "QUARKUS_LAMBDA_HANDLER";
     static final String STORE = "TIDEMARK_STORE";
+    static final String NATIVE_CIPHER = "TIDEMARK_NATIVE_CIPHER";
     static final String CLUSTER_ID = "TIDEMARK_CLUSTER_ID";
     static final String MAINTENANCE_MARGIN_MS = "TIDEMARK_MAINTENANCE_MARGIN_MS";
     static final String MAINTENANCE_PARALLEL = "TIDEMARK_MAINTENANCE_PARALLEL";
@@ -65,10 +66,13 @@ record FunctionSettings(
     private static final int MAX_MAINTENANCE_MARGIN_MS = 300_000;
     private static final Duration TIME_BESIDE_STORE_CALL = Duration.ofSeconds(1);
 
+    /** The calls for two partitions keep a core busy in a merge. More connections would only add handshakes. */
+    private static final int CALLS_PER_PARTITION = 16;
+
     /** Where the log stores its data: in DynamoDB and S3, or in a local directory. */
     sealed interface StoreLocation {
 
-        record AwsLocation(AwsSettings settings) implements StoreLocation {}
+        record AwsLocation(AwsSettings settings, boolean usesNativeCipher) implements StoreLocation {}
 
         record Embedded(Path directory) implements StoreLocation {}
     }
@@ -87,7 +91,7 @@ record FunctionSettings(
                 CLUSTER_ID, HandlerDependencies.CLUSTER_ID_PATTERN, HandlerDependencies.CLUSTER_ID_RULE, "tidemark");
         return new FunctionSettings(
                 handler,
-                stores(variables),
+                stores(variables, handler),
                 clusterId,
                 limits.attempt().plus(TIME_BESIDE_STORE_CALL),
                 Duration.ofMillis(variables.number(
@@ -117,10 +121,21 @@ record FunctionSettings(
         return Duration.ofMinutes(variables.number(name, (int) min.toMinutes(), max, (int) defaultValue.toMinutes()));
     }
 
-    private static StoreLocation stores(EnvironmentVariables variables) {
+    private static StoreLocation stores(EnvironmentVariables variables, String handler) {
         String store = variables.text(STORE).orElse("");
         if (store.equals(AWS)) {
-            return new StoreLocation.AwsLocation(AwsVariables.read(variables));
+            AwsSettings aws = AwsVariables.read(variables);
+            AwsSettings.AwsCallLimits usual = aws.limits();
+            int calls = handler.equals(MaintenanceJob.NAME)
+                    ? Math.min(
+                            usual.calls(),
+                            CALLS_PER_PARTITION
+                                    * Math.max(2, maintenance(variables).parallel()))
+                    : usual.calls();
+            return new StoreLocation.AwsLocation(
+                    aws.withLimits(new AwsSettings.AwsCallLimits(
+                            usual.connect(), usual.attempt(), usual.call(), usual.attempts(), calls)),
+                    variables.flag(NATIVE_CIPHER, true));
         }
         if (store.startsWith(EMBEDDED) && !store.equals(EMBEDDED)) {
             return new StoreLocation.Embedded(Path.of(store.substring(EMBEDDED.length())));

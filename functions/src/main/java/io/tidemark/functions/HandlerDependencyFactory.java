@@ -6,10 +6,10 @@ import io.tidemark.TidemarkSettings;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.LayoutCheck;
 import io.tidemark.api.ProductionRuntimeEnvironment;
+import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.invocation.InvocationRunner;
-import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.functions.delivery.LambdaSubscriberInvoker;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
@@ -18,6 +18,7 @@ import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.aws.AwsStores;
+import io.tidemark.store.aws.NativeCipher;
 import io.tidemark.store.embedded.EmbeddedStore;
 import io.tidemark.store.metered.StoreUsageCounter;
 import jakarta.annotation.PreDestroy;
@@ -31,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.logging.LogManager;
-import java.util.stream.Stream;
 import org.crac.Core;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +79,9 @@ final class HandlerDependencyFactory {
         FunctionSettings settings = FunctionSettings.of(variables);
         RuntimeEnvironment environment = ProductionRuntimeEnvironment.create();
         if (settings.stores() instanceof FunctionSettings.StoreLocation.AwsLocation aws) {
+            if (aws.usesNativeCipher()) {
+                NativeCipher.install();
+            }
             AwsStores opened = AwsStores.open(aws.settings(), environment.random());
             closeStores = opened::close;
             return service(opened.objects(), opened.items(), environment, settings);
@@ -132,19 +135,19 @@ final class HandlerDependencyFactory {
                 settings.stores() instanceof FunctionSettings.StoreLocation.AwsLocation aws
                         ? Optional.of(aws.settings())
                         : Optional.empty(),
+                Optional.ofNullable(Integer.getInteger("tidemark.warmup.rounds")),
                 (otherObjects, otherItems, otherEnvironment) -> connect(
                         otherObjects, otherItems, otherEnvironment, settings, SnapStartWarmup.CLUSTER, line -> {}));
         List<Runnable> priming = new ArrayList<>();
-        priming.add(warmup::handlers);
-        if (settings.handler().equals(HttpLambdaFunction.SCHEMAS.handlerName())) {
-            priming.add(warmup::schemas);
+        if (!objects.isLocal()) {
+            priming.add(warmup::connections);
         }
-        // The other functions would take the empty event for one of their schedule, and start to work.
-        if (Stream.of(HttpLambdaFunction.values())
-                .map(HttpLambdaFunction::handlerName)
-                .anyMatch(settings.handler()::equals)) {
-            priming.add(SnapStartWarmup::entryPoint);
+        priming.add(() -> warmup.handler(settings.handler()));
+        // Maintenance would take the empty event for one of its schedule, and start to work.
+        if (!settings.handler().equals(MaintenanceJob.NAME)) {
+            priming.add(() -> warmup.entryPoint(settings.handler()));
         }
+
         priming.addAll(SnapStartWarmup.storeCalls(settings.handler(), objects, items));
         return priming;
     }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * drops that range. Otherwise, all processes from the same snapshot would assign the same ids.
  *
  * <p>Other state from the snapshot needs no reset. Random numbers differ between processes, because they come from the
- * operating system. Old cache entries, connections and credentials expire and are replaced.
+ * operating system, also with the native cipher. Old cache entries, connections and credentials expire and are replaced.
  */
 final class SnapStartHooks implements Resource {
     private static final Logger LOG = LoggerFactory.getLogger(SnapStartHooks.class);

@@ -1,8 +1,10 @@
 package io.tidemark.functions;
 
 import com.amazonaws.services.lambda.runtime.Context;
+import com.amazonaws.services.lambda.runtime.RequestHandler;
 import com.amazonaws.services.lambda.runtime.RequestStreamHandler;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.ChangeLog;
@@ -10,14 +12,17 @@ import io.tidemark.record.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.util.Base64;
+import java.util.Map;
 import java.util.logging.Logger;
 
 /** Creates events as API Gateway does, and gives them to a handler as Lambda does. */
 final class WarmupRequests {
     private static final int REMAINING_TIME_MS = 900_000;
+    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private WarmupRequests() {}
 
@@ -71,6 +76,20 @@ final class WarmupRequests {
             throw new UncheckedIOException(e);
         } finally {
             changes.setFilter(null);
+        }
+    }
+
+    /** Calls a function that has no routes. Quarkus converts its event and its result with Jackson too. */
+    static void call(RequestHandler<Map<String, Object>, Map<String, Object>> handler, String event) {
+        try {
+            MAPPER.writeValue(
+                    OutputStream.nullOutputStream(),
+                    handler.handleRequest(
+                            MAPPER.readerForMapOf(Object.class)
+                                    .readValue(Bytes.utf8(event).toByteArray()),
+                            context()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

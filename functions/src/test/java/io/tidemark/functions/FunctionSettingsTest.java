@@ -11,6 +11,7 @@ import io.tidemark.store.aws.AwsSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,7 @@ class FunctionSettingsTest {
         FunctionSettings settings = FunctionSettings.of(AWS);
         assertThat(settings.handler()).isEqualTo("lookup");
         assertThat(settings.stores())
-                .isEqualTo(new StoreLocation.AwsLocation(AwsSettings.of("the-table", "the-bucket")));
+                .isEqualTo(new StoreLocation.AwsLocation(AwsSettings.of("the-table", "the-bucket"), true));
         assertThat(settings.clusterId()).isEqualTo("tidemark");
         assertThat(settings.commitMargin()).isEqualTo(Duration.ofSeconds(6));
         assertThat(settings.maintenanceMargin()).isEqualTo(Duration.ofSeconds(15));
@@ -41,12 +42,31 @@ class FunctionSettingsTest {
                 .isEqualTo(new MaintenanceSettings(Duration.ofDays(1), Duration.ofHours(1), 2));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "maintenance, 1, 32",
+        "maintenance, 2, 32",
+        "maintenance, 4, 64",
+        "maintenance, 16, 128",
+        "fetch, 2, 128"
+    })
+    void connectionsOfMaintenanceFollowItsParallelPartitions(String handler, String parallel, int calls) {
+        Map<String, String> variables = new HashMap<>(AWS);
+        variables.putAll(Map.of(FunctionSettings.HANDLER, handler, FunctionSettings.MAINTENANCE_PARALLEL, parallel));
+
+        StoreLocation.AwsLocation aws =
+                (StoreLocation.AwsLocation) FunctionSettings.of(variables).stores();
+
+        assertThat(aws.settings().limits().calls()).isEqualTo(calls);
+    }
+
     @Test
     void settingsContainValuesOfAllEnvironmentVariables() {
         Map<String, String> variables = new TreeMap<>(AWS);
         variables.put("QUARKUS_LAMBDA_HANDLER", "maintenance");
         variables.put("TIDEMARK_ENDPOINT", "http://127.0.0.1:4566");
         variables.put("TIDEMARK_CHECKSUMS", "false");
+        variables.put("TIDEMARK_NATIVE_CIPHER", "false");
         variables.put("TIDEMARK_CLUSTER_ID", "prod_1");
         variables.put("TIDEMARK_STORE_ATTEMPT_MS", "2000");
         variables.put("TIDEMARK_STORE_CALL_MS", "7000");
@@ -76,7 +96,7 @@ class FunctionSettingsTest {
         assertThat(FunctionSettings.of(variables))
                 .isEqualTo(new FunctionSettings(
                         "maintenance",
-                        new StoreLocation.AwsLocation(aws),
+                        new StoreLocation.AwsLocation(aws, false),
                         "prod_1",
                         Duration.ofSeconds(3),
                         Duration.ofSeconds(30),
@@ -136,6 +156,7 @@ class FunctionSettingsTest {
                 "TIDEMARK_ENDPOINT | ftp://localhost | the URL of both services",
                 "TIDEMARK_ENDPOINT | http:///path | the URL of both services",
                 "TIDEMARK_CHECKSUMS | yes | true or false",
+                "TIDEMARK_NATIVE_CIPHER | off | true or false",
                 "TIDEMARK_STORE_ATTEMPT_MS | 99 | a whole number from 100 to 20000",
                 "TIDEMARK_STORE_ATTEMPT_MS | 20001 | a whole number from 100 to 20000",
                 "TIDEMARK_STORE_ATTEMPT_MS | 5s | a whole number from 100 to 20000",

@@ -16,6 +16,7 @@ import io.tidemark.simulation.InterceptedItemStore;
 import io.tidemark.simulation.InterceptedObjectStore;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.RuntimeEnvironment;
+import io.tidemark.store.SeededTestRunner;
 import io.tidemark.store.StoreUnavailableException.Kind;
 import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.embedded.EmbeddedStore;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.crac.Context;
 import org.crac.Core;
 import org.crac.Resource;
@@ -74,6 +76,7 @@ class SnapStartHooksTest {
             SnapStartWarmup warmup = new SnapStartWarmup(
                     environment,
                     Optional.of(aws),
+                    Optional.of(SeededTestRunner.size(2, 100)),
                     (objects, items, own) -> new HandlerDependencies(
                             new Tidemark(
                                     new InterceptedObjectStore(objects, seen),
@@ -82,8 +85,8 @@ class SnapStartHooksTest {
                             SnapStartWarmup.CLUSTER,
                             own.clock()));
 
-            warmup.handlers();
-            warmup.schemas();
+            Stream.of("lookup", "admin", "transactions", "schemas").forEach(warmup::handler);
+            warmup.connections();
 
             assertThat(endpoint.accept()).isNull();
         }

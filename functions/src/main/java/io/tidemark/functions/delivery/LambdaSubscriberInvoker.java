@@ -31,6 +31,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.services.lambda.LambdaClient;
+import software.amazon.awssdk.services.lambda.LambdaClientBuilder;
 import software.amazon.awssdk.services.lambda.model.InvocationType;
 import software.amazon.awssdk.services.lambda.model.InvokeRequest;
 import software.amazon.awssdk.services.lambda.model.InvokeResponse;
@@ -59,12 +60,17 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
     private final String clusterId;
 
     LambdaSubscriberInvoker(String clusterId) {
-        this.lambda = LambdaClient.builder()
-                .httpClientBuilder(Apache5HttpClient.builder()
-                        .maxConnections(QueueFunctionService.MAX_CONCURRENCY)
-                        .connectionTimeout(CONNECT_TIMEOUT)
-                        .socketTimeout(CALL_TIMEOUT))
-                .overrideConfiguration(
+        this(
+                clusterId,
+                LambdaClient.builder()
+                        .httpClientBuilder(Apache5HttpClient.builder()
+                                .maxConnections(QueueFunctionService.MAX_CONCURRENCY)
+                                .connectionTimeout(CONNECT_TIMEOUT)
+                                .socketTimeout(CALL_TIMEOUT)));
+    }
+
+    public LambdaSubscriberInvoker(String clusterId, LambdaClientBuilder client) {
+        this.lambda = client.overrideConfiguration(
                         override -> override.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(1)
                                 .build()))
@@ -82,13 +88,17 @@ public final class LambdaSubscriberInvoker implements SubscriberInvoker, AutoClo
         if (!needsLambdaClient) {
             return SubscriberInvocationConfig.checkingOnly(settings);
         }
-        LambdaSubscriberInvoker lambda = new LambdaSubscriberInvoker(settings.clusterId());
+        return new LambdaSubscriberInvoker(settings.clusterId()).access(settings);
+    }
+
+    /** Returns the config that sends all calls through this client. */
+    public SubscriberInvocationConfig access(DeliverySettings settings) {
         return new SubscriberInvocationConfig(
                 SubscriberInvocationConfig.onlyListed(settings.allowed()),
                 settings.maxPartitions(),
-                lambda,
-                partition -> lambda.start(settings.deliverFunction(), StartDeliveryEvent.of(partition)),
-                queue -> lambda.start(settings.deliverFunction(), StartDeliveryEvent.of(queue)));
+                this,
+                partition -> start(settings.deliverFunction(), StartDeliveryEvent.of(partition)),
+                queue -> start(settings.deliverFunction(), StartDeliveryEvent.of(queue)));
     }
 
     @Override

@@ -23,14 +23,14 @@ public final class StartDeliveryEvent {
 
     private StartDeliveryEvent() {}
 
-    static Map<String, Object> of(SubscriptionAndPartition partition) {
+    public static Map<String, Object> of(SubscriptionAndPartition partition) {
         return Map.of(
                 TOPIC_ID, partition.partition().topic().toString(),
                 PARTITION, partition.partition().partition(),
                 SUBSCRIPTION, partition.subscription().value());
     }
 
-    static Map<String, Object> of(QueueName queue) {
+    public static Map<String, Object> of(QueueName queue) {
         return Map.of(
                 QUEUE_TOPIC, queue.topic().value(), QUEUE_GROUP, queue.group().value());
     }

@@ -32,10 +32,15 @@ record DeploymentPackage(Path root, String clientJars, Path clientLibrary) {
      * @param target the build directory of the module {@code functions}
      */
     static DeploymentPackage unpack(Path target) throws IOException {
+        return unpack(target, target.resolve("function.zip"));
+    }
+
+    /** Unpacks any package, such as that of an earlier release. */
+    static DeploymentPackage unpack(Path target, Path file) throws IOException {
         Path folder = Files.createTempDirectory(target, "unpacked");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
         Path root = folder.resolve("task");
-        try (InputStream zip = Files.newInputStream(target.resolve("function.zip"));
+        try (InputStream zip = Files.newInputStream(file);
                 ZipInputStream entries = new ZipInputStream(zip)) {
             for (ZipEntry entry = entries.getNextEntry(); entry != null; entry = entries.getNextEntry()) {
                 if (!entry.isDirectory()) {

@@ -121,7 +121,7 @@ class DeploymentPackageIT {
     }
 
     @Test
-    void onlyAFunctionThatMeetsASchemaLoadsItsLibraries() throws IOException {
+    void onlyAFunctionThatWarmsUpOrMeetsASchemaLoadsItsLibraries() throws IOException {
         Predicate<String> isLibrary = Pattern.compile("^(org.apache.avro|com.google.(protobuf|re2j)|com.networknt)")
                 .asPredicate();
         create("plain", "{}");
@@ -140,7 +140,7 @@ class DeploymentPackageIT {
         for (String handler : HANDLERS) {
             assertThat(function(handler).loadedClasses().stream().anyMatch(isLibrary))
                     .as(handler)
-                    .isEqualTo(handler.equals("schemas"));
+                    .isEqualTo(handler.equals("schemas") || handler.equals(FROM_SNAPSHOT));
         }
     }
 

@@ -1,36 +1,35 @@
 package io.tidemark.functions.shipped;
 
+import static io.tidemark.functions.shipped.SampleDeployment.CLUSTER;
+import static io.tidemark.functions.shipped.SampleDeployment.JSON;
+import static io.tidemark.functions.shipped.SampleDeployment.START_MS;
+import static io.tidemark.functions.shipped.SampleDeployment.TOPICS;
+import static io.tidemark.functions.shipped.SampleDeployment.call;
 import static io.tidemark.functions.shipped.TestGatewayEvent.get;
 import static io.tidemark.functions.shipped.TestGatewayEvent.post;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.tidemark.Tidemark;
-import io.tidemark.admin.NewTopic;
-import io.tidemark.api.ProductionRuntimeEnvironment;
-import io.tidemark.api.http.HttpErrorConverter;
 import io.tidemark.api.http.StrictJsonMapper;
-import io.tidemark.maintenance.MaintenanceRequest;
-import io.tidemark.produce.ProduceRecordsRequest;
+import io.tidemark.api.route.HttpLambdaFunction;
+import io.tidemark.api.route.RouteTable;
+import io.tidemark.maintenance.MaintenanceStepName;
+import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
-import io.tidemark.store.RuntimeEnvironment;
-import io.tidemark.store.aws.AwsSettings;
-import io.tidemark.store.aws.AwsStores;
-import io.tidemark.store.aws.AwsTestEndpoint;
 import io.tidemark.store.aws.NeedsAws;
-import io.tidemark.topic.TopicName;
+import io.tidemark.topic.Topic;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Counts the classes that the deployment package loads for requests after its SnapStart hooks. The count of a function
@@ -38,128 +37,180 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsAws
 class FirstRequestIT {
-    private static final String TOPICS = "/v3/clusters/first/topics/";
-    private static final String JSON = "application/json";
     private static final int MAX_CLASSES = 29;
 
     /** Topics that are named after the place of their first records. */
     private static final List<String> PLACES = List.of("tail", "pages", "segments");
 
+    private static final Map<String, String> SCHEMAS = Map.of(
+            "AVRO", "{\"type\":\"record\",\"name\":\"Order\",\"fields\":[{\"name\":\"city\",\"type\":\"string\"}]}",
+            "JSONSCHEMA", "{\"type\":\"object\",\"properties\":{\"city\":{\"type\":\"string\"}}}",
+            "PROTOBUF", "syntax = \"proto3\"; message Order { string city = 1; }");
+
     private static DeploymentPackage shipped;
-    private static AwsSettings stores;
+    private static SampleDeployment sample;
 
     @BeforeAll
     static void fillTopics() throws IOException {
         shipped = DeploymentPackage.unpack(Path.of("target"));
-        stores = AwsTestEndpoint.newStores();
-        try (AwsStores opened = AwsTestEndpoint.open(stores)) {
-            Tidemark tidemark = tidemark(opened, Duration.ZERO);
-            fill(tidemark, "empty", 0);
-            fill(tidemark, "tail", 3);
-            fill(tidemark, "pages", 20);
-            fill(tidemark, "segments", 20);
-            tidemark(opened, Duration.ofDays(2))
-                    .maintain(
-                            new MaintenanceRequest(Duration.ofMinutes(2), Set.of(), Set.of(new TopicName("segments"))));
-            assertThat(opened.objects().list("segments/", "", 10)).hasSize(1);
-        }
+        sample = new SampleDeployment();
+        fill("empty", 0);
+        fill("tail", 3);
+        fill("pages", 20);
+        fill("segments", 20);
+        sample.configure("segments", "tidemark.key.index", "true");
+        assertThat(sample.maintain("segments").done())
+                .containsKeys(MaintenanceStepName.MERGE, MaintenanceStepName.INDEX_KEYS);
+        SCHEMAS.forEach((type, text) -> sample.send(
+                "POST",
+                "/subjects/" + type + "/versions",
+                StrictJsonMapper.text(Map.of("schemaType", type.replace("SCHEMA", ""), "schema", text))));
+        withSchemas().forEach(record -> sample.send("POST", TOPICS + "tail/records", record));
+    }
+
+    @AfterAll
+    static void close() throws IOException {
+        sample.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PRODUCE", "FETCH", "LOOKUP", "QUEUES"})
+    void allRoutesOfAFunctionLoadFewClasses(HttpLambdaFunction function) throws IOException, InterruptedException {
+        requireFewClasses(
+                function.handlerName(),
+                RouteTable.ON_LAMBDA.stream()
+                        .filter(route -> route.function().equals(Optional.of(function)))
+                        .flatMap(route -> requestsOf(route.operationId())));
+    }
+
+    private static Stream<JsonNode> requestsOf(String route) {
+        String empty = TOPICS + "empty";
+        return switch (route) {
+            case "produceRecords" ->
+                Stream.concat(
+                                Stream.of(10, 5_000)
+                                        .map(size -> "{\"value\":{\"type\":\"STRING\",\"data\":\"" + "x".repeat(size)
+                                                + "\"}}"),
+                                withSchemas())
+                        .map(record -> post(empty + "/records", record));
+            case "produceRecordsBatch" -> posts("/records:batch", "{\"entries\":[{\"id\":\"a\"}]}", """
+                    {"entries":[{"id":"a","key":{"type":"STRING","data":"new"}}],"condition":{"scope":"key","end_offset":0}}""");
+            case "produceValue" -> Stream.of(post(empty + "/values", "{}"));
+            case "produceBatch" ->
+                BatchWriter.inEachCodec(List.of(
+                                new NewRecord(START_MS, Optional.empty(), Optional.of(Bytes.utf8("tea")), List.of())))
+                        .stream()
+                        .map(batch -> post(empty + "/partitions/0/records", batch.toByteArray()));
+            case "fetchRecords" -> gets("/partitions/0/records?offset=0");
+            case "listRecords" -> gets("/records?limit=5", "/records?key=order-3", "/records?order=newest&search=Oslo");
+            case "readRecords" ->
+                posts(
+                        "/records:read",
+                        "{\"filters\":[{\"value\":{\"city\":[\"Oslo\"]}}]}",
+                        "{\"filters\":[{\"value\":{\"total\":[{\"numeric\":[\">\",5]}]}}]}");
+            case "getHistogram" -> gets("/histogram", "/histogram?by=year&search=Oslo");
+            case "getPartitionOffset" ->
+                gets(
+                        "/partitions/0/offset?offset_type=latest",
+                        "/partitions/0/offset?offset_type=timestamp&timestamp=" + (START_MS + 15));
+            case "listOffsets" ->
+                PLACES.stream().map(topic -> post(CLUSTER + "/offsets:list", """
+                    {"partitions":[{"topic_name":"%s","partition_id":0,"timestamp":%d}]}""".formatted(topic, START_MS + 15)));
+            case "receiveDeliveries" ->
+                PLACES.stream().map(topic -> post(queue(topic, "first") + "/deliveries:receive", "{\"limit\":50}"));
+            case "acknowledgeDeliveries" -> {
+                String deliveries = queue("tail", "second") + "/deliveries";
+                JsonNode lock = StrictJsonMapper.read(sample.send("POST", deliveries + ":receive", "{}"))
+                        .at("/data/0/lock");
+                yield Stream.of(post(
+                        deliveries + ":acknowledge",
+                        "{\"acknowledgements\":[{\"type\":\"ACCEPT\",\"lock\":" + lock + "}]}"));
+            }
+            default -> throw new AssertionError("Add a request for " + route + " here, and one to WarmupWork.");
+        };
     }
 
     @Test
-    void smallAndLargeProduceLoadFewClasses() throws IOException, InterruptedException {
-        requireFewClasses(
-                "produce",
-                Stream.of(10, 5_000)
-                        .map(size -> post(
-                                TOPICS + "empty/records",
-                                "{\"value\":{\"type\":\"STRING\",\"data\":\"" + "x".repeat(size) + "\"}}")));
+    void wakeAndDeliverLoadFewClassesForSubscriptionsAndQueues() throws IOException, InterruptedException {
+        Topic topic = fill("subscribed", 2);
+        JsonNode ofSubscription = sample.subscribe(topic);
+        sample.send(
+                "PUT",
+                queue("subscribed", "jobs") + "/function",
+                "{\"function\":\"" + SampleDeployment.SUBSCRIBER + "\"}");
+        JsonNode ofQueue =
+                StrictJsonMapper.object().put("queue_topic", "subscribed").put("queue_group", "jobs");
+
+        assertThat(requireFewClasses("wake", Stream.of(SampleDeployment.changedHead(topic), StrictJsonMapper.object())))
+                .startsWith("{\"started\":2}");
+        assertThat(requireFewClasses("deliver", Stream.of(ofSubscription, ofQueue)))
+                .containsOnly("{\"records\":22}");
     }
 
     @Test
-    void fetchesFromTailPagesAndSegmentsLoadFewClasses() throws IOException, InterruptedException {
-        requireFewClasses(
-                "fetch", PLACES.stream().map(topic -> get(TOPICS + topic + "/partitions/0/records?offset=0", JSON)));
+    void mergeCompactionAndKeyIndexLoadFewClasses() throws IOException, InterruptedException {
+        // The segment needs two parts.
+        sample.fill("due", 20, batch -> batch % 2 == 0 ? 2 : 3_200);
+        sample.configure("due", "cleanup.policy", "compact");
+        sample.configure("due", "tidemark.key.index", "true");
+
+        // The sweep is left out, because chance decides whether it meets an object.
+        JsonNode event = StrictJsonMapper.read("""
+        {"topics":["due"],"steps":["seal","retention","remove","merge","compact","join","index-keys"]}""");
+
+        List<String> reports = requireFewClasses("maintenance", Stream.of(event));
+
+        assertThat(reports.get(0)).contains("\"merge\":1", "\"compact\":1", "\"index-keys\":1");
     }
 
-    @Test
-    void lookupsInTailPagesAndSegmentsLoadFewClasses() throws IOException, InterruptedException {
-        requireFewClasses(
-                "lookup",
-                PLACES.stream()
-                        .map(topic -> get(
-                                TOPICS + topic + "/partitions/0/offset?offset_type=timestamp&timestamp=1015", JSON)));
-    }
-
-    private static void requireFewClasses(String handler, Stream<JsonNode> events)
+    /** Returns the responses. */
+    private static List<String> requireFewClasses(String handler, Stream<JsonNode> events)
             throws IOException, InterruptedException {
-        try (PackagedFunction function =
-                PackagedFunction.start(shipped, PackagedFunction.HANDLER, environment(handler))) {
-            assertThat(function.started().succeeded()).isTrue();
-            String message = "all warm-up calls before the snapshot succeeded";
-            assertThat(function.lines(line -> line.contains("warm-up call"), 1))
-                    .anyMatch(line -> line.contains(message))
-                    .noneMatch(line -> line.matches(".*\"(_aws|WARN|ERROR)\".*"));
+        // Further rounds are for the compiler.
+        String rounds = Boolean.getBoolean("tidemark.thorough") ? "" : "-Dtidemark.warmup.rounds=10";
+        sample.takeTraffic();
+        try (PackagedFunction function = sample.restore(shipped, handler, rounds)) {
+            assertThat(sample.takeTraffic().waits().count())
+                    .as("calls to AWS before the snapshot")
+                    .isLessThan(10);
+            assertThat(function.lines()).as("the log of the start").hasSizeLessThan(10);
             int before = function.loadedClasses().size();
-
-            events.forEach(event -> {
-                String response = function.invoke(event).body();
-                assertThat(StrictJsonMapper.read(response).path("statusCode").intValue())
-                        .as(response)
-                        .isEqualTo(200);
-            });
-
-            List<String> loaded = function.loadedClasses();
-            System.out.println(handler + " has loaded " + (loaded.size() - before) + " classes after the hooks");
-            assertThat(loaded.subList(before, loaded.size())).hasSizeLessThanOrEqualTo(MAX_CLASSES);
-        }
-    }
-
-    /** Appends small and large batches in turn. Batch n has the timestamps 1000 + 10 n and 1009 + 10 n. */
-    private static void fill(Tidemark tidemark, String topic, int batches) {
-        HttpErrorConverter.valueOf(
-                tidemark.topics().create(new NewTopic(topic, Optional.of(1), Map.of("retention.ms", "-1"))));
-        for (int i = 0; i < batches; i++) {
-            Optional<Bytes> value = Optional.of(Bytes.utf8("x".repeat(i % 2 == 0 ? 10 : 5_000)));
-            List<ProduceRecordsRequest.RecordWithPartition> records = Stream.of(1_000 + 10 * i, 1_009 + 10 * i)
-                    .map(timeMs -> new ProduceRecordsRequest.RecordWithPartition(
-                            Optional.empty(), new NewRecord(timeMs, Optional.empty(), value, List.of())))
+            List<String> responses =
+                    events.map(event -> call(function, event).toString()).toList();
+            // Java writes such a form for a method handle at its 128th call, in whichever request that is.
+            List<String> loaded = function.loadedClasses().stream()
+                    .skip(before)
+                    .filter(name -> !name.startsWith("java.lang.invoke.LambdaForm$"))
                     .toList();
-            tidemark.produceRecords(new ProduceRecordsRequest(
-                            new TopicName(topic), records, Optional.empty(), Optional.empty()))
-                    .forEach(HttpErrorConverter::valueOf);
+            System.out.println(handler + " has loaded " + loaded.size() + " classes after the hooks");
+            assertThat(loaded).hasSizeLessThanOrEqualTo(MAX_CLASSES);
+            return responses;
         }
     }
 
-    private static Tidemark tidemark(AwsStores opened, Duration ahead) {
-        RuntimeEnvironment real = ProductionRuntimeEnvironment.create();
-        return new Tidemark(
-                opened.objects(),
-                opened.items(),
-                new RuntimeEnvironment(
-                        Clock.offset(real.clock(), ahead), real.random(), real.sleeper(), real.executor()));
+    /** Appends small and large batches in turn. */
+    private static Topic fill(String topic, int batches) {
+        return sample.fill(topic, batches, batch -> batch % 2 == 0 ? 2 : 20);
     }
 
-    private static Map<String, String> environment(String handler) {
-        return AwsTestEndpoint.withLongTimeouts(Map.of(
-                "AWS_LAMBDA_INITIALIZATION_TYPE",
-                "snap-start",
-                "AWS_EC2_METADATA_DISABLED",
-                "true",
-                "QUARKUS_LAMBDA_HANDLER",
-                handler,
-                "AWS_LAMBDA_FUNCTION_NAME",
-                "first-" + handler,
-                "TIDEMARK_STORE",
-                "aws",
-                "TIDEMARK_TABLE",
-                stores.table(),
-                "TIDEMARK_BUCKET",
-                stores.bucket(),
-                "TIDEMARK_ENDPOINT",
-                stores.endpoint().orElseThrow().toString(),
-                "TIDEMARK_CLUSTER_ID",
-                "first",
-                "TIDEMARK_METRICS_NAMESPACE",
-                "Tidemark"));
+    private static Stream<String> withSchemas() {
+        return SCHEMAS.entrySet().stream()
+                .map(schema -> StrictJsonMapper.text(Map.of(
+                        "value",
+                        Map.of("type", schema.getKey(), "subject", schema.getKey(), "data", Map.of("city", "Oslo")))));
+    }
+
+    private static String queue(String topic, String group) {
+        String path = TOPICS + topic + "/queues/" + group;
+        sample.send("PUT", path, "{\"start\":\"earliest\"}");
+        return path;
+    }
+
+    private static Stream<JsonNode> gets(String... targets) {
+        return PLACES.stream().flatMap(topic -> Stream.of(targets).map(target -> get(TOPICS + topic + target, JSON)));
+    }
+
+    private static Stream<JsonNode> posts(String target, String... bodies) {
+        return PLACES.stream().flatMap(topic -> Stream.of(bodies).map(body -> post(TOPICS + topic + target, body)));
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.functions.shipped;
 
+import static io.tidemark.functions.shipped.SampleDeployment.changedHead;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -166,13 +167,6 @@ class PackagedDeliveryIT {
                 Optional.empty(),
                 Optional.empty()));
         return topic;
-    }
-
-    private static JsonNode changedHead(Topic topic) {
-        return StrictJsonMapper.read("""
-            {"Records": [{"eventName": "MODIFY", "eventSource": "aws:dynamodb", "dynamodb": {
-              "Keys": {"pk": {"S": "P#%s#0"}, "sk": {"S": "H"}}, "StreamViewType": "NEW_IMAGE"}}]}
-            """.formatted(topic.id()));
     }
 
     private String event(String function) {

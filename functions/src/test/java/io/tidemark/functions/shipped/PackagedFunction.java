@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A process that runs the deployment package as Lambda does, with AWS's runtime interface client. */
 final class PackagedFunction implements AutoCloseable {
@@ -26,6 +28,7 @@ final class PackagedFunction implements AutoCloseable {
 
     private static final String CLIENT = "com.amazonaws.services.lambda.runtime.api.client.AWSLambda";
     static final String HANDLER = "io.quarkus.amazon.lambda.runtime.QuarkusStreamHandler::handleRequest";
+    static final String MEMORY = "AWS_LAMBDA_FUNCTION_MEMORY_SIZE";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final int WAIT_MS = 100;
@@ -57,12 +60,15 @@ final class PackagedFunction implements AutoCloseable {
     static PackagedFunction start(DeploymentPackage shipped, String handler, Map<String, String> environment)
             throws IOException {
         LambdaRuntimeApi api = new LambdaRuntimeApi();
+        int memoryMb = Integer.parseInt(environment.getOrDefault(MEMORY, "512"));
         Path classLog = Files.createTempFile(shipped.root().toAbsolutePath().getParent(), "classes", ".log");
         ProcessBuilder builder = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
-                        "-Xmx512m",
+                        "-XX:MaxRAM=" + memoryMb + "m",
+                        "-XX:MaxRAMPercentage=85",
+                        "-XX:ActiveProcessorCount=2",
                         "-Xlog:class+load:file=" + classLog + ":none:filecount=0",
                         // Use the SnapStart hooks (CRaC) of AWS's runtime interface client, as Lambda does.
                         "-Dorg.crac.Core.Compat=com.amazonaws.services.lambda.crac",
@@ -78,7 +84,7 @@ final class PackagedFunction implements AutoCloseable {
         variables.put("AWS_LAMBDA_RUNTIME_API", api.address());
         variables.put("AWS_LAMBDA_LOG_FORMAT", "JSON");
         variables.put("AWS_LAMBDA_FUNCTION_VERSION", "1");
-        variables.put("AWS_LAMBDA_FUNCTION_MEMORY_SIZE", "512");
+        variables.put(MEMORY, Integer.toString(memoryMb));
         variables.put("AWS_REGION", "us-east-1");
         variables.put("AWS_ACCESS_KEY_ID", "test");
         variables.put("AWS_SECRET_ACCESS_KEY", "test");
@@ -106,6 +112,24 @@ final class PackagedFunction implements AutoCloseable {
 
     FunctionResponse invoke(String event, Duration left) {
         return await(api.invoke(event, left));
+    }
+
+    /** Returns the CPU time of each thread in nanoseconds. Java has only their sum, in steps of 10 ms. Needs Linux. */
+    Map<Path, Long> cpuNanos() throws IOException {
+        Map<Path, Long> nanos = new HashMap<>();
+        try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
+            for (Path thread : threads.toList()) {
+                try {
+                    nanos.put(
+                            thread,
+                            Long.parseLong(Files.readString(thread.resolve("schedstat"))
+                                    .split(" ", 2)[0]));
+                } catch (IOException expected) {
+                    // An idle thread has just ended.
+                }
+            }
+        }
+        return nanos;
     }
 
     int restores() {
@@ -137,7 +161,8 @@ final class PackagedFunction implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroy();
+        // Process.destroy would also close the output, which is still being read.
+        process.toHandle().destroy();
         try {
             if (!process.waitFor(10, TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();

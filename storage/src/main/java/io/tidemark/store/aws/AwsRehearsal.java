@@ -1,8 +1,10 @@
 package io.tidemark.store.aws;
 
+import io.tidemark.record.Bytes;
 import io.tidemark.store.ConditionalWriteResult;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
+import io.tidemark.store.ObjectWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -13,6 +15,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.core.client.builder.SdkSyncClientBuilder;
+import software.amazon.awssdk.regions.Region;
 
 /**
  * Runs the code for DynamoDB and S3 without them, so that a process loads its classes early. Thread-safe.
@@ -21,17 +26,32 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
  * clients, and gets a canned reply. These clients have neither a network nor real credentials.
  */
 public final class AwsRehearsal implements AutoCloseable {
+    private static final StaticCredentialsProvider NO_CREDENTIALS =
+            StaticCredentialsProvider.create(AwsSessionCredentials.create("none", "none", "none"));
+
+    private final AwsSettings settings;
     private final CannedAwsReplies replies;
     private final AwsStores aws;
 
     /** @param settings the same as for the real stores, because they choose which code of the SDK runs */
     public AwsRehearsal(AwsSettings settings, RandomGenerator random) {
+        this.settings = settings;
         this.replies = new CannedAwsReplies(settings.table());
-        this.aws = new AwsStores(
-                settings,
-                random,
-                maxIdle -> replies,
-                Optional.of(StaticCredentialsProvider.create(AwsSessionCredentials.create("none", "none", "none"))));
+        this.aws = new AwsStores(settings, random, maxIdle -> replies, Optional.of(NO_CREDENTIALS));
+    }
+
+    /** Takes the network and the credentials from the client of another service. */
+    public <B extends AwsClientBuilder<B, C> & SdkSyncClientBuilder<B, C>, C> B offline(B client) {
+        settings.region().map(Region::of).ifPresent(client::region);
+        return client.httpClient(replies).credentialsProvider(NO_CREDENTIALS);
+    }
+
+    /** Runs the code for an object that needs several parts. */
+    public void uploadInParts() {
+        try (ObjectWriter writer = aws.objects().write("segments/primed")) {
+            writer.append(Bytes.wrap(new byte[S3ObjectWriter.PART_BYTES + 1]));
+            writer.commitIfAbsent();
+        }
     }
 
     public ItemStore items(ItemStore data) {
@@ -63,6 +83,9 @@ public final class AwsRehearsal implements AutoCloseable {
         Object result = method.invoke(data, arguments);
         replies.setConditionFails(result instanceof ConditionalWriteResult.ConditionFailed);
         Object canned = method.invoke(onAws, withOwnBuffers);
+        if (result instanceof ObjectWriter writer) {
+            return repeating(ObjectWriter.class, writer, (ObjectWriter) canned);
+        }
         // The log takes other paths for a store that is far away.
         return method.getName().equals("isLocal") ? canned : result;
     }

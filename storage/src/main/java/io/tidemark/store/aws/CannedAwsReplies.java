@@ -16,7 +16,7 @@ import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
 /**
- * An HTTP client without a network. Its replies have the form of DynamoDB's and S3's, and a content without meaning.
+ * An HTTP client without a network. Its replies have the form of DynamoDB's, S3's and Lambda's, and a content without meaning.
  * Thread-safe.
  */
 final class CannedAwsReplies implements SdkHttpClient {
@@ -35,6 +35,11 @@ final class CannedAwsReplies implements SdkHttpClient {
     /** Serves all operations but BatchGetItem, because the SDK skips the fields that an operation does not have. */
     private static final Bytes SUCCESS = Bytes.utf8("""
         {"Item":%1$s,"Attributes":%1$s,"Items":[%1$s],"Count":1,"ConsumedCapacity":%2$s}""".formatted(ITEM, CAPACITY));
+
+    /** Serves a listing, and the start of an upload. */
+    private static final String XML = """
+        <Result xmlns="s3"><UploadId>0</UploadId><IsTruncated>false</IsTruncated><Contents><Key>k</Key><Size>1</Size>
+        <LastModified>2026-01-01T00:00:00.000Z</LastModified><ChecksumAlgorithm>CRC32</ChecksumAlgorithm></Contents></Result>""";
 
     private final Bytes batchOfItems;
     private final ThreadLocal<Boolean> failsCondition = ThreadLocal.withInitial(() -> false);
@@ -91,7 +96,14 @@ final class CannedAwsReplies implements SdkHttpClient {
                         .putHeader("x-amz-server-side-encryption", "aws:kms")
                         .putHeader("x-amz-server-side-encryption-bucket-key-enabled", "true")
                         .putHeader("x-amz-meta-creation", "0"),
-                request.method() == SdkHttpMethod.PUT ? Bytes.EMPTY : Bytes.utf8("<Result/>"));
+                Bytes.utf8(bodyOf(request)));
+    }
+
+    private static String bodyOf(SdkHttpRequest request) {
+        if (request.encodedPath().endsWith("/invocations")) {
+            return "null";
+        }
+        return request.method() == SdkHttpMethod.PUT ? "" : XML;
     }
 
     private static HttpExecuteResponse reply(SdkHttpResponse.Builder head, Bytes body) {

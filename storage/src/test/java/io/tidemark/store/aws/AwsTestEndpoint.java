@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -36,6 +37,11 @@ public final class AwsTestEndpoint {
     /** Limits for AWS requests in tests. The timeouts are long, because the emulator is slow if the machine is busy. */
     static final AwsCallLimits LONG_TIMEOUT =
             new AwsCallLimits(Duration.ofSeconds(10), Duration.ofSeconds(40), Duration.ofSeconds(60), 3, 128);
+
+    /** {@link StoresWithTlsIT} sets this for its processes, which trust the {@link LoopbackCertificate}. */
+    static final boolean USES_TLS = Boolean.getBoolean("tidemark.tls");
+
+    private static final Map<URI, TlsFront> FRONTS = new ConcurrentHashMap<>();
 
     private AwsTestEndpoint() {}
 
@@ -75,7 +81,7 @@ public final class AwsTestEndpoint {
         String name = "tidemark-test-" + UUID.randomUUID();
         createTable(endpoint, name, "pk", "sk");
         return new AwsStores(
-                        settings(name, name, endpoint),
+                        secured(settings(name, name, endpoint)),
                         new SecureRandom(),
                         maxIdle -> SharedConnections.CLIENT,
                         Optional.of(credentials()))
@@ -99,7 +105,16 @@ public final class AwsTestEndpoint {
     }
 
     public static AwsStores open(AwsSettings settings) {
-        return AwsStores.open(settings, new SecureRandom());
+        return AwsStores.open(secured(settings), new SecureRandom());
+    }
+
+    private static AwsSettings secured(AwsSettings settings) {
+        return settings.endpoint()
+                .filter(url -> USES_TLS && url.getScheme().equals("http"))
+                .map(url -> FRONTS.computeIfAbsent(url, any -> new TlsFront(url, /* hasLatency= */ false))
+                        .uri())
+                .map(settings::withEndpoint)
+                .orElse(settings);
     }
 
     /** Returns all items of a table, by DynamoDB's Scan. */

@@ -50,7 +50,7 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     public URI uri() {
-        return URI.create("http://127.0.0.1:" + server.getLocalPort());
+        return URI.create((AwsTestEndpoint.USES_TLS ? "https" : "http") + "://127.0.0.1:" + server.getLocalPort());
     }
 
     /**
@@ -148,8 +148,9 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    private void serve(Socket client, CountDownLatch released) {
-        try (client) {
+    private void serve(Socket accepted, CountDownLatch released) {
+        try (accepted) {
+            Socket client = AwsTestEndpoint.USES_TLS ? LoopbackCertificate.secure(accepted) : accepted;
             ProxiedHttpRequest request = ProxiedHttpRequest.read(client.getInputStream());
             String operation = request.operation();
             sent.add(request);

@@ -1,0 +1,82 @@
+package io.tidemark.functions.shipped;
+
+import io.tidemark.store.aws.TlsFront;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
+
+/** The measurements of {@link FunctionBenchmark}, and their table. */
+final class FunctionCosts {
+    private static final double MB_OF_ONE_CORE = 1769;
+
+    /** Lambda's network has 625 Mbit/s. */
+    private static final double BYTES_PER_MS = 625_000 / 8.0;
+
+    private final Map<String, Map<Integer, List<Cost>>> rows = new LinkedHashMap<>();
+
+    /**
+     * The cost of one request or MB. Classes and handshakes are those of the whole measurement.
+     *
+     * @param durationMs what follows for Lambda if computing, waiting and transfers never overlap
+     */
+    record Cost(double cpuMs, int classes, int handshakes, double waits, double durationMs) {
+        static Cost of(double units, long cpuNanos, int classes, TlsFront.Traffic traffic, int memoryMb) {
+            double cpuMs = cpuNanos / 1e6;
+            double durationMs =
+                    cpuMs * MB_OF_ONE_CORE / memoryMb + traffic.waits().ms() + traffic.bytes() / BYTES_PER_MS;
+            return new Cost(
+                    cpuMs / units,
+                    classes,
+                    traffic.handshakes(),
+                    traffic.waits().count() / units,
+                    durationMs / units);
+        }
+    }
+
+    void add(String row, int packageIndex, Cost cost) {
+        System.err.println(row + ", package " + (packageIndex + 1) + ": " + cost);
+        rows.computeIfAbsent(row, any -> new TreeMap<>())
+                .computeIfAbsent(packageIndex, any -> new ArrayList<>())
+                .add(cost);
+    }
+
+    /** Returns Markdown with the medians of the first package. Each other one gets its CPU time, and the ratio to that. */
+    String table(List<String> packages) {
+        StringBuilder table =
+                new StringBuilder("| what | CPU ms | classes | handshakes | waits | ms on Lambda, derived |");
+        packages.stream()
+                .skip(1)
+                .forEach(file -> table.append(" CPU ms of " + Path.of(file).getFileName() + " | ratio |"));
+        table.append("\n|").append("---|".repeat(4 + 2 * packages.size())).append('\n');
+        rows.forEach((row, byPackage) -> {
+            List<Cost> own = byPackage.values().iterator().next();
+            double cpuMs = median(own, Cost::cpuMs);
+            table.append(String.format(
+                    Locale.ROOT,
+                    "| %s | %.1f | %.0f | %.0f | %.1f | %.0f |",
+                    row,
+                    cpuMs,
+                    median(own, Cost::classes),
+                    median(own, Cost::handshakes),
+                    median(own, Cost::waits),
+                    median(own, Cost::durationMs)));
+            byPackage.values().stream()
+                    .skip(1)
+                    .mapToDouble(other -> median(other, Cost::cpuMs))
+                    .forEach(otherMs ->
+                            table.append(String.format(Locale.ROOT, " %.1f | %.2f |", otherMs, cpuMs / otherMs)));
+            table.append('\n');
+        });
+        return table.toString();
+    }
+
+    private static double median(List<Cost> costs, ToDoubleFunction<Cost> figure) {
+        double[] sorted = costs.stream().mapToDouble(figure).sorted().toArray();
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+}
