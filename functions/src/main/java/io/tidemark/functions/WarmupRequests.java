@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.util.Base64;
 import java.util.Map;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /** Creates events as API Gateway does, and gives them to a handler as Lambda does. */
@@ -81,6 +82,10 @@ final class WarmupRequests {
 
     /** Calls a function that has no routes. Quarkus converts its event and its result with Jackson too. */
     static void call(RequestHandler<Map<String, Object>, Map<String, Object>> handler, String event) {
+        // A report of these runs would look like that of a real one.
+        Logger ours = Logger.getLogger("io.tidemark");
+        Level level = ours.getLevel();
+        ours.setLevel(Level.WARNING);
         try {
             MAPPER.writeValue(
                     OutputStream.nullOutputStream(),
@@ -90,6 +95,8 @@ final class WarmupRequests {
                             context()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            ours.setLevel(level);
         }
     }
 

@@ -220,7 +220,8 @@ record WarmupWork(Runnable usual, Runnable rare) {
                         withHeader(get(topic + "/partitions/0/records?offset=0"), "accept", OCTETS)),
                 () -> {
                     log.maintain(log.fill(log.newTopic("delete", true), 20));
-                    log.maintain(log.fill(log.newTopic("compact", true), 20));
+                    // The last append outdates a single record of a large batch.
+                    log.maintain(log.fill(log.newTopic("compact", true), 21));
                     call(new MaintenanceHandler(log.fresh()), "{}");
                 });
     }

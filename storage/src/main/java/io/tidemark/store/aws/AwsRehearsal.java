@@ -10,6 +10,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -86,8 +87,8 @@ public final class AwsRehearsal implements AutoCloseable {
         if (result instanceof ObjectWriter writer) {
             return repeating(ObjectWriter.class, writer, (ObjectWriter) canned);
         }
-        // The log takes other paths for a store that is far away.
-        return method.getName().equals("isLocal") ? canned : result;
+        // The log takes other paths for a store that is far away, or that has a name.
+        return List.of("isLocal", "tableName").contains(method.getName()) ? canned : result;
     }
 
     @Override
