@@ -389,15 +389,9 @@ final class RecordReader implements AutoCloseable {
                 body, baseOffset, baseTimestampMs, batch.kafka().baseSequence(), appendTimeMs);
     }
 
-    /** Skipping takes no memory, so Kafka need not limit the size of the record. */
     private DefaultRecord skipContent(InputStream record) throws IOException {
-        return DefaultRecord.readPartiallyFrom(
-                record,
-                baseOffset,
-                batch.kafka().baseTimestamp(),
-                batch.kafka().baseSequence(),
-                logAppendTimeMs(),
-                Integer.MAX_VALUE);
+        return RecordSkipper.skip(
+                record, baseOffset, batch.kafka().baseTimestamp(), batch.kafka().baseSequence(), logAppendTimeMs());
     }
 
     /** Skips the attributes, timestamp, offset, key and value of a record, and reads the number of its headers. */
