@@ -40,6 +40,7 @@ public final class ApiClient {
     private static final Patience PATIENCE = new Patience(8, 1, ATTEMPT_TIME, Duration.ofMillis(200), false);
     private static final Duration MAX_TIME = ATTEMPT_TIME.multipliedBy(PATIENCE.attempts());
     private static final int OVER_QUOTA = 42901;
+    private static final AtomicBoolean HAS_IGNORED_PROXY = new AtomicBoolean();
 
     /** Keeps all digits of a number, because a command can send a part of an answer back, such as a filter. */
     private final ObjectMapper mapper = new ObjectMapper()
@@ -88,7 +89,11 @@ public final class ApiClient {
         try {
             return Proxies.forUrl(base, environment);
         } catch (IllegalArgumentException e) {
-            throw new CommandFailure(String.valueOf(e.getMessage()));
+            // Such a variable can be meant for other programs, and commands up to 0.7.0 did not read it.
+            if (!HAS_IGNORED_PROXY.getAndSet(true)) {
+                System.err.println("tidemark: ignoring the proxy. " + e.getMessage());
+            }
+            return Optional.empty();
         }
     }
 
