@@ -16,14 +16,18 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.route.HttpLambdaFunction;
 import io.tidemark.concurrent.CpuLimit;
+import io.tidemark.concurrent.DaemonThreadFactory;
 import io.tidemark.store.RuntimeEnvironment;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 
 /** The event in which Terraform sends its declaration of topics. Terraform takes each result for success, so an error throws. */
 record ApplyEvent(HttpApi api, HandlerDependencies service, RuntimeEnvironment.Sleeper sleeper) {
     private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Executor THREADS = Executors.newCachedThreadPool(new DaemonThreadFactory("apply"));
 
     /** Tries until the deadline, because the store denies access until a new policy has taken effect. */
     byte[] answer(JsonNode declaration, FunctionInvocation call) {
@@ -33,7 +37,8 @@ record ApplyEvent(HttpApi api, HandlerDependencies service, RuntimeEnvironment.S
         ClusterApi cluster = (method, path, body) -> send(method, path, body, call);
         while (true) {
             try {
-                ApplyPlan.of(declaration, cluster, service.delivery().refusal()).run(changes::add);
+                ApplyPlan.of(declaration, cluster, service.delivery().refusal(), THREADS)
+                        .run(changes::add);
                 return StrictJsonMapper.bytes(result);
             } catch (HttpErrorException e) {
                 boolean isTemporary = e.problem().status() == 503;
@@ -43,10 +48,19 @@ record ApplyEvent(HttpApi api, HandlerDependencies service, RuntimeEnvironment.S
                 if (!isTemporary || call.capToTimeLeft(PAUSE).compareTo(PAUSE) < 0) {
                     call.addError("HTTP_" + e.problem().status());
                     throw new IllegalStateException(e.getMessage() + " Changes made before this: " + changes.size()
-                            + ". The next apply goes on from there.");
+                            + ". " + advice(isTemporary, !changes.isEmpty()));
                 }
             }
         }
+    }
+
+    private static String advice(boolean isTemporary, boolean hasProgress) {
+        if (!isTemporary) {
+            return "Remove the cause, and apply again.";
+        }
+        return hasProgress
+                ? "The next apply goes on from there."
+                : "The next apply begins again. If the store works and the time is too short, run tidemark apply.";
     }
 
     private JsonNode send(String method, String path, JsonNode body, FunctionInvocation call) {

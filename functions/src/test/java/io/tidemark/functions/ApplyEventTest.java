@@ -7,14 +7,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tidemark.Exhaustive;
 import io.tidemark.Tidemark;
 import io.tidemark.api.HandlerDependencies;
+import io.tidemark.api.apply.ApplyPlan;
+import io.tidemark.api.apply.ClusterApi;
 import io.tidemark.api.delivery.DeliverySettings;
 import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.simulation.FaultInjector;
 import io.tidemark.simulation.StoreCall;
 import io.tidemark.simulation.TestEnvironment;
+import io.tidemark.store.ConditionWaiter;
 import io.tidemark.store.ItemKey;
 import io.tidemark.store.StoreUnavailableException;
 import java.time.Duration;
@@ -22,6 +27,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -87,6 +95,8 @@ final class ApplyEventTest {
             'z':{'queues':{'q':{@,'concurrency':101}}}               | z.queues.q: concurrency
             'z':{'queues':{'q':{@,'retry_backoff_ms':-1}}}           | z.queues.q: retry_backoff_ms
             'z':{'queues':{'q':{'start':'latest','function':'x'}}}   | z.queues.q: This deployment may not
+            'z':{'queues':{'q':{@,'isolation_level':'all'}}}         | z.queues.q: isolation_level
+            'z':{'queues':{'q':{'start':'2026'}}}                    | z.queues.q: the start 2026
             'z':{'subscriptions':{'redrive':{@}}}                    | z.subscriptions.redrive: The name
             'z':{'subscriptions':{'s':{@,'tries':0}}}                | z.subscriptions.s: The number of tries
             'z':{'subscriptions':{'s':{@,'paused':'yes'}}}           | z.subscriptions.s: paused
@@ -148,7 +158,7 @@ final class ApplyEventTest {
 
     @Test
     void newPausedEntryIsNeverActive() {
-        List<String> states = new ArrayList<>();
+        List<String> states = new CopyOnWriteArrayList<>();
         String topics = "'t':{'subscriptions':{'s':{@,'paused':true}},'queues':{'q':{@,'paused':true}}}";
 
         apply(topics, new FaultInjector().afterEach(call -> states.addAll(states())));
@@ -177,6 +187,137 @@ final class ApplyEventTest {
             assertThat(apply(topics)).isEmpty();
             waitMs += 500;
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                    | read_committed   | 10000
+            ,'retry_backoff_ms':0                 | read_committed   | 0
+            ,'isolation_level':'read_uncommitted' | read_uncommitted | 10000
+            """)
+    void firstQueueGivesItsGroupTheDefaultsThatNoEntryDeclares(String fields, String isolation, String waitMs) {
+        String topics =
+                "'t':{'queues':{'q':{'start':'earliest'}}},'u':{'queues':{'q':{'start':'earliest'" + fields + "}}}";
+
+        apply(topics);
+
+        assertThat(isolationAndWait()).containsExactly(isolation, waitMs);
+        assertThat(apply(topics)).isEmpty();
+    }
+
+    @Test
+    void firstQueueKeepsWhatItsGroupHasSet() {
+        apply("'t':{'queues':{'q':{'start':'latest','retry_backoff_ms':0,'isolation_level':'read_uncommitted'}}}");
+        http("DELETE", "t/queues/q", "");
+
+        assertThat(apply("'t':{'queues':{'q':{'start':'latest'}}}")).hasSize(1);
+
+        assertThat(isolationAndWait()).containsExactly("read_uncommitted", "0");
+    }
+
+    @Test
+    void groupWithAQueueGetsNoDefaultsAndItsChangesNameEachTopic() {
+        apply("'old':{}");
+        http("PUT", "old/queues/q", "{}");
+
+        apply("'t':{'queues':{'q':{'start':'latest'}}}");
+
+        assertThat(isolationAndWait()).isEmpty();
+        assertThat(apply("'t':{'queues':{'q':{@,'dead_letters':false}}}"))
+                .hasSize(2)
+                .allMatch(line -> line.endsWith("for its queues on old, t"));
+    }
+
+    /** Returns those of the two that the group q has set. */
+    private List<String> isolationAndWait() {
+        return send("GET", "/groups/q/configs", "")
+                .path("data")
+                .valueStream()
+                .filter(config ->
+                        config.path("name").asText().matches("share.isolation.level|tidemark.retry.backoff.ms"))
+                .filter(config -> !config.path("is_default").asBoolean())
+                .map(config -> config.path("value").asText())
+                .toList();
+    }
+
+    @Test
+    void yearAsStartIsRefusedOnlyForANewEntryAndItsOfferWorks() {
+        String topics =
+                "'t':{'subscriptions':{'s':{'start':'2026','function':'" + F + "'}},'queues':{'q':{'start':'2026'}}}";
+
+        assertThatThrownBy(() -> apply(topics))
+                .hasMessageContaining("write 2026-01.")
+                .hasMessageNotContaining("goes on");
+        apply(topics.replace("2026", "2026-01"));
+
+        assertThat(get("t/subscriptions/s").path("start").asText()).isEqualTo("2026-01-01T00:00:00Z");
+        assertThat(apply(topics)).isEmpty();
+    }
+
+    @Test
+    void outageAfterAChangeSaysThatTheNextApplyGoesOn() {
+        FaultInjector store =
+                new FaultInjector().fail(call -> get("a").has("topic_name") && get("b").has("topic_name"));
+
+        assertThatThrownBy(() -> apply("'a':{},'b':{},'c':{}", store)).hasMessageContaining("goes on");
+        assertThatThrownBy(() -> apply("'a':{},'b':{},'c':{}", store)).hasMessageContaining("begins again");
+    }
+
+    @Test
+    void planSendsEachRequestOnceAndSixteenAtATime() {
+        String topics = IntStream.range(0, 32)
+                .mapToObj(i -> "'t" + i + "':{'queues':{'q':{'start':'latest'}}}")
+                .collect(Collectors.joining(","));
+        apply(topics);
+        List<String> paths = new CopyOnWriteArrayList<>();
+        Phaser sixteen = new Phaser(16);
+        ClusterApi api = (method, path, body) -> {
+            paths.add(path);
+            if (path.startsWith("/topics/t")) {
+                int round = sixteen.arrive();
+                ConditionWaiter.holds("16 requests are open", () -> sixteen.getPhase() > round);
+            }
+            return send(method, path, body.toString());
+        };
+
+        ApplyPlan plan = ApplyPlan.of(
+                StrictJsonMapper.read(json("{'topics':{" + topics + "}}")),
+                api,
+                function -> Optional.empty(),
+                task -> new Thread(task).start());
+
+        assertThat(plan.changes()).isEmpty();
+        assertThat(paths).hasSize(65).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/groups/.*|/queues", ".*:alter"})
+    void deniedDefaultWarnsAndTheQueueStillGetsItsWait(String denied) {
+        apply("'t':{}");
+        ClusterApi api = (method, path, body) -> {
+            JsonNode answer = path.matches(denied)
+                    ? StrictJsonMapper.object().put("error_code", 403)
+                    : send(method, path, body.toString());
+            if (answer.has("error_code")) {
+                throw new HttpErrorException(
+                        new HttpError(answer.path("error_code").asInt(), "No."));
+            }
+            return answer;
+        };
+        ApplyPlan plan = ApplyPlan.of(
+                StrictJsonMapper.read(json("{'topics':{'t':{'queues':{'q':{'start':'latest'}}}}}")),
+                api,
+                function -> Optional.empty(),
+                Runnable::run);
+
+        assertThat(plan.leftovers(Runnable::run)).allMatch(line -> line.endsWith("may not see"));
+        plan.run(line -> {});
+
+        assertThat(plan.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("topics.t.queues.q: it may also deliver aborted");
+        assertThat(isolationAndWait()).containsExactly("10000");
     }
 
     @Test
@@ -279,14 +420,15 @@ final class ApplyEventTest {
     }
 
     private JsonNode http(String method, String path, String body) {
+        return send(method, "/topics/" + path, body);
+    }
+
+    private JsonNode send(String method, String path, String body) {
         LambdaApiHost host = new LambdaApiHost();
         host.start(service(log.process()));
-        return host.send(
-                        method,
-                        "/v3/clusters/test/topics/" + path,
-                        Map.of("content-type", "application/json"),
-                        json(body))
-                .json();
+        var answer =
+                host.send(method, "/v3/clusters/test" + path, Map.of("content-type", "application/json"), json(body));
+        return answer.status() == 204 ? StrictJsonMapper.object() : answer.json();
     }
 
     private HandlerDependencies service(Tidemark process) {

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,8 @@ import java.util.stream.Stream;
  * before them.
  */
 public final class QueueAdmin {
+    private static final int TOPICS_AT_ONCE = 8;
+
     private static final String DEAD_LETTER_PREFIX = "dlq.";
     private static final Set<KafkaError> GONE =
             Set.of(KafkaError.RESOURCE_NOT_FOUND, KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
@@ -292,23 +295,41 @@ public final class QueueAdmin {
      * @param after the last queue that the caller already has
      */
     public Stream<QueueName> list(Optional<QueueName> after) {
-        return groups.from(after.map(QueueName::group))
+        return existing(groups.from(after.map(QueueName::group))
                 .flatMap(group -> queuesOf(
                         group,
-                        after.filter(last -> last.group().equals(group.id())).map(QueueName::topic)));
+                        after.filter(last -> last.group().equals(group.id())).map(QueueName::topic))));
     }
 
     /** Returns the queues of one group, in the order of their topics. Throws like {@link #list(Optional)}. */
     public List<QueueName> list(GroupId group) {
-        return queuesOf(groups.fresh(group), Optional.empty()).toList();
+        return existing(queuesOf(groups.fresh(group), Optional.empty())).toList();
     }
 
-    private Stream<QueueName> queuesOf(Group group, Optional<TopicName> after) {
+    private record Listed(QueueName name, QueueEntry entry) {}
+
+    private static Stream<Listed> queuesOf(Group group, Optional<TopicName> after) {
         return group.queues().values().stream()
                 .filter(entry -> after.isEmpty() || after.get().compareTo(entry.topic()) < 0)
                 .sorted(Comparator.comparing(QueueEntry::topic))
-                .filter(this::hasTopic)
-                .map(entry -> new QueueName(entry.topic(), group.id()));
+                .map(entry -> new Listed(new QueueName(entry.topic(), group.id()), entry));
+    }
+
+    /** Reads the topics of a few queues side by side, when the caller reaches the first of them. */
+    private Stream<QueueName> existing(Stream<Listed> listed) {
+        Iterator<Listed> rest = listed.iterator();
+        return Stream.generate(() -> Stream.generate(() -> rest)
+                        .limit(TOPICS_AT_ONCE)
+                        .filter(Iterator::hasNext)
+                        .map(Iterator::next)
+                        .toList())
+                .takeWhile(next -> !next.isEmpty())
+                .flatMap(next -> ParallelTaskRunner.map(
+                        environment.executor(),
+                        next,
+                        queue -> Optional.of(queue.name()).filter(name -> hasTopic(queue.entry())))
+                        .stream())
+                .flatMap(Optional::stream);
     }
 
     /** The entry of a deleted topic stays until the purge. */

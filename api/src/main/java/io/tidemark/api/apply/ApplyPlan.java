@@ -3,21 +3,30 @@ package io.tidemark.api.apply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.StrictJsonMapper;
+import io.tidemark.partition.ParallelTaskRunner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The requests that make a cluster match a declaration. Nothing of it is stored: after a failure, a new plan has the
  * requests that are left. Methods throw an {@link HttpErrorException} that names the entry.
  */
 public final class ApplyPlan {
+    private static final int REQUESTS_AT_ONCE = 16;
+
     private final ClusterApi api;
+    private final ClusterView view;
+    private final List<Entry> topics;
+    private final List<String> warnings = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
 
     /** In this order, an old entry gives up its function before a new one gets it. */
@@ -35,29 +44,82 @@ public final class ApplyPlan {
         }
     }
 
-    private ApplyPlan(ClusterApi api) {
+    private ApplyPlan(ClusterApi api, ClusterView view, List<Entry> topics) {
         this.api = api;
+        this.view = view;
+        this.topics = topics;
     }
 
     /**
      * Checks the whole declaration, and changes nothing.
      *
      * @param refusal says why the cluster would not call a function
+     * @param threads for reading side by side
      */
-    public static ApplyPlan of(JsonNode declaration, ClusterApi api, Function<String, Optional<String>> refusal) {
-        ApplyPlan plan = new ApplyPlan(api);
-        List<Entry> topics = Entry.topicsOf(declaration);
-        TopicPlanner topicPlanner = new TopicPlanner(api, plan);
-        ReaderPlanner readers = new ReaderPlanner(api, plan, new GroupPlanner(api, plan, topics), refusal);
-        for (Entry topic : topics) {
+    public static ApplyPlan of(
+            JsonNode declaration, ClusterApi api, Function<String, Optional<String>> refusal, Executor threads) {
+        ApplyPlan plan = new ApplyPlan(api, new ClusterView(api), Entry.topicsOf(declaration));
+        Map<String, ObjectNode> groups = GroupPlanner.declaredIn(plan.topics);
+        Function<ApplyPlan, ReaderPlanner> newReaders =
+                target -> new ReaderPlanner(plan.view, target, new GroupPlanner(plan.view, target, groups), refusal);
+        plan.readAhead(newReaders, threads);
+        TopicPlanner topicPlanner = new TopicPlanner(plan.view, plan);
+        ReaderPlanner readers = newReaders.apply(plan);
+        for (Entry topic : plan.topics) {
             topic.naming(() -> {
-                int partitions = api.find(topic.path()).path("partitions_count").asInt();
-                topicPlanner.add(topic, partitions);
-                readers.add(topic, partitions);
+                topicPlanner.add(topic, plan.partitionsOf(topic));
+                readers.add(topic, plan.partitionsOf(topic), topic.subscriptions(), topic.queues());
             });
         }
         plan.steps.sort(Comparator.comparing(Step::phase));
         return plan;
+    }
+
+    /** Plans each entry alone, side by side, and drops these drafts. The view then has the answers for the real plan. */
+    private void readAhead(Function<ApplyPlan, ReaderPlanner> newReaders, Executor threads) {
+        List<Consumer<ApplyPlan>> drafts = new ArrayList<>();
+        topics.forEach(topic -> drafts.add(draft -> new TopicPlanner(view, draft).add(topic, partitionsOf(topic))));
+        for (Entry topic : topics) {
+            topic.subscriptions()
+                    .forEach(entry -> drafts.add(draft ->
+                            newReaders.apply(draft).add(topic, partitionsOf(topic), List.of(entry), List.of())));
+            topic.queues()
+                    .forEach(entry -> drafts.add(draft ->
+                            newReaders.apply(draft).add(topic, partitionsOf(topic), List.of(), List.of(entry))));
+        }
+        try {
+            ParallelTaskRunner.map(threads, REQUESTS_AT_ONCE, drafts, draft -> {
+                draft.accept(new ApplyPlan(view, view, topics));
+                return draft;
+            });
+        } catch (HttpErrorException e) {
+            // The real plan meets the errors in the order of the entries.
+        }
+    }
+
+    private int partitionsOf(Entry topic) {
+        return view.find(topic.path()).path("partitions_count").asInt();
+    }
+
+    /** Returns lines about what the declared topics have, and is neither declared nor a default. Call it before {@link #run}. */
+    public List<String> leftovers(Executor threads) {
+        LeftoverFinder finder = new LeftoverFinder(view, GroupPlanner.declaredIn(topics));
+        List<Entry> existing =
+                topics.stream().filter(topic -> partitionsOf(topic) > 0).toList();
+        List<Supplier<List<String>>> searches = existing.stream()
+                .flatMap(topic -> finder.searches(topic).stream())
+                .toList();
+        return ParallelTaskRunner.map(threads, REQUESTS_AT_ONCE, searches, Supplier::get).stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    void warn(Entry entry, String warning) {
+        warnings.add(entry.place() + ": " + warning);
     }
 
     void add(Phase phase, Entry entry, String change, String method, String path, JsonNode body) {

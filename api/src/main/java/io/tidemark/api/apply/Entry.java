@@ -30,7 +30,7 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
     static final List<String> SUBSCRIPTION_SETTINGS =
             List.of("function", "batch_size", "tries", "dead_letters", "decode", "filters", "batch_window_ms");
     static final List<String> FUNCTION_SETTINGS = List.of("function", "concurrency", "batch_size", "decode");
-    static final List<String> GROUP_SETTINGS = List.of("dead_letters", "retry_backoff_ms");
+    static final List<String> GROUP_SETTINGS = List.of("dead_letters", "retry_backoff_ms", "isolation_level");
 
     static List<Entry> topicsOf(JsonNode declaration) {
         JsonFieldReader root = JsonFieldReader.of("The declaration", declaration, List.of("topics"));
@@ -53,7 +53,8 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
     }
 
     List<Entry> queues() {
-        return children("queues", FUNCTION_SETTINGS, "start", "paused", "dead_letters", "retry_backoff_ms");
+        return children(
+                "queues", FUNCTION_SETTINGS, "start", "paused", "dead_letters", "retry_backoff_ms", "isolation_level");
     }
 
     private List<Entry> children(String kind, List<String> settings, String... others) {
@@ -94,9 +95,21 @@ record Entry(String name, String place, String path, JsonFieldReader fields) {
         return merged;
     }
 
-    String start() {
+    /** Returns the start for the API. Only that of a new entry has an effect. */
+    String start(boolean isNew) {
+        String start = fields.required("start", fields.text("start"));
+        if (start.matches("\\d{4}-\\d{2}")
+                && TimestampParser.parse(start + "-01").isPresent()) {
+            return start + "-01";
+        }
         fields.required("start", TimestampParser.start(fields));
-        String start = fields.text("start").orElseThrow();
+        if (isNew
+                && start.matches("\\d{4}")
+                && TimestampParser.parse(start + "-01-01").isPresent()) {
+            throw refused("the start " + start
+                    + " would count as milliseconds, so all records would come. For that year, write " + start
+                    + "-01.");
+        }
         TimestampParser.doubt(start).ifPresent(doubt -> {
             throw refused(doubt);
         });

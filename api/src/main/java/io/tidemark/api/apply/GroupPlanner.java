@@ -7,30 +7,56 @@ import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.json.QueueJson;
 import io.tidemark.group.GroupConfigKey;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Plans those settings of queues that are configs of their group. All queues of one name share them. */
 final class GroupPlanner {
-    private static final String LETTERS = GroupConfigKey.DEAD_LETTER_TOPIC.configName();
-    private static final String BACKOFF = GroupConfigKey.RETRY_BACKOFF.configName();
+    static final String LETTERS = GroupConfigKey.DEAD_LETTER_TOPIC.configName();
+    static final String BACKOFF = GroupConfigKey.RETRY_BACKOFF.configName();
+    static final String ISOLATION = GroupConfigKey.SHARE_ISOLATION_LEVEL.configName();
 
-    private final ClusterApi api;
+    /** The settings whose values are those of a config. */
+    static final Map<String, String> CONFIGS = Map.of("retry_backoff_ms", BACKOFF, "isolation_level", ISOLATION);
+
+    /** What a group gets with its first queue, as from the clients' workers. */
+    static final int DEFAULT_BACKOFF_MS = 10_000;
+
+    static final String DEFAULT_ISOLATION = "read_committed";
+
+    private final ClusterView api;
     private final ApplyPlan plan;
-    private final Map<String, ObjectNode> declared = new HashMap<>();
+    private final Map<String, ObjectNode> declared;
+    private final Set<String> groupsWithNewQueue = new HashSet<>();
 
     /** The configs that each group has set once the planned requests have run. */
     private final Map<String, Map<String, String>> planned = new HashMap<>();
 
-    GroupPlanner(ClusterApi api, ApplyPlan plan, List<Entry> topics) {
+    GroupPlanner(ClusterView api, ApplyPlan plan, Map<String, ObjectNode> declared) {
         this.api = api;
         this.plan = plan;
+        this.declared = declared;
+    }
+
+    /** Returns for each group what any of its queues declares. */
+    static Map<String, ObjectNode> declaredIn(List<Entry> topics) {
+        Map<String, ObjectNode> declared = new HashMap<>();
         topics.stream().flatMap(topic -> topic.queues().stream()).forEach(queue -> {
-            ObjectNode earlier = settings(queue);
+            ObjectNode earlier = declared.getOrDefault(queue.name(), StrictJsonMapper.object());
             ObjectNode merged = queue.over(earlier, Entry.GROUP_SETTINGS);
-            queue.naming(() -> QueueJson.readPut(merged.toString()));
+            queue.naming(() -> QueueJson.readPut(forPut(merged).toString()));
+            if (!queue.fields()
+                    .text("isolation_level")
+                    .orElse(DEFAULT_ISOLATION)
+                    .matches("read_(un)?committed")) {
+                throw queue.refused("isolation_level must be read_committed or read_uncommitted.");
+            }
             earlier.forEachEntry((name, value) -> {
                 if (!value.equals(merged.get(name))) {
                     throw queue.refused(
@@ -39,11 +65,20 @@ final class GroupPlanner {
             });
             declared.put(queue.name(), merged);
         });
+        return declared;
     }
 
-    /** Returns what any queue of this group declares. */
-    ObjectNode settings(Entry queue) {
-        return declared.getOrDefault(queue.name(), StrictJsonMapper.object()).deepCopy();
+    /** Returns the declared settings that the PUT of this queue takes. */
+    ObjectNode body(Entry queue) {
+        return forPut(settings(queue));
+    }
+
+    private static ObjectNode forPut(ObjectNode settings) {
+        return settings.deepCopy().without("isolation_level");
+    }
+
+    private ObjectNode settings(Entry queue) {
+        return Objects.requireNonNull(declared.get(queue.name()));
     }
 
     /** Returns whether the group gets dead letters by this plan. */
@@ -52,8 +87,7 @@ final class GroupPlanner {
         if (wanted.isEmpty()) {
             return false;
         }
-        String path = "/groups/" + queue.name() + "/configs";
-        Map<String, String> set = planned.computeIfAbsent(path, this::setConfigs);
+        Map<String, String> set = configsOf(queue);
         Map<String, String> changes = new TreeMap<>();
         boolean hasLetters = !set.getOrDefault(LETTERS, "").isEmpty();
         boolean wantsLetters = wanted.path("dead_letters").asBoolean(hasLetters);
@@ -64,26 +98,75 @@ final class GroupPlanner {
         if (getsLetters && !set.containsKey(GroupConfigKey.DEAD_LETTER_COPY.configName())) {
             changes.put(GroupConfigKey.DEAD_LETTER_COPY.configName(), "true");
         }
-        Optional.ofNullable(wanted.get("retry_backoff_ms"))
+        CONFIGS.forEach((setting, config) -> Optional.ofNullable(wanted.get(setting))
                 .map(JsonNode::asText)
-                .filter(wait -> !wait.equals(set.get(BACKOFF)))
-                .ifPresent(wait -> changes.put(BACKOFF, wait));
+                .filter(value -> !value.equals(set.get(config)))
+                .ifPresent(value -> changes.put(config, value)));
         if (!changes.isEmpty()) {
-            ObjectNode body = ApplyPlan.withConfigs("data", changes);
-            api.send("POST", path + ":alter", body.deepCopy().put("validate_only", true));
-            plan.add(Phase.CHANGE, queue, "group configs " + changes, "POST", path + ":alter", body);
-            set.putAll(changes);
+            alter(queue, changes);
         }
         return getsLetters;
     }
 
-    private Map<String, String> setConfigs(String path) {
-        Map<String, String> set = new HashMap<>();
-        for (JsonNode config : api.list(path)) {
-            if (!config.path("is_default").asBoolean()) {
-                set.put(config.path("name").asText(), config.path("value").asText());
-            }
+    /**
+     * Plans the defaults if this new queue is the first of its group. Returns what its PUT needs for them: the wait goes
+     * that way, because it then needs no right to change configs.
+     */
+    ObjectNode addDefaults(Entry queue) {
+        ObjectNode body = StrictJsonMapper.object();
+        // The PUT of a function gives the same defaults.
+        if (!groupsWithNewQueue.add(queue.name())
+                || queue.fields().text("function").isPresent()
+                || ClusterView.unlessDenied(
+                        () -> !api.topicsWithQueueOf(queue.name()).isEmpty(), denial -> false)) {
+            return body;
         }
-        return set;
+        addIsolation(queue)
+                .ifPresent(denial -> plan.warn(
+                        queue, "it may also deliver aborted records, because read_committed cannot be set: " + denial));
+        return mayLack(queue, BACKOFF) ? body.put("retry_backoff_ms", DEFAULT_BACKOFF_MS) : body;
+    }
+
+    /** Returns the message of a denial. */
+    private Optional<String> addIsolation(Entry queue) {
+        return ClusterView.unlessDenied(
+                () -> {
+                    if (!configsOf(queue).containsKey(ISOLATION)) {
+                        alter(queue, Map.of(ISOLATION, DEFAULT_ISOLATION));
+                    }
+                    return Optional.empty();
+                },
+                Optional::of);
+    }
+
+    /** Returns the end of the line for a PUT that gives the group these configs, if it lacks them and has queues. */
+    String sideEffect(Entry queue, String... configs) {
+        List<String> unset =
+                Stream.of(configs).filter(config -> mayLack(queue, config)).toList();
+        return unset.isEmpty() || reach(queue).isEmpty()
+                ? ""
+                : "; defaults for the group configs " + unset + reach(queue);
+    }
+
+    private void alter(Entry queue, Map<String, String> changes) {
+        String path = "/groups/" + queue.name() + "/configs:alter";
+        ObjectNode body = ApplyPlan.withConfigs("data", changes);
+        api.send("POST", path, body.deepCopy().put("validate_only", true));
+        plan.add(Phase.CHANGE, queue, "group configs " + changes + reach(queue), "POST", path, body);
+        configsOf(queue).putAll(changes);
+    }
+
+    private String reach(Entry queue) {
+        List<String> topics =
+                ClusterView.unlessDenied(() -> api.topicsWithQueueOf(queue.name()), denial -> List.of("all topics"));
+        return topics.isEmpty() ? "" : ", for its queues on " + String.join(", ", topics);
+    }
+
+    private boolean mayLack(Entry queue, String config) {
+        return ClusterView.unlessDenied(() -> !configsOf(queue).containsKey(config), denial -> true);
+    }
+
+    private Map<String, String> configsOf(Entry queue) {
+        return planned.computeIfAbsent("/groups/" + queue.name(), api::ownConfigs);
     }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Plans the readers of topics: their subscriptions and queues. A missing node stands for one that does not exist. */
@@ -23,15 +24,12 @@ final class ReaderPlanner {
     private static final JsonNode NONE = MissingNode.getInstance();
     private static final String FUNCTION = "function";
 
-    private final ClusterApi api;
+    private final ClusterView api;
     private final ApplyPlan plan;
     private final GroupPlanner groups;
     private final Function<String, Optional<String>> refusal;
 
-    /** The API lists only the queues of all topics together, so a plan asks at most once. */
-    private Optional<List<JsonNode>> allQueues = Optional.empty();
-
-    ReaderPlanner(ClusterApi api, ApplyPlan plan, GroupPlanner groups, Function<String, Optional<String>> refusal) {
+    ReaderPlanner(ClusterView api, ApplyPlan plan, GroupPlanner groups, Function<String, Optional<String>> refusal) {
         this.api = api;
         this.plan = plan;
         this.groups = groups;
@@ -39,16 +37,16 @@ final class ReaderPlanner {
     }
 
     /** @param partitions how many the topic has now; 0 if it is missing */
-    void add(Entry topic, int partitions) {
+    void add(Entry topic, int partitions, List<Entry> subscriptions, List<Entry> queues) {
         List<Entry> newCallers = new ArrayList<>();
-        for (Entry entry : topic.subscriptions()) {
+        for (Entry entry : subscriptions) {
             entry.naming(() -> {
                 JsonNode current = partitions == 0 ? NONE : api.find(entry.path());
                 addSubscription(topic, entry, current, partitions);
                 addCalls(entry, current, newCallers);
             });
         }
-        for (Entry entry : topic.queues()) {
+        for (Entry entry : queues) {
             entry.naming(() -> {
                 JsonNode current = partitions == 0 ? NONE : api.find(entry.path());
                 addQueue(entry, current);
@@ -62,24 +60,26 @@ final class ReaderPlanner {
     }
 
     private void addSubscription(Entry topic, Entry entry, JsonNode current, int partitions) {
-        String start = entry.start();
+        String start = entry.start(current.isMissingNode());
         entry.fields().required(FUNCTION, entry.fields().text(FUNCTION));
         ObjectNode body = entry.over(current, Entry.SUBSCRIPTION_SETTINGS);
         SubscriptionJson.check(new TopicName(topic.name()), entry.name(), body.toString());
         if (current.isMissingNode()) {
             body.put("start", start);
         }
-        if (!put(entry, entry.path(), current, body)
+        if (!put(entry, entry.path(), current, body, () -> "")
                 && current.path("partitions").size() < partitions) {
             plan.add(Phase.CREATE, entry, "finish its creation", "PUT", entry.path(), body);
         }
     }
 
     private void addQueue(Entry entry, JsonNode current) {
-        ObjectNode body = groups.settings(entry).put("start", entry.start());
+        ObjectNode body = groups.body(entry).put("start", entry.start(current.isMissingNode()));
         boolean getsLetters = groups.add(entry);
         if (current.isMissingNode()) {
-            plan.add(Phase.CREATE, entry, "create, " + differences(NONE, body), "PUT", entry.path(), body);
+            body.setAll(groups.addDefaults(entry));
+            String sideEffect = body.has("dead_letters") ? "" : groups.sideEffect(entry, GroupPlanner.LETTERS);
+            plan.add(Phase.CREATE, entry, "create, " + differences(NONE, body) + sideEffect, "PUT", entry.path(), body);
         } else if (getsLetters || (body.path("dead_letters").asBoolean(true) && lacksLetterTopic(current))) {
             // The PUT changes nothing else of a queue that exists.
             plan.add(Phase.CREATE, entry, "create its dead-letter topic", "PUT", entry.path(), body);
@@ -96,12 +96,17 @@ final class ReaderPlanner {
         ObjectNode body = entry.over(current, Entry.FUNCTION_SETTINGS);
         if (!body.isEmpty() || entry.isPaused()) {
             QueueFunctionJson.readPut(body.toString());
-            put(entry, entry.path() + "/function", current, body);
+            put(
+                    entry,
+                    entry.path() + "/function",
+                    current,
+                    body,
+                    () -> groups.sideEffect(entry, GroupPlanner.ISOLATION, GroupPlanner.BACKOFF));
         }
     }
 
     /** Plans the PUT of a subscription or a queue's function. Returns false if nothing differs. */
-    private boolean put(Entry entry, String path, JsonNode current, ObjectNode body) {
+    private boolean put(Entry entry, String path, JsonNode current, ObjectNode body, Supplier<String> sideEffect) {
         boolean isNew = !current.has(FUNCTION);
         if (isNew && entry.isPaused()) {
             body.put(SubscriptionJson.START_PAUSED, true);
@@ -111,7 +116,7 @@ final class ReaderPlanner {
             refusal.apply(body.path(FUNCTION).asText()).ifPresent(reason -> {
                 throw entry.refused(reason);
             });
-            plan.add(isNew ? Phase.CREATE : Phase.CHANGE, entry, change, "PUT", path, body);
+            plan.add(isNew ? Phase.CREATE : Phase.CHANGE, entry, change + sideEffect.get(), "PUT", path, body);
         }
         return !change.isEmpty();
     }
@@ -133,17 +138,17 @@ final class ReaderPlanner {
 
     private void refuseRenames(Entry topic, List<Entry> newCallers) {
         Map<String, JsonNode> others = new TreeMap<>();
+        List<Entry> subscriptions = topic.subscriptions();
+        List<Entry> queues = topic.queues();
         for (JsonNode other : api.list(topic.path() + "/subscriptions")) {
             String name = other.path("subscription_name").asText();
             // Nobody can declare a redrive, and it ends by itself.
-            if (!name.equals("redrive") && !declaresCalls(topic.subscriptions(), name)) {
+            if (!name.equals("redrive") && !declaresCalls(subscriptions, name)) {
                 others.put("subscription " + name, other);
             }
         }
-        allQueues = allQueues.or(() -> Optional.of(api.list("/queues")));
-        for (JsonNode other : allQueues.orElseThrow()) {
-            String name = other.path("group_id").asText();
-            if (other.path("topic_name").asText().equals(topic.name()) && !declaresCalls(topic.queues(), name)) {
+        for (String name : api.groupsWithQueueOn(topic.name())) {
+            if (!declaresCalls(queues, name)) {
                 JsonNode queue = api.find(topic.path() + "/queues/" + RestResourcePathAndName.encode(name));
                 others.put("queue " + name, queue.path(FUNCTION));
             }
@@ -196,7 +201,7 @@ final class ReaderPlanner {
         return StrictJsonMapper.read(value.toString());
     }
 
-    private static String shown(JsonNode value) {
+    static String shown(JsonNode value) {
         return value.isTextual() ? UrlSecrets.hide(value.textValue()) : value.toString();
     }
 }

@@ -70,7 +70,7 @@ final class TopicPlanner {
 
     private void create(Entry topic, Optional<Long> partitions, Map<String, String> configs) {
         // A queue or a subscription would create this topic so that no letter expires or is refused.
-        boolean isForLetters = topic.name().startsWith("dlq.") || topic.name().endsWith(".dead");
+        boolean isForLetters = isForLetters(topic);
         if (isForLetters) {
             DeadLetterTopics.CONFIGS.forEach(configs::putIfAbsent);
         }
@@ -82,6 +82,10 @@ final class TopicPlanner {
         String change = "create, partitions " + valid.path("partitions_count")
                 + (configs.isEmpty() ? "" : ", configs " + configs);
         plan.add(Phase.TOPIC, topic, change, "POST", "/topics", body);
+    }
+
+    static boolean isForLetters(Entry topic) {
+        return topic.name().startsWith("dlq.") || topic.name().endsWith(".dead");
     }
 
     private void configure(Entry topic, Map<String, String> configs) {

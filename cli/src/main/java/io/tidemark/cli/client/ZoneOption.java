@@ -44,6 +44,12 @@ public final class ZoneOption {
                     option + " takes a time, not an offset. If you mean that future year, write " + text.strip()
                             + "-01.");
         }
+        if (text.strip().matches("\\d{4}")) {
+            spec.commandLine()
+                    .getErr()
+                    .println("tidemark: " + option + " " + text.strip() + " is a year, and no offset. " + text.strip()
+                            + "-01 means the same, without this warning.");
+        }
         return time;
     }
 

@@ -16,10 +16,13 @@ import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Output;
 import io.tidemark.cli.client.Terminal;
+import io.tidemark.concurrent.DaemonThreadFactory;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,14 +56,18 @@ public final class ApplyCommand implements Runnable {
     @Override
     public void run() {
         Consumer<String> print = line -> Output.of(spec).println(Terminal.safe(line));
+        Consumer<String> note = line -> spec.commandLine().getErr().println(Terminal.safe(line));
+        Executor threads = Executors.newCachedThreadPool(new DaemonThreadFactory("apply"));
         try {
             JsonNode declaration = StrictJsonMapper.read(read());
-            ApplyPlan plan = ApplyPlan.of(declaration, routesOf(connection.connect()), ApplyCommand::refusal);
+            ApplyPlan plan = ApplyPlan.of(declaration, routesOf(connection.connect()), ApplyCommand::refusal, threads);
+            plan.warnings().forEach(warning -> note.accept("tidemark: " + warning));
+            plan.leftovers(threads).forEach(note);
             if (plan.changes().isEmpty()) {
-                spec.commandLine().getErr().println("Nothing differs.");
+                note.accept("Nothing differs.");
             } else if (isDryRun) {
                 plan.changes().forEach(print);
-                spec.commandLine().getErr().println("Nothing was changed, because of --dry-run.");
+                note.accept("Nothing was changed, because of --dry-run.");
             } else {
                 plan.run(print);
             }
@@ -95,7 +102,9 @@ public final class ApplyCommand implements Runnable {
             try {
                 return api.json(isOnce ? call : call.repeatable());
             } catch (CommandFailure e) {
-                int status = e instanceof ApiRefusal refusal && !refusal.isFromGateway() ? refusal.status() : 502;
+                int status = e instanceof ApiRefusal refusal && (!refusal.isFromGateway() || refusal.status() == 403)
+                        ? refusal.status()
+                        : 502;
                 throw new HttpErrorException(new HttpError(status, String.valueOf(e.getMessage())));
             }
         };

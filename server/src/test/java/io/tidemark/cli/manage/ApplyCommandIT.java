@@ -38,6 +38,26 @@ final class ApplyCommandIT {
                 .isEqualTo(new CommandResult(0, "topics.t.subscriptions.s: resume\ntopics.t.queues.q: resume\n", ""));
     }
 
+    @Test
+    void whatWasTakenOutOfTheFileIsNamed() throws IOException {
+        String caller = "'start':'latest','function':'" + SERVER.url() + "/'";
+        String all = """
+                {'topics':{'left':{'configs':{'retention.ms':-1,'cleanup.policy':'delete','tidemark.key.index':false},
+                  'subscriptions':{'a':{@,'paused':true,'filters':[{'key':['k']}]},'b':{@},'c':{@}},
+                  'queues':{'x':{@,'concurrency':2,'retry_backoff_ms':0,'dead_letters':false},'y':{@},'z':{'start':'latest'}}}}}""";
+        String less =
+                "{'topics':{'dlq.z':{},'left':{'subscriptions':{'a':{@},'c':{@}},'queues':{'x':{@},'z':{'start':'latest'}}}}}";
+        assertThat(apply(all.replace("@", caller), false).err()).isEmpty();
+
+        assertThat(apply(all.replace("@", caller), false).err()).isEqualTo("Nothing differs.\n");
+        assertThat(apply(less.replace("@", caller), false)).isEqualTo(new CommandResult(0, "", """
+                topics.left: not declared, and stays: config retention.ms=-1, subscription b, queue y
+                topics.left.subscriptions.a: not declared, and stays: filters [{"key":["k"]}], paused true
+                topics.left.queues.x: not declared, and stays: concurrency 2, dead_letters false, retry_backoff_ms 0
+                Nothing differs.
+                """));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ``                                        | The declaration is empty
