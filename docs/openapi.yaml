@@ -1201,7 +1201,7 @@ paths:
       summary: Send the dead letters to the function again
       description: |
         Sends the dead letters that exist now and were not sent again yet. The subscription `redrive` of the topic with
-        the dead letters shows the progress.
+        the dead letters shows the progress. If there is no new letter, the answer has a `warning`.
       responses:
         "200":
           description: the subscription
@@ -1409,6 +1409,7 @@ paths:
       description: |
         Sends the dead letters of this queue that exist now and were not sent again yet. One that fails again becomes a
         new letter. `function.redrive_lag` shows the progress. It also runs if the function was paused before.
+        If the dead-letter topic has no new letter, the answer has a `warning`.
       responses:
         "200":
           description: the queue
@@ -4487,6 +4488,9 @@ components:
           minimum: 0
         full:
           description: True if there are no records only because a partition is at its limit of locks; otherwise absent.
+          type: boolean
+        retry_backoff_unset:
+          description: True if the group has not set `tidemark.retry.backoff.ms`, not even to 0; otherwise absent.
           type: boolean
         data:
           type: array

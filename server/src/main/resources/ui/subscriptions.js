@@ -165,7 +165,7 @@ function askToRedrive(subscription, letters, after) {
     title: `Redrive the dead letters of ${subscription.subscription_name}?`,
     content: h('p', {}, 'The function gets each dead letter that no earlier redrive has sent. A record that fails again becomes a new dead letter.'),
     verb: 'Redrive',
-    change: () => post(`${pathOf(subscription)}:redrive`, {}).then(() => `The redrive has started, as the subscription "redrive" of ${letters}.`),
+    change: () => post(`${pathOf(subscription)}:redrive`, {}).then(({ warning }) => warning ?? `The redrive has started, as the subscription "redrive" of ${letters}.`),
     after,
   });
 }

@@ -65,7 +65,7 @@ final class QueuePoll {
                         ? queues.receive(
                                 queue, request.acknowledgements(), json.limits(request.limit(), invocation.deadline()))
                         : queues.acknowledge(queue, request.acknowledgements())
-                                .map(applied -> new Received(List.of(), applied, quotaPause, false, Map.of())));
+                                .map(applied -> new Received(List.of(), applied, quotaPause, false, Map.of(), false)));
         request = request.withoutAcknowledgements();
         results.addAll(received.results());
         invocation.add(InvocationMetric.RECORDS, received.records().size());
@@ -74,7 +74,8 @@ final class QueuePoll {
         // The wait of a long poll counts as the worker's pause.
         Duration retryAfter =
                 Duration.ofMillis(Math.max(0, pauseMs - request.maxWait().toMillis()));
-        Received answer = new Received(received.records(), results, retryAfter, received.isFull(), Map.of());
+        Received answer = new Received(
+                received.records(), results, retryAfter, received.isFull(), Map.of(), received.isBackoffUnset());
         ApiReply reply = ApiReply.json(200, DeliveryJson.received(queue, answer, json));
         leftMs = Math.min(
                 leftMs, Duration.between(service.clock().instant(), end).toMillis());

@@ -76,7 +76,7 @@ final class QueueRoutes {
                 "resumeQueue",
                 request -> control(request, functions::resume),
                 "redriveQueue",
-                request -> control(request, functions::redrive));
+                this::redrive);
     }
 
     static QueueName name(ApiRequest request) {
@@ -177,6 +177,22 @@ final class QueueRoutes {
     private ApiReply deleteFunction(ApiRequest request) {
         HttpErrorConverter.valueOf(functions.delete(name(request)));
         return ApiReply.noContent();
+    }
+
+    /** The lag in the answer cannot show that there was nothing to send, because a quick redrive has ended by then. */
+    private ApiReply redrive(ApiRequest request) {
+        Optional<QueueFunction.Redrive> before = lastRedrive(request);
+        ApiReply reply = control(request, functions::redrive);
+        return reply.withWarning(lastRedrive(request)
+                .filter(now -> now.end()
+                        <= before.filter(last -> last.letters().equals(now.letters()))
+                                .map(QueueFunction.Redrive::next)
+                                .orElse(0L))
+                .map(now -> SubscriptionJson.NOTHING_TO_REDRIVE));
+    }
+
+    private Optional<QueueFunction.Redrive> lastRedrive(ApiRequest request) {
+        return HttpErrorConverter.valueOf(functions.find(name(request))).flatMap(QueueFunction::redrive);
     }
 
     private ApiReply control(ApiRequest request, Function<QueueName, ResultOrError<QueueName>> action) {

@@ -3,6 +3,7 @@ package io.tidemark.queue;
 import io.tidemark.admin.GroupStore;
 import io.tidemark.concurrent.HeapShare;
 import io.tidemark.delivery.DeadLetterTopics;
+import io.tidemark.group.GroupConfigKey;
 import io.tidemark.layout.UnreadableItemException;
 import io.tidemark.log.IdlePause;
 import io.tidemark.log.ListOffsetsService;
@@ -229,7 +230,11 @@ public final class QueueService {
         }
 
         private ResultOrError<Received> answerWithoutPause() {
-            return ResultOrError.of(new Received(records, results(), Duration.ZERO, false, Map.of()));
+            return ResultOrError.of(new Received(records, results(), Duration.ZERO, false, Map.of(), isBackoffUnset()));
+        }
+
+        private boolean isBackoffUnset() {
+            return !queue.config().isSet(GroupConfigKey.RETRY_BACKOFF);
         }
 
         private ResultOrError<Received> emptyAnswer(WorkFinder.Hint hint) {
@@ -243,7 +248,12 @@ public final class QueueService {
             }
             boolean isFull = plans.stream().anyMatch(SharePlan::isFull);
             return ResultOrError.of(new Received(
-                    List.of(), results(), IdlePause.jittered(pause, environment.random()), isFull, watched));
+                    List.of(),
+                    results(),
+                    IdlePause.jittered(pause, environment.random()),
+                    isFull,
+                    watched,
+                    isBackoffUnset()));
         }
 
         List<Result> results() {

@@ -15,13 +15,15 @@ import java.util.Map;
  * @param isFull whether there are no records only because a partition is at its limit of locks
  * @param watched the offsets that an empty receive has seen. A change of them is a reason to ask again at once. It has
  *     none if the queue has a board, because that would not show the change yet.
+ * @param isBackoffUnset whether the group has not chosen a wait after a release, not even 0
  */
 public record Received(
         List<ReceivedRecord> records,
         List<Acknowledgement.Result> results,
         Duration retryAfter,
         boolean isFull,
-        Map<TopicPartition, PartitionOffsets> watched) {
+        Map<TopicPartition, PartitionOffsets> watched,
+        boolean isBackoffUnset) {
     public Received {
         records = List.copyOf(records);
         results = List.copyOf(results);

@@ -27,6 +27,10 @@ public final class SubscriptionJson {
     /** With this field, a new subscription or function of a queue gets no call before a request could pause it. */
     public static final String START_PAUSED = "start_paused";
 
+    /** The warning of a redrive, also that of a queue. */
+    public static final String NOTHING_TO_REDRIVE =
+            "Nothing to send: there is no new dead letter, and a redrive sends each letter only once.";
+
     private static final int MAX_FUNCTION_LENGTH = 500;
 
     private final String clusterId;

@@ -11,7 +11,9 @@ import io.tidemark.api.json.TimestampParser;
 import io.tidemark.delivery.SubscriptionService;
 import io.tidemark.delivery.SubscriptionStatus;
 import io.tidemark.layout.Subscription;
+import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.record.ResultOrError;
+import io.tidemark.topic.TopicName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,7 +114,22 @@ public final class SubscriptionRoutes {
     }
 
     private ApiReply redrive(ApiRequest request) {
+        Optional<TopicName> letters =
+                HttpErrorConverter.valueOf(describe(request)).subscription().deadLetters();
+        long sentUpTo = letters.flatMap(this::redriveCursor)
+                .map(SubscriptionCursor::next)
+                .orElse(0L);
         HttpErrorConverter.valueOf(subscriptions.redrive(request.topic(), request.variable(NAME)));
-        return reply(200, request);
+        return reply(200, request)
+                .withWarning(letters.flatMap(this::redriveCursor)
+                        .flatMap(SubscriptionCursor::until)
+                        .filter(end -> end <= sentUpTo)
+                        .map(end -> SubscriptionJson.NOTHING_TO_REDRIVE));
+    }
+
+    private Optional<SubscriptionCursor> redriveCursor(TopicName letters) {
+        return subscriptions.describe(letters, "redrive") instanceof ResultOrError.Success<SubscriptionStatus> found
+                ? found.value().partitions().stream().findFirst().map(SubscriptionStatus.Progress::cursor)
+                : Optional.empty();
     }
 }

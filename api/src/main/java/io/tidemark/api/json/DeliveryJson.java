@@ -28,6 +28,9 @@ public final class DeliveryJson {
             if (received.isFull()) {
                 json.writeBooleanField("full", true);
             }
+            if (received.isBackoffUnset()) {
+                json.writeBooleanField("retry_backoff_unset", true);
+            }
             json.writeArrayFieldStart("data");
             for (ReceivedRecord each : received.records()) {
                 json.writeStartObject();

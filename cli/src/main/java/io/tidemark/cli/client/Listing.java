@@ -68,6 +68,10 @@ public final class Listing {
         }
     }
 
+    public void warn(String text) {
+        spec.commandLine().getErr().println("tidemark: " + Terminal.safe(text));
+    }
+
     /** Prints what a command has done. */
     public void say(String text) {
         Output.of(spec).println(Terminal.safe(text));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
 import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.ApiRefusal;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.client.Listing;
@@ -162,6 +163,21 @@ public final class QueuesCommand implements Runnable {
                 .ifPresent(wanted -> listing.say(
                         "The group keeps its wait of " + waitMs + " ms. Change it with tidemark groups configure "
                                 + name.group + " tidemark.retry.backoff.ms=" + wanted.toMillis()));
+        if (waitMs == 0 && retryBackoff.isEmpty() && !hasSetWait(api, name.group)) {
+            listing.warn("the group sets no wait, so a short outage can use up all deliveries of a record."
+                    + " Set tidemark.retry.backoff.ms with \"tidemark groups configure\", to 10s or 0.");
+        }
+    }
+
+    /** A user who may create a queue need not have the right to see the configs. */
+    private static boolean hasSetWait(ApiClient api, String group) {
+        try {
+            return api.list("/groups/" + ApiCall.encode(group) + "/configs").stream()
+                    .anyMatch(config -> config.path("name").asText().equals("tidemark.retry.backoff.ms")
+                            && !config.path("is_default").asBoolean());
+        } catch (ApiRefusal e) {
+            return false;
+        }
     }
 
     @Command(description = "take records of one partition, as a worker does; each call counts as a delivery")
@@ -318,15 +334,18 @@ public final class QueuesCommand implements Runnable {
 
     @Command(description = "send the dead letters of a queue to its function again")
     void redrive(@Mixin Name name) {
-        control(name, "redrive");
-        listing.say(
-                "Sending the dead letters of " + name.group + " again. tidemark queues describe shows the progress.");
+        JsonNode queue = control(name, "redrive");
+        listing.say(queue.path("warning")
+                .asText("Sending the dead letters of " + name.group
+                        + " that no earlier redrive has sent. tidemark queues describe shows the progress."));
+        listing.say("A redrive closes no letter. They stay open for the queue " + name.group + " of "
+                + queue.path("dead_letter_topic").asText() + ", whose workers would handle them again.");
     }
 
-    private void control(Name name, String action) {
-        connection
+    private JsonNode control(Name name, String action) {
+        return connection
                 .connect()
-                .bytes(ApiCall.json("POST", name.path() + ":" + action, JsonNodeFactory.instance.objectNode()));
+                .json(ApiCall.json("POST", name.path() + ":" + action, JsonNodeFactory.instance.objectNode()));
     }
 
     @Command(description = "delete a queue; the records and the dead letters stay")
@@ -335,7 +354,7 @@ public final class QueuesCommand implements Runnable {
         listing.say("Deleted the queue " + name.group + ".");
     }
 
-    private static String pathOf(String topic, String group) {
+    static String pathOf(String topic, String group) {
         return ApiCall.topicPath(topic) + "/queues/" + ApiCall.encode(group);
     }
 }

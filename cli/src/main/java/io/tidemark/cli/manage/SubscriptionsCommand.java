@@ -240,8 +240,10 @@ public final class SubscriptionsCommand implements Runnable {
     }
 
     private void act(Name name, String action, String done) {
-        connection.connect().bytes(new ApiCall("POST", name.path() + ":" + action, Map.of(), Bytes.EMPTY, false));
-        listing.say(done + " the subscription " + name.name + ".");
+        JsonNode answer = connection
+                .connect()
+                .json(new ApiCall("POST", name.path() + ":" + action, Map.of(), Bytes.EMPTY, false));
+        listing.say(answer.path("warning").asText(done + " the subscription " + name.name + "."));
     }
 
     private static JsonNode withLag(JsonNode subscription) {

@@ -12,6 +12,7 @@ import io.tidemark.store.ConditionWaiter;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -236,10 +237,24 @@ class ManageCommandsIT {
         assertThat(run("queues describe letters sorters")).contains("\"state\":\"PAUSED\"");
         assertThat(run("queues resume letters sorters")).contains("Resumed");
         assertThat(run("queues describe letters sorters")).doesNotContain("PAUSED");
-        assertThat(run("queues redrive letters sorters")).contains("Sending the dead letters");
+        assertThat(run("queues redrive letters sorters")).startsWith("Nothing to send");
         run("queues remove-function letters sorters");
         assertThat(run("queues describe letters sorters")).contains("\"function\":null");
         run("queues delete letters sorters");
+    }
+
+    @Test
+    void newQueueWarnsUnlessItsGroupSetsAWait() {
+        run("topics create waits");
+        run("groups configure hasty tidemark.retry.backoff.ms=0");
+
+        assertThat(result("queues create waits careless").err())
+                .contains("sets no wait")
+                .hasLineCount(1);
+        assertThat(result("queues create waits hasty").err()).isEmpty();
+        assertThat(result("queues create waits quick --retry-backoff-ms 0").err())
+                .isEmpty();
+        List.of("careless", "hasty", "quick").forEach(group -> run("queues delete waits " + group));
     }
 
     @Test
