@@ -9,6 +9,7 @@ import io.tidemark.cli.client.ConnectionOptions;
 import io.tidemark.cli.load.LoadCommand;
 import io.tidemark.cli.manage.ApplyCommand;
 import io.tidemark.cli.manage.CostCommand;
+import io.tidemark.cli.manage.EraseCommand;
 import io.tidemark.cli.manage.GroupsCommand;
 import io.tidemark.cli.manage.QueuesCommand;
 import io.tidemark.cli.manage.QuotasCommand;
@@ -38,6 +39,7 @@ final class Commands {
             LocalCommand.class,
             LoadCommand.class,
             WriteCommand.class,
+            EraseCommand.class,
             ReadCommand.class,
             TailCommand.class,
             HistogramCommand.class,

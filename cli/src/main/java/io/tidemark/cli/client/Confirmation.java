@@ -23,14 +23,21 @@ public final class Confirmation {
 
     /** Throws unless the answer is yes. Does not ask if input or output is redirected, as in a script. */
     public void require(Supplier<String> question) {
-        if (yes || !(Terminal.givesInput() && Terminal.showsOutput() && Terminal.showsErrors())) {
+        if (Terminal.givesInput() && Terminal.showsOutput() && Terminal.showsErrors()) {
+            requireAlways(question);
+        }
+    }
+
+    /** Also asks in a script. The end of the input means no. */
+    public void requireAlways(Supplier<String> question) {
+        if (yes) {
             return;
         }
         PrintWriter err = spec.commandLine().getErr();
         err.print(Terminal.safe(question.get()) + " [y/N] ");
         err.flush();
         if (!answer().matches("(?i)\\s*y(es)?\\s*")) {
-            throw new CommandFailure("Nothing was deleted.");
+            throw new CommandFailure("Nothing was deleted." + (Terminal.givesInput() ? "" : " A script needs --yes."));
         }
     }
 

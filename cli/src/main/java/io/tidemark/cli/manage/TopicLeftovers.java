@@ -29,13 +29,30 @@ final class TopicLeftovers {
                         .toList());
     }
 
-    private static List<String> deadLetters(String topic, ApiClient api) {
+    static List<String> deadLetters(String topic, ApiClient api) {
         return unlessRefused(
                 "The dead letters of its subscriptions stay, if it has any.",
                 () -> api.list(ApiCall.topicPath(topic) + "/subscriptions").stream()
                         .map(found ->
                                 topic + "." + found.path("subscription_name").asText() + ".dead")
                         .filter(letters -> api.find(ApiCall.topicPath(letters)).isPresent())
+                        .map(letters -> "The topic " + letters + " stays, with the dead letters.")
+                        .toList());
+    }
+
+    static List<String> lettersOfQueues(String topic, ApiClient api) {
+        return unlessRefused(
+                "The dead letters of its queues stay, if it has any.",
+                () -> api.list("/queues").stream()
+                        .filter(queue -> queue.path("topic_name").asText().equals(topic))
+                        .flatMap(queue ->
+                                api
+                                        .find(QueuesCommand.pathOf(
+                                                topic, queue.path("group_id").asText()))
+                                        .stream())
+                        .flatMap(queue -> Stream.ofNullable(
+                                queue.path("dead_letter_topic").textValue()))
+                        .distinct()
                         .map(letters -> "The topic " + letters + " stays, with the dead letters.")
                         .toList());
     }
@@ -50,7 +67,7 @@ final class TopicLeftovers {
     }
 
     /** A user who may delete a topic need not have the right to see what belongs to it. */
-    private static List<String> unlessRefused(String otherwise, Supplier<List<String>> sentences) {
+    static List<String> unlessRefused(String otherwise, Supplier<List<String>> sentences) {
         try {
             return sentences.get();
         } catch (ApiRefusal e) {

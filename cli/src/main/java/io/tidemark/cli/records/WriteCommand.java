@@ -128,6 +128,12 @@ public final class WriteCommand implements Callable<Integer> {
         time.ifPresent(
                 text -> record.put("timestamp", times.parse("--time", text).toString()));
         ApiClient api = connection.connect();
+        if (format.tombstone) {
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "tidemark: a tombstone reaches one partition. \"tidemark erase\" finds all that have the key.");
+        }
         conditional = ifEnd.map(offset -> new ConditionalWrite(api, topic, offset, sameKey));
         if (readsLines()) {
             writeLines(api, record);

@@ -311,7 +311,8 @@ class RecordCommandsIT {
     }
 
     private static void write(byte[] input, String... arguments) {
-        assertThat(withInput(input, "write", arguments).err()).isEmpty();
+        assertThat(withInput(input, "write", arguments).err())
+                .matches(List.of(arguments).contains("--tombstone") ? ".*tidemark erase.*\n" : "");
     }
 
     private static CommandResult withInput(byte[] input, String command, String... arguments) {

@@ -1,0 +1,167 @@
+package io.tidemark.cli.manage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tidemark.api.route.StrictUtf8Codec;
+import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Confirmation;
+import io.tidemark.cli.client.ConnectionOptions;
+import io.tidemark.cli.client.Listing;
+import io.tidemark.cli.client.Terminal;
+import io.tidemark.record.Bytes;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command {@code tidemark erase}: writes a tombstone to each partition that has a key. */
+@Command(
+        name = "erase",
+        description = "erase the records of one key from all partitions of a compacted topic",
+        footer = {
+            "It searches the topic, asks, and writes a tombstone to each partition that has exactly this key.",
+            "",
+            "  tidemark erase customers --key c-17"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class EraseCommand implements Runnable {
+    @Spec
+    CommandSpec spec;
+
+    @Parameters(paramLabel = "TOPIC")
+    String topic;
+
+    @Option(
+            names = {"-k", "--key"},
+            paramLabel = "TEXT",
+            description = "the key, as it is stored")
+    Optional<String> text = Optional.empty();
+
+    @Option(names = "--key-base64", paramLabel = "BYTES", description = "a key that is no text, or has a schema")
+    Optional<String> base64 = Optional.empty();
+
+    @Mixin
+    Confirmation confirmation;
+
+    @Mixin
+    Listing listing;
+
+    @Mixin
+    ConnectionOptions connection;
+
+    @Override
+    public void run() {
+        Bytes key = key();
+        ApiClient api = connection.connect();
+        Map<String, String> configs = new HashMap<>();
+        api.list(ApiCall.topicPath(topic) + "/configs")
+                .forEach(config -> configs.put(
+                        config.path("name").asText(), config.path("value").asText()));
+        if (!configs.getOrDefault("cleanup.policy", "").contains("compact")) {
+            throw new CommandFailure(
+                    "The topic " + topic + " is not compacted, so a tombstone erases nothing."
+                            + " cleanup.policy=compact would also remove the history of all other keys. \"tidemark topics trim\" deletes the oldest records.");
+        }
+        KeyCounts found = KeyCounts.of(api, topic, key);
+        show(found);
+        ErasureOutlook outlook = new ErasureOutlook(api, topic, configs);
+        if (!found.partitions().isEmpty()) {
+            long records = found.partitions().values().stream()
+                    .mapToLong(Long::longValue)
+                    .sum();
+            confirmation.requireAlways(() -> "Erase " + PartitionRange.count(records) + " of " + topic + "?");
+            Map<Integer, Long> tombstones = new TreeMap<>();
+            found.partitions()
+                    .keySet()
+                    .forEach(partition -> tombstones.put(partition, writeTombstone(api, partition, key)));
+            listing.summarize("Wrote a tombstone to each of these partitions: " + tombstones.keySet() + ".");
+            outlook.times(tombstones, Instant.now()).forEach(listing::summarize);
+        }
+        outlook.copies().forEach(listing::summarize);
+    }
+
+    private Bytes key() {
+        if (text.isPresent() == base64.isPresent()) {
+            throw new ParameterException(spec.commandLine(), "give either --key or --key-base64");
+        }
+        try {
+            return text.map(Bytes::utf8)
+                    .orElseGet(() -> Bytes.wrap(Base64.getDecoder().decode(base64.orElseThrow())));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--key-base64 is not base64: the key tea is dGVh");
+        }
+    }
+
+    private void show(KeyCounts found) {
+        if (found.partitions().isEmpty()) {
+            listing.summarize("No record of " + topic + " has exactly this key. Nothing was written.");
+        } else {
+            listing.print(
+                    found.partitions().entrySet().stream()
+                            .map(count -> JsonNodeFactory.instance
+                                    .objectNode()
+                                    .put("partition_id", count.getKey())
+                                    .put("records", count.getValue()))
+                            .toList(),
+                    "partition_id",
+                    "records");
+        }
+        found.spellings()
+                .forEach((other, records) -> listing.summarize("Another spelling stays, with "
+                        + PartitionRange.count(records) + ". If it is the same person, run: " + commandFor(other)));
+        if (found.unreadSpellings() > 0) {
+            listing.summarize(
+                    "Another spelling stays in " + PartitionRange.count(found.unreadSpellings())
+                            + ", too large for HTTP. \"tidemark read --key\" names the offsets, and a Kafka client shows the key.");
+        }
+    }
+
+    private String commandFor(Bytes key) {
+        String option = StrictUtf8Codec.decode(key.toByteArray())
+                .filter(plain -> Terminal.safe(plain).equals(plain))
+                .map(plain -> "--key=" + forShell(plain))
+                .orElseGet(() -> "--key-base64=" + Base64.getEncoder().encodeToString(key.toByteArray()));
+        String server = spec.commandLine().getParseResult().matchedOptions().stream()
+                .filter(given -> given.longestName().matches("--(url|user|ca|sign)"))
+                .distinct()
+                .flatMap(given ->
+                        given.stringValues().stream().map(value -> " " + given.longestName() + "=" + forShell(value)))
+                .collect(Collectors.joining());
+        return "tidemark erase "
+                + (topic.startsWith("-") ? option + server + " -- " + topic : topic + " " + option + server);
+    }
+
+    private static String forShell(String word) {
+        return word.matches("[\\w.:/-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    /** Returns the offset. A second tombstone does no harm, so the request needs no idempotency key. */
+    private long writeTombstone(ApiClient api, int partition, Bytes key) {
+        ObjectNode record = JsonNodeFactory.instance.objectNode().put("partition_id", partition);
+        record.putObject("key").put("type", "BINARY").put("data", key.toByteArray());
+        try {
+            JsonNode result = api.json(ApiCall.json("POST", ApiCall.topicPath(topic) + "/records", record)
+                    .repeatable());
+            if (result.path("error_code").asInt() != 200) {
+                throw new CommandFailure(result.path("message").asText());
+            }
+            return result.path("offset").asLong();
+        } catch (CommandFailure e) {
+            throw new CommandFailure("The key is not erased from partition " + partition
+                    + " on, so run the command again. " + e.getMessage());
+        }
+    }
+}

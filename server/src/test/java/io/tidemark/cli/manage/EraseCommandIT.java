@@ -1,0 +1,196 @@
+package io.tidemark.cli.manage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.tidemark.Exhaustive;
+import io.tidemark.cli.CommandResult;
+import io.tidemark.testing.TidemarkServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class EraseCommandIT {
+    @AutoClose
+    private static final TidemarkServer SERVER = TidemarkServer.start();
+
+    private final String topic = "t" + UUID.randomUUID();
+
+    @Test
+    void eachPartitionWithExactlyTheKeyGetsATombstone() {
+        create("max.compaction.lag.ms=1d");
+        run("v\n".repeat(15_001), "write TOPIC -k o'k -p 0");
+        run("", "write TOPIC v -k \"o'k\" -p 1");
+        run("", "write TOPIC v -k o'k -p 2");
+        run("", "queues create TOPIC mailers");
+        Instant before = Instant.now();
+
+        CommandResult result = run("y\n", "erase TOPIC --key o'k");
+
+        assertThat(result.out())
+                .isEqualTo("{\"partition_id\":0,\"records\":15001}\n{\"partition_id\":2,\"records\":1}\n");
+        assertThat(result.err())
+                .contains(
+                        "Erase 15,002 records",
+                        "dlq.mailers stays",
+                        "tidemark erase " + topic + " --key='\"o'\\''k\"' --url=" + SERVER.url() + "\n");
+        assertThat(Pattern.compile("gone by (\\S+Z)")
+                        .matcher(result.err())
+                        .results()
+                        .map(time -> Duration.between(before, Instant.parse(time.group(1)))
+                                .toDays()))
+                .containsExactly(5L, 6L);
+        assertThat(lastValues()).containsExactly("\n", "v\n", "\n");
+        assertThat(run("", "erase TOPIC --key o'k -y").out()).contains("15002", "\"records\":2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            compact | --key k             | 1 | A script needs --yes
+            compact | --key K -y          | 0 | No record of
+            compact | --key= -y           | 2 | needs a value
+            compact | -k base64:aw== -y   | 0 | --key=k
+            compact | --key-base64 ! -y   | 2 | is not base64
+            compact | -y                  | 2 | give either
+            delete  | --key k -y          | 1 | is not compacted
+            """)
+    void nothingIsWrittenWithoutConsentOrMatchOrCompaction(String policy, String options, int status, String message) {
+        run("", "topics create TOPIC -p 3 cleanup.policy=" + policy);
+        run("", "write TOPIC v -k k -p 1");
+
+        CommandResult result = result("", "erase TOPIC " + options);
+
+        assertThat(result.err()).contains(message);
+        assertThat(result.status()).isEqualTo(status);
+        assertThat(lastValues()).containsExactly("", "v\n", "");
+    }
+
+    @Test
+    void openTransactionAndMissingConfigAreNamed() {
+        create("tidemark.key.index=true");
+        try (KafkaProducer<String, String> producer = producer("transactional.id", "importer")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            assertThat(producer.send(new ProducerRecord<>(topic, 1, "k", "v"))).succeedsWithin(Duration.ofMinutes(5));
+
+            assertThat(run("", "erase TOPIC --key-base64 aw== --yes").err())
+                    .contains(
+                            "Partition 1 keeps the key while a transaction is open from offset 0 (importer)",
+                            "max.compaction.lag.ms=1d")
+                    .doesNotContain("gone by");
+        }
+    }
+
+    @Test
+    @Exhaustive
+    void tableIsNamedWithItsDefaultHold() {
+        create("tidemark.table.enable=true");
+        run("", "write TOPIC v -k k");
+
+        assertThat(run("", "erase TOPIC -k k -y").err()).contains("by up to 168 hours", "Its table stays");
+    }
+
+    @Test
+    @Exhaustive
+    void recordsThatAreTooLargeForHttpAreFoundByTheirKey() {
+        create("max.message.bytes=4000000");
+        try (KafkaProducer<String, String> producer = producer("compression.type", "gzip")) {
+            List<String> keys = List.of("k", "\"k\"", "other");
+            keys.forEach(key -> assertThat(
+                            producer.send(new ProducerRecord<>(topic, keys.indexOf(key), key, "v".repeat(7_000_000))))
+                    .succeedsWithin(Duration.ofMinutes(5)));
+        }
+
+        assertThat(run("", "erase TOPIC -k k -y").err())
+                .contains("partitions: [0].", "Another spelling stays in 1 record");
+    }
+
+    @Test
+    void searchThatLosesRecordsFailsAndWritesNothing() throws IOException {
+        create("max.compaction.lag.ms=1d");
+        run("v\n".repeat(5_002), "write TOPIC -k k -p 0");
+        HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        HttpServer relay = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        relay.createContext("/", exchange -> {
+            String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            if (body.contains("page_token")) {
+                run("", "topics configure TOPIC cleanup.policy=compact,delete");
+                run("", "topics trim TOPIC -p 0 -o 5001");
+            }
+            HttpResponse<byte[]> answer = client.sendAsync(
+                            HttpRequest.newBuilder(SERVER.url().resolve(exchange.getRequestURI()))
+                                    .header("Content-Type", "application/json")
+                                    .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofString(body))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofByteArray())
+                    .join();
+            exchange.sendResponseHeaders(answer.statusCode(), answer.body().length);
+            exchange.getResponseBody().write(answer.body());
+            exchange.close();
+        });
+        relay.start();
+        try {
+            CommandResult result = CommandResult.of(
+                    "erase",
+                    topic,
+                    "--key=k",
+                    "-y",
+                    "--url=http://127.0.0.1:" + relay.getAddress().getPort());
+
+            assertThat(result.err()).contains("The search is incomplete", "deleted meanwhile");
+            assertThat(result.status()).isOne();
+            assertThat(lastValues()).containsExactly("v\n", "", "");
+        } finally {
+            relay.stop(0);
+        }
+    }
+
+    private static KafkaProducer<String, String> producer(String config, String value) {
+        return new KafkaProducer<>(
+                Map.of("bootstrap.servers", SERVER.bootstrapServers(), "max.request.size", 8_000_000, config, value),
+                new StringSerializer(),
+                new StringSerializer());
+    }
+
+    private void create(String config) {
+        run("", "topics create TOPIC -p 3 cleanup.policy=compact " + config);
+    }
+
+    private Stream<String> lastValues() {
+        return Stream.of(0, 1, 2)
+                .map(partition -> run("", "read TOPIC -o -1 --format value -p " + partition)
+                        .out());
+    }
+
+    private CommandResult run(String input, String line) {
+        CommandResult result = result(input, line);
+        assertThat(result.status()).as("%s: %s", line, result.err()).isZero();
+        return result;
+    }
+
+    private CommandResult result(String input, String line) {
+        String[] words = (line.replace("TOPIC", topic) + " --url " + SERVER.url()).split(" ", -1);
+        return CommandResult.withInput(
+                input.getBytes(UTF_8), () -> CommandResult.of(words[0], Arrays.copyOfRange(words, 1, words.length)));
+    }
+}
