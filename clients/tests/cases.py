@@ -1086,6 +1086,19 @@ class Queues(Case):
         routes = Counter(request.path.rpartition(":")[2] for request in self.proxy.requests)
         self.assertEqual((routes["receive"], routes["acknowledge"]), (6, 1))
 
+    @only_on("server", "functions")
+    def test_work_warns_once_if_the_group_sets_no_wait(self):
+        self.create()
+        self.write(*"abc")
+        for name, settings, count in ("unset", {}, 1), ("zero", {"retry_backoff_ms": 0}, 0), ("new", None, 0):
+            group = f"{self.topic}-{name}"
+            if settings is not None:
+                self.directly("PUT", f"/topics/{self.topic}/queues/{group}", {"start": "earliest", **settings})
+
+            logged = self.warnings("work", group=group, log=str(self.calls), stop_after=3)
+
+            self.assertEqual(logged.count(f"{group} sets no wait"), count)
+
     def test_failure_releases_and_reject_makes_a_letter_with_its_reason(self):
         self.create()
         self.write("fail", "reject", "fine")
@@ -1276,6 +1289,54 @@ class Events(Case):
 
     def test_queue_goes_on_and_says_so(self):
         self.assertEqual(self.event(deliveryCount=1), (4, {**self.failures(8, 10), "othersHandled": True}))
+
+    def calls_around_a_pause(self, path, values, repeated, **settings):
+        """Returns what the handler gets in the first call, where "busy" asks for a pause, and afterwards."""
+        if self.language == "java":
+            self.skipTest("a handler in Java returns nothing")
+        self.write(*values)
+        calls, do = [], self.do
+
+        class Function(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                event = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+                results = {} if calls else {"busy": {"statusCode": 429, "headers": {"Retry-After": "1"}}}
+                result = do("event", event=event, results=results, brief=True)
+                calls.append([row[2] for row in result["seen"]])
+                self.send_response(200)
+                self.end_headers()
+                self.wfile.write(json.dumps(result["answer"]).encode())
+
+            def log_message(self, *_):
+                pass
+
+        with http.server.HTTPServer(("127.0.0.1", 0), Function) as function:
+            function.timeout = rig.PATIENCE_S
+            self.directly("PUT", path, {"function": f"http://127.0.0.1:{function.server_port}", **settings})
+            for _ in range(1 + repeated):
+                if sum(map(len, calls[1:])) < repeated:
+                    function.handle_request()
+        self.directly("DELETE", path)
+        return [calls[0], sorted(itertools.chain(*calls[1:]))]
+
+    @only_on("server")
+    def test_pause_of_a_subscription_repeats_its_record_and_uses_no_try(self):
+        self.create()
+        path = f"/topics/{self.topic}/subscriptions/s"
+
+        calls = self.calls_around_a_pause(path, ["a", "busy", "b"], 2, start="earliest", tries=1)
+
+        self.assertEqual(calls, [["a", "busy"], ["b", "busy"]])
+
+    @only_on("server")
+    def test_pause_of_a_queue_repeats_no_finished_record(self):
+        self.create()
+        path = f"/topics/{self.topic}/queues/{self.topic}"
+        self.directly("PUT", path, {"start": "earliest"})
+
+        calls = self.calls_around_a_pause(path + "/function", ["a", "fail", "b", "busy", "c"], 3, concurrency=1)
+
+        self.assertEqual(calls, [["a", "fail", "b", "busy"], ["busy", "c", "fail"]])
 
     def test_other_event_is_an_error(self):
         self.fails("has no records", "event", event={"Records": []})

@@ -147,7 +147,8 @@ async function run(job) {
       return work(job.letters ? await topic.queue(job.group).deadLetters() : topic.queue(job.group), job, topic);
     case "event": {
       const seen = [];
-      return { answer: await onRecords((record) => seen.push(shown(record, job)) && handle(record))(job.event), seen };
+      const handler = (record) => seen.push(shown(record, job)) && (handle(record) ?? job.results?.[record.text]);
+      return { answer: await onRecords(handler)(job.event), seen };
     }
     case "make_event":
       return TopicRecord.event(...[...recordsOf(job)].map(({ value, ...rest }, offset) => TopicRecord.of(value, { ...rest, offset })));

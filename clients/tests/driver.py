@@ -151,8 +151,9 @@ def run(job):
                 return work(queue.dead_letters() if job.get("letters") else queue, job, producer)
         case "event":
             seen = []
-            answer = on_records(lambda record: (seen.append(shown(record, job)), handle(record)))(job["event"], None)
-            return {"answer": answer, "seen": seen}
+            results = job.get("results", {})
+            function = on_records(lambda r: seen.append(shown(r, job)) or handle(r) or results.get(r.text))
+            return {"answer": function(job["event"], None), "seen": seen}
         case "make_event":
             records = [new_record(each) for each in job["records"]]
             return TopicRecord.event(

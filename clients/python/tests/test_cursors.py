@@ -96,3 +96,17 @@ def test_option_that_contradicts_the_cursor_gets_a_warning(topic, caplog, call):
     assert caplog.messages == [
         "A cursor keeps the selection of its first read, so this call ignores: partition, search."
     ]
+
+
+@pytest.mark.parametrize("call", ["read", "follow"])
+def test_explicit_none_for_a_key_warns_once(topic, call, caplog, monkeypatch):
+    monkeypatch.setattr("tidemark._log._warned", {})
+    read = getattr(topic, call)
+    for options in {}, {"exact_key": ""}, {"key": "k", "exact_key": None}:
+        read(**options)
+    assert caplog.messages == []
+
+    for name in "exact_key", "exact_key", "key":
+        read(**{name: None})
+
+    assert [message.split()[0] for message in caplog.messages] == ["exact_key=None", "key=None"]

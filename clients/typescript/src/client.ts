@@ -2,7 +2,7 @@ import { ConditionalWriter } from "./conditional-write.js";
 import { type Cursor, parseCursor } from "./cursor.js";
 import { type Encoding, recordOf } from "./encoder.js";
 import { toBase64 } from "./encoding.js";
-import { TidemarkError } from "./errors.js";
+import { TidemarkError, warnOnce } from "./errors.js";
 import { exchangeFor } from "./exchange.js";
 import { Http, isDenied, segment } from "./http.js";
 import { checkedUrl, chooseLogin, type ConnectOptions, variable } from "./login.js";
@@ -219,6 +219,7 @@ export class Topic<V = unknown> {
   /** Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed. */
   read(given: ReadOptions = {}): Records<V> {
     const options = checkedOptions("read", given, [...SEARCH, "end", "newestFirst", "limit"]);
+    warnOfNoKey(given);
     if (!((options.limit ?? 0) >= 0)) {
       throw new RangeError("limit must be 0 or more. For all records, leave it out.");
     }
@@ -232,6 +233,7 @@ export class Topic<V = unknown> {
   /** Works like `read`, and goes on with new records. With `start: "latest"`, it yields only those; await its `ready`. */
   follow(given: FollowOptions = {}): Records<V> {
     const options = checkedOptions("follow", given, [...SEARCH, "maxWaitMs", "keepTrying"]);
+    warnOfNoKey(given);
     const token = options.start === "latest" ? "latest" : null;
     return this.#records(queryOf(token ? { ...options, start: undefined } : options), token, options, true);
   }
@@ -288,6 +290,13 @@ export class Topic<V = unknown> {
     const start = options.cursor ? parseCursor(this.name, options.cursor, query) : first;
     const pages = new Pages(this.#http, this.#path, options);
     return new Reader<V>(pages, start, { ...options, form: this.#encoding.form, follows }).records();
+  }
+}
+
+function warnOfNoKey(given: SearchOptions | null): void {
+  const name = (["exactKey", "key"] as const).find((each) => given?.[each] === null);
+  if (name && (given?.exactKey ?? given?.key ?? null) === null) {
+    warnOnce(`${name}: null selects the records of all keys. If you mean that, leave it out.`);
   }
 }
 

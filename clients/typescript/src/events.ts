@@ -5,6 +5,7 @@ import { Reject, TidemarkError } from "./errors.js";
 import { call, checkHandler, type Handler, report } from "./handlers.js";
 import { checkedOptions } from "./options.js";
 import { checkedForm, type Fields, type Form, TopicRecord } from "./records.js";
+import { pauseIn, warnOfError } from "./results.js";
 
 interface EventRecord {
   topic: string;
@@ -22,6 +23,8 @@ interface EventRecord {
 interface EventAnswer {
   batchItemFailures: { itemIdentifier: { partition: string; offset: number }; reason: string; reject?: true }[];
   othersHandled?: true;
+  statusCode?: number;
+  headers?: Record<string, string>;
 }
 
 /**
@@ -29,6 +32,7 @@ interface EventAnswer {
  *
  * For a subscription it stops at the first failure, so that the order holds. For a queue it goes on.
  * With `deadLetters`, `Reject` makes the record a dead letter at once.
+ * A result with the `statusCode` 429 or 503 and the header Retry-After stops the batch, and pauses the calls.
  */
 export function onRecords<V = unknown>(
   handler: Handler<V>,
@@ -43,22 +47,34 @@ export function onRecords<V = unknown>(
       throw new TidemarkError("The event has no records, so it does not come from a subscription or a queue.");
     }
     const batchItemFailures: EventAnswer["batchItemFailures"] = [];
-    for (const [source, records] of Object.entries(sources)) {
-      for (const fields of records) {
-        const record = new TopicRecord<V>(fields.topic, asInTheApi(fields), form);
-        try {
-          await call(handler, record);
-        } catch (failure) {
-          batchItemFailures.push({
-            itemIdentifier: { partition: source, offset: record.offset },
-            reason: report(record, failure),
-            ...(deadLetters && failure instanceof Reject ? { reject: true } : {}),
-          });
-          if (record.deliveryCount === undefined) {
-            return { batchItemFailures };
-          }
+    const batch = Object.entries(sources).flatMap(([partition, records]) =>
+      records.map((fields) => ({ fields, itemIdentifier: { partition, offset: fields.offset } })),
+    );
+    for (const [index, { fields, itemIdentifier }] of batch.entries()) {
+      const record = new TopicRecord<V>(fields.topic, asInTheApi(fields), form);
+      let result: unknown;
+      try {
+        result = await call(handler, record);
+      } catch (failure) {
+        batchItemFailures.push({
+          itemIdentifier,
+          reason: report(record, failure),
+          ...(deadLetters && failure instanceof Reject ? { reject: true } : {}),
+        });
+        if (record.deliveryCount === undefined) {
+          return { batchItemFailures };
         }
       }
+      const pause = pauseIn(result, record);
+      if (pause) {
+        const left = batch
+          .slice(index)
+          .map((each) => ({ itemIdentifier: each.itemIdentifier, reason: "not handled yet" }));
+        return batchItemFailures.length
+          ? { ...pause, batchItemFailures: [...batchItemFailures, ...left], othersHandled: true }
+          : { ...pause, batchItemFailures: left.slice(0, 1) };
+      }
+      warnOfError(result, record);
     }
     return batchItemFailures.length ? { batchItemFailures, othersHandled: true } : { batchItemFailures };
   };

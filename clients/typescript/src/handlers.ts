@@ -19,7 +19,7 @@ export function checkHandler(handler: unknown): void {
   }
 }
 
-export async function call<V>(handler: Handler<V>, record: TopicRecord<V>): Promise<void> {
+export async function call<V>(handler: Handler<V>, record: TopicRecord<V>): Promise<unknown> {
   const result = await handler(record);
   if (kindOf(result).endsWith("Generator")) {
     throw new TypeError(NOT_RUN);
@@ -29,6 +29,7 @@ export async function call<V>(handler: Handler<V>, record: TopicRecord<V>): Prom
     await Promise.allSettled(result);
     await Promise.all(result);
   }
+  return result;
 }
 
 /** Logs the failure of a handler, and returns the reason for the record's dead letter. */

@@ -1,9 +1,10 @@
 /** Works on a queue: receives what free handlers can begin, renews the locks, and acknowledges. */
 
-import { Reject, type TidemarkError, warn } from "./errors.js";
+import { Reject, type TidemarkError, warn, warnOnce } from "./errors.js";
 import { call, type Handler, report } from "./handlers.js";
 import { type Http, isOutage, lacksField, OUTAGE_PAUSE_MS, sleep } from "./http.js";
 import { type Fields, type Form, FORMATS, TopicRecord } from "./records.js";
+import { warnOfError } from "./results.js";
 
 /** The limits of one request. */
 const MAX_RECORDS = 500;
@@ -42,6 +43,7 @@ interface Source {
   http: Http;
   path: string;
   topic: string;
+  group: string;
   form: Form;
   create: () => Promise<void>;
 }
@@ -134,7 +136,7 @@ export class Worker<V> {
     // While handlers run, a request that hangs must leave time to renew their locks.
     const isBusy = this.#running > 0;
     const deadline = isBusy ? began + Math.max(SHORTEST_TIMEOUT_MS, lockMs / 3) : this.#source.http.deadline(waitMs);
-    let answer: { results: string[]; data?: Delivery[]; retry_after_ms?: number };
+    let answer: { results: string[]; data?: Delivery[]; retry_after_ms?: number; retry_backoff_unset?: true };
     try {
       const path = `${this.#source.path}/deliveries:${receives ? "receive" : "acknowledge"}`;
       const body = { acknowledgements, lock_ms: lockMs, ...wanted };
@@ -146,6 +148,12 @@ export class Worker<V> {
       return [];
     }
     this.#mayCreate = false;
+    if (answer.retry_backoff_unset) {
+      warnOnce(
+        `The group ${this.#source.group} sets no wait, so a short outage can use up all deliveries of a record.` +
+          ' Set tidemark.retry.backoff.ms with "tidemark groups configure", to 10s or 0.',
+      );
+    }
     this.#unsent = this.#unsent.filter((outcome) => !sent.includes(outcome));
     if (answer.results.slice(0, renewed.length).includes("LOCK_LOST")) {
       warn("A lock has ended while its handler ran, so another worker may handle the same record.");
@@ -204,7 +212,7 @@ export class Worker<V> {
       if (delivery.too_large) {
         throw new Reject("The record is too large for HTTP.");
       }
-      await call(this.#handler, record);
+      warnOfError(await call(this.#handler, record), record);
     } catch (failure) {
       outcome.type = failure instanceof Reject ? "REJECT" : "RELEASE";
       outcome.reason = report(record, failure);

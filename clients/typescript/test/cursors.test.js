@@ -108,3 +108,18 @@ test("an option that contradicts the cursor gets a warning", async (t) => {
     ["A cursor keeps the selection of its first read, so this call ignores: partition, search."],
   );
 });
+
+test("an explicit null for a key warns once", async (t) => {
+  const { topic, warnings } = await start(t);
+  [{}, { exactKey: "" }, { key: "k", exactKey: null }].forEach((options) => topic.read(options));
+  assert.equal(warnings.callCount(), 0);
+
+  topic.read({ exactKey: null });
+  topic.read({ exactKey: null });
+  topic.follow({ key: null });
+
+  assert.deepEqual(
+    warnings.calls.map((call) => /\w+: null/.exec(call.arguments.join())[0]),
+    ["exactKey: null", "key: null"],
+  );
+});

@@ -2,9 +2,10 @@ from __future__ import annotations
 
 import os
 from base64 import b64encode
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any
+from functools import wraps
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 from urllib.parse import quote
 
 from . import _login, _write
@@ -13,6 +14,7 @@ from ._cursor import Cursor, parse_cursor
 from ._encoder import Encoder, require_many
 from ._errors import TidemarkError
 from ._http import Http, segment
+from ._log import warn_once
 from ._login import Secret
 from ._pages import Pages
 from ._producer import Producer
@@ -29,6 +31,22 @@ if TYPE_CHECKING:
 Filters = Sequence[Mapping[str, Any]]
 
 _NO_CONDITION: Any = object()
+_Read = TypeVar("_Read", bound=Callable[..., Records])
+
+
+def _warning_of_no_key(read: _Read) -> _Read:
+    """Inside the method, an explicit None looks like the default."""
+
+    @wraps(read)
+    def checked(*arguments: Any, **options: Any) -> Records:
+        given = [name for name in ("exact_key", "key") if name in options]
+        if given and all(options[name] is None for name in given):
+            warn_once(f"{given[0]}=None selects the records of all keys. If you mean that, leave it out.")
+        return read(*arguments, **options)
+
+    return cast(_Read, checked)
+
+
 _DEFAULT_PARTITIONS = type("Default", (int,), {})(1)
 
 
@@ -161,6 +179,7 @@ class Topic:
             raise TypeError("A producer takes no key of yours, because its requests differ from run to run.")
         return Producer(Writer(self._http, self._path, idempotency_key), self._encoder, linger_ms)
 
+    @_warning_of_no_key
     def read(
         self,
         start: Time | None = None,
@@ -193,6 +212,7 @@ class Topic:
         first = parse_cursor(self.name, cursor, query) if cursor else Cursor(self.name, query, None, {}, True)
         return Records(Pages(self._http, self._path), first, self._encoder.form, on_lost, False, limit)
 
+    @_warning_of_no_key
     def follow(
         self,
         start: Time | None = None,

@@ -10,6 +10,7 @@ from typing import Any
 from ._errors import Reject, TidemarkError
 from ._handlers import Handler, call, checked, report
 from ._records import Form, TopicRecord, checked_form
+from ._results import pause_in, warn_of_error
 
 
 def on_records(handler: Handler, *, form: Form = "auto", dead_letters: bool = False) -> Callable[..., dict[str, Any]]:
@@ -17,6 +18,7 @@ def on_records(handler: Handler, *, form: Form = "auto", dead_letters: bool = Fa
 
     For a subscription it stops at the first failure, so that the order holds. For a queue it goes on.
     With `dead_letters`, `Reject` makes the record a dead letter at once.
+    A result with the `statusCode` 429 or 503 and the header Retry-After stops the batch, and pauses the calls.
     """
     checked(handler)
     checked_form(form)
@@ -25,17 +27,27 @@ def on_records(handler: Handler, *, form: Form = "auto", dead_letters: bool = Fa
         if not isinstance(event, dict) or not isinstance(event.get("records"), dict):
             raise TidemarkError("The event has no records, so it does not come from a subscription or a queue.")
         failures: list[dict[str, Any]] = []
-        for source, records in event["records"].items():
-            for fields in records:
-                record = TopicRecord(fields["topic"], _as_in_the_api(fields), form)
-                try:
-                    call(handler, record)
-                except Exception as failure:  # noqa: BLE001
-                    place = {"partition": source, "offset": record.offset}
-                    rejection = {"reject": True} if dead_letters and isinstance(failure, Reject) else {}
-                    failures.append({"itemIdentifier": place, "reason": report(record, failure), **rejection})
-                    if record.delivery_count is None:
-                        return {"batchItemFailures": failures}
+        untried = (
+            ({"itemIdentifier": {"partition": source, "offset": fields["offset"]}, "reason": "not handled yet"}, fields)
+            for source, records in event["records"].items()
+            for fields in records
+        )
+        for entry, fields in untried:
+            record = TopicRecord(fields["topic"], _as_in_the_api(fields), form)
+            try:
+                result = call(handler, record)
+            except Exception as failure:  # noqa: BLE001
+                rejection = {"reject": True} if dead_letters and isinstance(failure, Reject) else {}
+                failures.append({**entry, "reason": report(record, failure), **rejection})
+                if record.delivery_count is None:
+                    return {"batchItemFailures": failures}
+                continue
+            if pause := pause_in(result, record):
+                if not failures:
+                    return {**pause, "batchItemFailures": [entry]}
+                left = [*failures, entry, *(later for later, _ in untried)]
+                return {**pause, "batchItemFailures": left, "othersHandled": True}
+            warn_of_error(result, record)
         return {"batchItemFailures": failures, "othersHandled": True} if failures else {"batchItemFailures": []}
 
     return lambda_handler

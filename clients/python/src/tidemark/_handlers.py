@@ -28,10 +28,10 @@ def checked(handler: Handler) -> Handler:
     return handler
 
 
-def call(handler: Handler, record: TopicRecord) -> None:
+def call(handler: Handler, record: TopicRecord) -> object:
     result = handler(record)
     if result is None:
-        return
+        return None
     from concurrent.futures import Future
 
     for each in result if isinstance(result, (list, tuple)) else [result]:
@@ -40,6 +40,7 @@ def call(handler: Handler, record: TopicRecord) -> None:
         elif isinstance(each, (Awaitable, Generator, AsyncGenerator)):
             getattr(each, "close", lambda: None)()
             raise TypeError(_NOT_RUN)
+    return result.result() if isinstance(result, Future) else result
 
 
 def report(record: TopicRecord, failure: BaseException) -> str:

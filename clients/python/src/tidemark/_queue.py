@@ -53,7 +53,7 @@ class Queue:
         if not self._working.acquire(blocking=False):
             raise TidemarkError("This queue object is at work already. Raise concurrency, or get another one.")
         try:
-            source = Source(self._http, self._path, self._topic, self._form, self._create)
+            source = Source(self._http, self._path, self._topic, self._group, self._form, self._create)
             with stopping_on_signals(self.stop):
                 Worker(source, self._bell, handler, concurrency, lock_ms, max_wait_ms, handler_timeout_ms).run()
         finally:

@@ -15,9 +15,10 @@ from ._connections import Cancellation
 from ._errors import Reject, TidemarkError
 from ._handlers import EXITS, Handler, call, report
 from ._http import OUTAGE_PAUSE_S, Http, is_outage, lacks_field
-from ._log import warn
+from ._log import warn, warn_once
 from ._pages import FORMATS
 from ._records import Form, TopicRecord
+from ._results import warn_of_error
 
 # The limits of one request.
 _MAX_RECORDS = 500
@@ -47,6 +48,7 @@ class Source(NamedTuple):
     http: Http
     path: str
     topic: str
+    group: str
     form: Form
     create: Callable[[], None]
 
@@ -214,6 +216,11 @@ class Worker:
         if answer is None:
             return []
         self._may_create = False
+        if answer.get("retry_backoff_unset"):
+            warn_once(
+                f"The group {self._source.group} sets no wait, so a short outage can use up all deliveries of a record."
+                ' Set tidemark.retry.backoff.ms with "tidemark groups configure", to 10s or 0.'
+            )
         done = set(map(id, sent))
         self._unsent = [outcome for outcome in self._unsent if id(outcome) not in done]
         if "LOCK_LOST" in answer["results"][: len(renewed)]:
@@ -279,7 +286,7 @@ class Worker:
         try:
             if "too_large" in fields:
                 raise Reject("The record is too large for HTTP.")
-            call(self._handler, record)
+            warn_of_error(call(self._handler, record), record)
         except BaseException as failure:  # noqa: BLE001
             if isinstance(failure, EXITS):
                 self._exits.append(failure)

@@ -321,7 +321,7 @@ def _loop_of_functions() -> asyncio.AbstractEventLoop:
     return asyncio.new_event_loop()
 
 
-async def _within(work: Awaitable[object], limit_s: float) -> None:
+async def _within(work: Awaitable[object], limit_s: float) -> object:
     """Unlike `wait_for`, this also fails if the work catches its cancellation, and returns."""
     task = asyncio.ensure_future(work)
     _, late = await asyncio.wait([task], timeout=limit_s)
@@ -329,18 +329,20 @@ async def _within(work: Awaitable[object], limit_s: float) -> None:
     await asyncio.wait([task])
     if late:
         raise TimeoutError("The handler was cancelled, because its time was over.")
-    task.result()
+    return task.result()
 
 
-def _awaiting(handler: Handler, limit_s: float | None) -> Callable[[TopicRecord], Coroutine[Any, Any, None]]:
+def _awaiting(handler: Handler, limit_s: float | None) -> Callable[[TopicRecord], Coroutine[Any, Any, object]]:
     if not callable(handler) or inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
         raise TypeError("The handler must be an async function that takes a record, and has no yield.")
 
-    async def handle(record: TopicRecord) -> None:
+    async def handle(record: TopicRecord) -> object:
         result = handler(record)
         if inspect.isawaitable(result):
-            await (result if limit_s is None else _within(result, limit_s))
+            answer = await (result if limit_s is None else _within(result, limit_s))
         else:
-            call(lambda _: result, record)
+            answer = call(lambda _: result, record)
+        # Only a dictionary can have a statusCode. The plain client would refuse some other results, such as a task.
+        return answer if isinstance(answer, dict) else None
 
     return handle

@@ -150,6 +150,10 @@ public final class Queue {
         return new Queue(api, letters, group, form, Optional.of(lettersOf.orElse(topic)));
     }
 
+    String group() {
+        return group;
+    }
+
     boolean isStopped() {
         return isStopped;
     }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 final class Warnings {
     private static final int MAX_REMEMBERED = 1000;
 
-    /** What this process has warned of: a topic for its texts, or a topic and a group for their letters. */
+    /** What this process has warned of: a topic for its texts, a group for its wait, or a topic and a group for their letters. */
     private static final Set<Object> WARNED = ConcurrentHashMap.newKeySet();
 
     /** Spares most texts the parser. */
@@ -23,6 +23,13 @@ final class Warnings {
             Pattern.compile("(?s)-?[\\d.]+([eE][+-]?\\d+)?|true|false|null|[\"\\[{].*[\"\\]}]");
 
     private Warnings() {}
+
+    static void ofUnsetWait(String group) {
+        once(
+                List.of(group),
+                "The group " + group + " sets no wait, so a short outage can use up all deliveries of a record."
+                        + " Set tidemark.retry.backoff.ms with \"tidemark groups configure\", to 10s or 0.");
+    }
 
     static void ifJson(String text, String topic) {
         if (isNew(topic)

@@ -238,6 +238,9 @@ final class Worker {
             return;
         }
         mayCreate = false;
+        if (answer.path("retry_backoff_unset").asBoolean()) {
+            Warnings.ofUnsetWait(queue.group());
+        }
         unsent.removeAll(sent);
         if (answer.path("results")
                 .valueStream()
