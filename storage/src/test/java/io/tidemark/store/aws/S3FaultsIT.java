@@ -100,7 +100,7 @@ class S3FaultsIT {
         // Reserves a port on which no server listens, so that all connections to this port fail.
         try (Socket reserved = new Socket()) {
             reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            URI unreachable = URI.create("http://127.0.0.1:" + reserved.getLocalPort());
+            URI unreachable = URI.create("https://127.0.0.1:" + reserved.getLocalPort());
             try (AwsStores stores = AwsTestEndpoint.open(
                     WIRE.settings().withEndpoint(unreachable).withLimits(WITHOUT_RETRY))) {
                 assertUnavailable(() -> stores.objects().putIfAbsent("o", CONTENT), Effect.NONE, Kind.OUTAGE);
