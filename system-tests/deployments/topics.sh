@@ -55,6 +55,14 @@ expect 0 '"partitions_count":6' get ''
 expect 0 '"value":"-1"' get /configs/retention.ms
 expect 0 '"retry_backoff_ms":10000' get /queues/packers
 
+# A new table with the old name gets the topics too.
+dynamodb=(env AWS_ACCESS_KEY_ID=emulator AWS_SECRET_ACCESS_KEY=emulator
+    aws --endpoint-url "$TIDEMARK_TEST_ENDPOINT" --region eu-central-1 dynamodb)
+"${dynamodb[@]}" update-table --table-name tidemark-log --no-deletion-protection-enabled >/dev/null
+"${dynamodb[@]}" delete-table --table-name tidemark-log >/dev/null
+expect 0 'topics\[0\] must be replaced.*Apply complete' apply
+expect 0 '"partitions_count":6' get ''
+
 # Terraform must not forget a change that has failed.
 sed -i 's/= 6$/= 7/' main.tf
 expect 1 'topics.orders:.*more_partitions' apply

@@ -24,7 +24,8 @@ resource "aws_lambda_invocation" "topics" {
   # Unlike a version, this needs no snapshot, and stays the same in an upgrade.
   qualifier = "$LATEST"
   input     = jsonencode({ topics = var.topics })
-  triggers  = { table = local.table_name }
+  # The id is the name, but unknown until a new table exists. So a new table with the old name gets the topics too.
+  triggers = { table = aws_dynamodb_table.log.id }
 
   # A new subscription starts at once, so deliver must already be allowed to call its function.
   depends_on = [aws_iam_role_policy.function, aws_s3_bucket_policy.log, aws_lambda_alias.live]
