@@ -63,11 +63,12 @@ def main(endpoint: str, url: str) -> None:
     expect("topics of SNS", sns.list_topics()["Topics"], [])
     readers = [mapping["FunctionArn"] for mapping in functions.list_event_source_mappings()["EventSourceMappings"]]
     expect("the readers of the table's stream", [arn.split(":")[6] for arn in readers], ["tidemark-wake"])
-    targets = events.list_targets_by_rule(Rule="tidemark-each-minute")["Targets"]
-    scheduled = {target["Arn"].split(":function:")[1] for target in targets}
-    expect("the functions that run each minute", scheduled, {"tidemark-maintenance:live", "tidemark-wake:live"})
-    inputs = [target["Input"] for target in targets if "Input" in target]
-    expect("inputs of the rule, since LocalStack drops an empty event", inputs, [])
+    for name in "maintenance", "wake":
+        targets = events.list_targets_by_rule(Rule=f"tidemark-{name}-each-minute")["Targets"]
+        scheduled = [target["Arn"].split(":function:")[1] for target in targets]
+        expect(f"the functions of the rule for {name}", scheduled, [f"tidemark-{name}:live"])
+        inputs = [target["Input"] for target in targets if "Input" in target]
+        expect("inputs of the rule, since LocalStack drops an empty event", inputs, [])
     print(f"localstack: the API has all {routes} routes, and the stack has subscriptions and no alarms")
 
 
