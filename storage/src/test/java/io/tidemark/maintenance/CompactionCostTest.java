@@ -53,9 +53,9 @@ final class CompactionCostTest {
                 .isEqualTo(3);
         assertThat(cost.itemWrites().updates()).isEqualTo(1);
         assertThat(cost.itemWrites().deletes()).isZero();
-        // Compaction makes 5 single-item reads: the topic (twice), the head, the time and its progress. It also runs 6
-        // queries: 5 for segments and 1 for aborted transactions.
-        assertThat(cost.itemReads().gets()).isEqualTo(5);
+        // Compaction makes 6 single-item reads: the mark of a copy, the topic (twice), the head, the time and its
+        // progress. It also runs 6 queries: 5 for segments and 1 for aborted transactions.
+        assertThat(cost.itemReads().gets()).isEqualTo(6);
         assertThat(cost.itemReads().queries()).isEqualTo(6);
     }
 
