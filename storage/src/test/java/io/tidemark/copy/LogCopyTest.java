@@ -207,18 +207,18 @@ final class LogCopyTest {
         fill();
         stopAt(write(StoreLayout.key()));
         source.append(topic, 0, 5);
-        List<Supplier<?>> late = new ArrayList<>();
+        List<Runnable> late = new ArrayList<>();
         copy(new StoreInterceptor() {
             @Override
             public <T> T intercept(StoreCall call, Supplier<T> action) {
                 if (call.isWrite() && (call.kind() == StoreCall.CallType.DELETE) != call.isFor(UnfinishedCopy.KEY)) {
-                    late.add(action);
+                    late.add(() -> assertThat(action.get()).isNotNull());
                 }
                 return action.get();
             }
         });
 
-        late.forEach(Supplier::get);
+        late.forEach(Runnable::run);
 
         assertThat(late).hasSizeGreaterThan(4);
         assertCopied();
