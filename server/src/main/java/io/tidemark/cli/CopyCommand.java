@@ -62,7 +62,7 @@ final class CopyCommand implements Callable<Integer> {
     public Integer call() {
         StorageBackend from = source.location();
         StorageBackend to = target.location();
-        if (from instanceof StorageBackend.Directory outer && to instanceof StorageBackend.Directory inner
+        if ((from instanceof StorageBackend.Directory outer && to instanceof StorageBackend.Directory inner)
                 ? inner.path()
                         .toAbsolutePath()
                         .normalize()
