@@ -72,6 +72,7 @@ final class KafkaToolReadsSegmentTest {
         env.mergeAll();
         // The sweep leaves only the trimmed form of the segment.
         env.passes(Duration.ofDays(2));
+        env.noteOrphans();
         env.swept();
 
         for (int partition = 0; partition < 2; partition++) {
