@@ -5,6 +5,7 @@ import io.tidemark.layout.QueueFunctionItem;
 import io.tidemark.layout.Subscription;
 import io.tidemark.layout.SubscriptionCursor;
 import io.tidemark.layout.TopicItem;
+import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.store.Item;
 import io.tidemark.store.ItemKey;
@@ -75,7 +76,7 @@ final class Arrival {
                                         "resume",
                                         old.topic().value(),
                                         old.name().value()),
-                                old.paused()));
+                                old.paused() && !isStoppedByCopy(entry)));
             case "F" ->
                 Optional.of(QueueFunctionItem.decode(entry.key(), entry.item()))
                         .map(old -> new LogCopy.NextCommand(
@@ -84,14 +85,28 @@ final class Arrival {
                                         "resume",
                                         old.topic().value(),
                                         old.group().value()),
-                                old.function().isStopped()));
+                                old.function().isStopped() && !isStoppedByCopy(entry)));
             case "T" ->
                 Optional.of(TopicItem.decode(entry.key(), entry.item()).topic())
-                        .filter(old -> old.config().isTableEnabled() && !old.deleting())
+                        .filter(old -> (old.config().isTableEnabled() || isStoppedByCopy(entry)) && !old.deleting())
                         .map(old -> new LogCopy.NextCommand(
                                 List.of("tables", "enable", old.name().value()), false));
             default -> Optional.empty();
         };
+    }
+
+    private static boolean isStoppedByCopy(ItemWithKey entry) {
+        return entry.item().attribute(UnfinishedCopy.STOPPED_BY_COPY).equals(Optional.of(revisionOf(entry)));
+    }
+
+    private static ItemValue revisionOf(ItemWithKey entry) {
+        return ItemValue.of(
+                switch (kindOf(entry.key())) {
+                    case "T" -> TopicItem.decode(entry.key(), entry.item()).revision();
+                    case "F" ->
+                        QueueFunctionItem.decode(entry.key(), entry.item()).revision();
+                    default -> 0;
+                });
     }
 
     private static String kindOf(ItemKey key) {
@@ -110,6 +125,9 @@ final class Arrival {
     private static ItemWithKey with(ItemWithKey entry, Item changed) {
         Map<String, ItemValue> attributes = new HashMap<>(entry.item().attributes());
         attributes.putAll(changed.attributes());
+        if (nextCommand(entry).filter(command -> !command.isPausedInSource()).isPresent()) {
+            attributes.put(UnfinishedCopy.STOPPED_BY_COPY, revisionOf(entry));
+        }
         return new ItemWithKey(entry.key(), new Item(attributes));
     }
 }

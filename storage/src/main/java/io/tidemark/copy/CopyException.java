@@ -18,7 +18,8 @@ final class CopyException extends RuntimeException {
     }
 
     static CopyException missing(String what) {
-        return new CopyException(what + " is missing in the source; `tidemark audit` says more." + SOURCES
-                + " A restored table has its objects only for the sweep's grace, by default 24 hours.");
+        return new CopyException(
+                what + " is missing in the source. Check the name of its bucket; `tidemark audit` says more." + SOURCES
+                        + " A restored table has its objects only for the sweep's grace, by default 24 hours.");
     }
 }

@@ -51,6 +51,7 @@ import java.util.stream.Collectors;
  */
 public final class LogCopy {
     private final Stores to;
+    private final BucketOwnership sourceBucket;
     private final LogItems source;
     private final LogItems target;
     private final ObjectCopier objects;
@@ -94,6 +95,7 @@ public final class LogCopy {
 
     LogCopy(Stores from, Stores to, RuntimeEnvironment environment, Listener listener, int maxKeys) {
         this.to = to;
+        this.sourceBucket = new BucketOwnership(from.objects(), from.items());
         this.source = new LogItems(from.items(), environment);
         this.target = new LogItems(to.items(), environment);
         this.objects = new ObjectCopier(from.objects(), to.objects(), source, target, listener);
@@ -119,6 +121,11 @@ public final class LogCopy {
             used.addAll(partition, page);
             page.forEach(entry -> Arrival.nextCommand(entry).ifPresent(commands::add));
         });
+        if (survey.topics().isEmpty()
+                && source.retry(() -> sourceBucket.isAnotherLogs() && sourceBucket.hasOnlyUnknownObjects())) {
+            throw new CopyException("The source's table has no topics, and its bucket has the records of "
+                    + sourceBucket.otherOwner().orElse("another log") + ". Check --table.");
+        }
         long fingerprint = survey.fingerprint().value();
         boolean isSameSource = mark.get()
                 .filter(earlier -> earlier.fingerprint() == fingerprint)
@@ -170,7 +177,7 @@ public final class LogCopy {
     }
 
     private void requireUnused() {
-        requireNone("topics", TopicItem.range(Optional.empty(), 1));
+        requireNone("topics, perhaps from a copy that is finished", TopicItem.range(Optional.empty(), 1));
         requireNone("schemas", ItemRangeQuery.allOf(SchemaItem.PARTITION_KEY, 1));
         requireNone("users", UserItem.range(1));
         ItemKey ids = ProducerIdBlock.key();

@@ -148,7 +148,9 @@ public record Subscription(
 
     /** Returns the update that pauses or resumes the stored subscription, and changes nothing else. */
     public ItemUpdate pausedUpdate(boolean isPaused) {
-        ItemUpdate.Builder update = ItemUpdate.builder().set(PAUSED, ItemValue.of(isPaused ? 1 : 0));
+        ItemUpdate.Builder update = ItemUpdate.builder()
+                .set(PAUSED, ItemValue.of(isPaused ? 1 : 0))
+                .remove(AttributePath.of(UnfinishedCopy.STOPPED_BY_COPY));
         sameSubscriptionConditions().forEach(update::when);
         return update.build();
     }

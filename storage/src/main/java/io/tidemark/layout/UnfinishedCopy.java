@@ -30,6 +30,12 @@ public record UnfinishedCopy(String bucket, long fingerprint, Phase phase, long 
     public static final String MESSAGE =
             "A copy into this log is unfinished. Wait for `tidemark copy`, or run it again.";
 
+    /**
+     * An attribute of what a copy has paused or disabled. So the copy of a backup still knows what to start again. It has the
+     * item's revision, and is void after a change. A subscription has no revision, so a pause or resume removes it.
+     */
+    public static final String STOPPED_BY_COPY = "stoppedByCopy";
+
     private static final AttributePath REVISION = AttributePath.of("revision");
     private static final String TOPIC = "topic";
 

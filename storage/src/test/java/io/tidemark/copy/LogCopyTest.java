@@ -387,7 +387,32 @@ final class LogCopyTest {
             assertThat(summary.nextCommands())
                     .extracting(command -> command.words().get(0))
                     .containsOnly("subscriptions", "queues", "tables");
+
+            LogCopy.Stores backup = new LogCopy.Stores(target.objects(), target.items(), "");
+            target = new SweepEnvironment(4);
+            assertThat(copy(backup, StoreInterceptor.NONE, 100).nextCommands()).isEqualTo(summary.nextCommands());
+            functions.subscriptions().resume(first.topic(), first.name().value());
+            functions.subscriptions().pause(first.topic(), first.name().value());
+            target = new SweepEnvironment(5);
+            assertThat(copy(backup, StoreInterceptor.NONE, 100).nextCommands())
+                    .contains(new LogCopy.NextCommand(
+                            List.of(
+                                    "subscriptions",
+                                    "resume",
+                                    first.topic().value(),
+                                    first.name().value()),
+                            true));
         }
+    }
+
+    @Test
+    void emptyTableWithTheBucketOfAnotherLogIsRefused() {
+        fill();
+        LogCopy.Stores mistyped = new LogCopy.Stores(source.objects(), table(StoreInterceptor.NONE), "");
+        target = new SweepEnvironment(3);
+
+        assertThatThrownBy(() -> copy(mistyped, StoreInterceptor.NONE, 5)).hasMessageContaining("has no topics");
+        assertThat(target.scan()).isEmpty();
     }
 
     @Test
