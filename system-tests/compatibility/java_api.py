@@ -32,6 +32,7 @@ PLUMBING = (
     "userKeys()",
     "conditionalWrites()",
     "keyIndexes()",
+    "maintenance()",
     "servers()",
     "quotas()",
     "internalTopicWriter()",

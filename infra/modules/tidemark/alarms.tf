@@ -21,7 +21,7 @@ locals {
       threshold   = 1
     }
     maintenance-duration = merge(local.slow["maintenance"], {
-      description = "Maintenance has a backlog: some of its runs in each of the last three hours took too long"
+      description = "Maintenance has a backlog: some of its runs in each of the last three hours took too long. Raise the input maintenance_helpers."
       # A run reports its duration when it ends. Long runs end less than once in five minutes.
       period = 3600
     })
@@ -67,7 +67,7 @@ resource "aws_cloudwatch_metric_alarm" "maintenance_lag" {
   count = length(var.alarm_topic_arns) > 0 && var.metrics_namespace != "" ? 1 : 0
 
   alarm_name          = "${var.name}-maintenance-lag"
-  alarm_description   = "Maintenance has a backlog: its oldest work has been due for ${2 * var.alarm_thresholds.maintenance_missing_minutes} minutes"
+  alarm_description   = "Maintenance has a backlog: its oldest work has been due for ${2 * var.alarm_thresholds.maintenance_missing_minutes} minutes. Raise the input maintenance_helpers, or memory_mb if the log says that compaction ran out of time."
   namespace           = var.metrics_namespace
   metric_name         = "MaintenanceLag"
   dimensions          = { FunctionName = local.function_names["maintenance"] }

@@ -101,7 +101,14 @@ locals {
         segments = ["s3:GetObject", "s3:PutObject", "s3:AbortMultipartUpload", "s3:DeleteObject"]
       }
       lists = true
-      extra = [{ Effect = "Allow", Action = ["sqs:SendMessage"], Resource = [local.dead_letter_arn] }]
+      extra = concat(
+        [{ Effect = "Allow", Action = ["sqs:SendMessage"], Resource = [local.dead_letter_arn] }],
+        [for _ in range(var.maintenance_helpers > 0 ? 1 : 0) : {
+          Effect   = "Allow"
+          Action   = ["lambda:InvokeFunction"]
+          Resource = ["${local.functions_arn}:${var.name}-maintenance:live"]
+        }],
+      )
     }
     wake = {
       description = "Starts deliver where a subscription or a queue has new records"
@@ -209,6 +216,7 @@ resource "aws_lambda_function" "this" {
       local.environment,
       { QUARKUS_LAMBDA_HANDLER = each.key },
       each.key == "maintenance" ? local.capacity_environment : {},
+      each.key == "maintenance" && var.maintenance_helpers > 0 ? { TIDEMARK_MAINTENANCE_HELPERS = tostring(var.maintenance_helpers) } : {},
       each.key == "wake" ? local.wake_environment : {},
     )
   }

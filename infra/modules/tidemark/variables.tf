@@ -677,8 +677,30 @@ variable "maintenance_reserved_concurrency" {
   default     = -1
 
   validation {
-    condition     = contains([-1, 1, 2, 3, 4], var.maintenance_reserved_concurrency)
-    error_message = "maintenance_reserved_concurrency must be 1 to 4, or -1. With 0, maintenance would never run."
+    condition     = can(regex("^(-1|[1-9][0-9]*)$", var.maintenance_reserved_concurrency))
+    error_message = "maintenance_reserved_concurrency must be a whole number above 0, or -1. With 0, maintenance would never run."
+  }
+}
+
+variable "maintenance_helpers" {
+  description = "Number of further functions that each maintenance run may start when many partitions are due."
+  type        = number
+  default     = 0
+  nullable    = false
+
+  validation {
+    condition     = contains(range(101), var.maintenance_helpers)
+    error_message = "maintenance_helpers must be a whole number from 0 to 100."
+  }
+
+  validation {
+    condition     = var.maintenance_helpers == 0 || var.table_capacity == null
+    error_message = "maintenance_helpers needs a table on demand: each helper would take a quarter of table_capacity from the clients. Remove one of the two."
+  }
+
+  validation {
+    condition     = var.maintenance_reserved_concurrency < 1 || var.maintenance_reserved_concurrency > var.maintenance_helpers
+    error_message = "maintenance_reserved_concurrency counts helpers too, so it must be above maintenance_helpers."
   }
 }
 

@@ -158,6 +158,11 @@ run "maintenance_can_be_stopped_and_limited" {
   }
 
   assert {
+    condition     = !strcontains(aws_iam_role_policy.function["maintenance"].policy, "lambda:")
+    error_message = "Without helpers, maintenance must not be allowed to invoke a function."
+  }
+
+  assert {
     condition = alltrue([
       for key, s in aws_scheduler_schedule.function : s.state == (key == "maintenance" ? "DISABLED" : "ENABLED")
     ])
@@ -169,6 +174,31 @@ run "maintenance_can_be_stopped_and_limited" {
       for key, f in aws_lambda_function.this : f.reserved_concurrent_executions == (key == "maintenance" ? 1 : -1)
     ])
     error_message = "maintenance_reserved_concurrency must not limit the other functions."
+  }
+}
+
+run "helpers_can_only_invoke_maintenance" {
+  command = plan
+
+  variables {
+    maintenance_helpers              = 12
+    maintenance_reserved_concurrency = 120
+  }
+
+  assert {
+    condition = [
+      for s in jsondecode(aws_iam_role_policy.function["maintenance"].policy).Statement :
+      endswith(one(s.Resource), ":function:tidemark-maintenance:live") if contains(s.Action, "lambda:InvokeFunction")
+    ] == [true]
+    error_message = "Maintenance must be allowed to invoke its own alias, and nothing else."
+  }
+
+  assert {
+    condition = alltrue([
+      for key, f in aws_lambda_function.this :
+      lookup(f.environment[0].variables, "TIDEMARK_MAINTENANCE_HELPERS", "") == (key == "maintenance" ? "12" : "")
+    ])
+    error_message = "Only maintenance must get the number of helpers."
   }
 }
 

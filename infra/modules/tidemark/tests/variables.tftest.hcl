@@ -69,6 +69,17 @@ run "rejects_invalid_numbers" {
   ]
 }
 
+run "rejects_helpers_with_a_fixed_capacity" {
+  command = plan
+
+  variables {
+    maintenance_helpers = 1
+    table_capacity      = { write_units = 25, read_units = 25 }
+  }
+
+  expect_failures = [var.maintenance_helpers]
+}
+
 run "accepts_highest_values" {
   command = plan
 

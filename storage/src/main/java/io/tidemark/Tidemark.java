@@ -665,4 +665,9 @@ public final class Tidemark {
     public MaintenanceReport maintain(MaintenanceRequest request) {
         return maintenance.run(request);
     }
+
+    /** For hosts that start helpers. Not part of the stable API. */
+    public MaintenanceRunner maintenance() {
+        return maintenance;
+    }
 }

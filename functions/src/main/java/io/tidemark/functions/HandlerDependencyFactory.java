@@ -13,6 +13,7 @@ import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.functions.delivery.LambdaSubscriberInvoker;
 import io.tidemark.functions.invocation.InvocationLogger;
 import io.tidemark.functions.invocation.JsonLogFormatter;
+import io.tidemark.maintenance.MaintenanceHelpers;
 import io.tidemark.schemas.record.RecordSchemas;
 import io.tidemark.store.ItemStore;
 import io.tidemark.store.ObjectStore;
@@ -52,9 +53,16 @@ final class HandlerDependencyFactory {
      *
      * @param service unused, but do not remove it. It forces Quarkus to create the {@link HandlerDependencies} now. So
      *     an invalid setting fails at startup, not at the first request.
+     * @param helpers unused, for the same reason
      */
-    void start(@Observes StartupEvent event, HandlerDependencies service) {
+    void start(@Observes StartupEvent event, HandlerDependencies service, MaintenanceHelpers helpers) {
         snapStartHooks.ifPresent(Core.getGlobalContext()::register);
+    }
+
+    @Produces
+    @Singleton
+    MaintenanceHelpers helpers() {
+        return LambdaHelpers.of(System.getenv());
     }
 
     @Produces

@@ -7,6 +7,7 @@ import io.tidemark.api.background.IncompleteMaintenanceException;
 import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.api.invocation.InvocationRunner;
 import io.tidemark.functions.invocation.LambdaCalls;
+import io.tidemark.maintenance.MaintenanceHelpers;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.util.Map;
@@ -18,10 +19,14 @@ public final class MaintenanceHandler implements RequestHandler<Map<String, Obje
     private final InvocationRunner invocations;
     private final MaintenanceJob job;
 
-    @Inject
     public MaintenanceHandler(HandlerDependencies service) {
+        this(service, MaintenanceHelpers.NONE);
+    }
+
+    @Inject
+    MaintenanceHandler(HandlerDependencies service, MaintenanceHelpers helpers) {
         this.invocations = service.invocations();
-        this.job = new MaintenanceJob(service);
+        this.job = new MaintenanceJob(service, helpers);
     }
 
     @Override

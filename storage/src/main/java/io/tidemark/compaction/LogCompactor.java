@@ -1,6 +1,5 @@
 package io.tidemark.compaction;
 
-import io.tidemark.concurrent.HeapShare;
 import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.layout.StoreLayout;
@@ -17,18 +16,13 @@ import io.tidemark.store.RuntimeEnvironment;
 import io.tidemark.store.StoreUnavailableException;
 import io.tidemark.table.TableHold;
 import io.tidemark.topic.PartitionId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Runs log compaction. Each call of {@link #run} handles one partition. Thread-safe. */
 public final class LogCompactor {
-    /**
-     * Memory for record keys in one maintenance run, enough for about 2.5 million keys. Maintenance divides it among
-     * the partitions that it compacts at the same time.
-     */
-    public static final int MAX_MAP_SIZE_BYTES = (int) Math.min(64 << 20, HeapShare.MAINTENANCE_TABLE.bytes());
-
     /** Maximum number of uncompacted segments to check against {@code max.compaction.lag.ms}. Each costs one read. */
     private static final int MAX_SEGMENTS_CHECKED = 100;
 
@@ -83,6 +77,36 @@ public final class LogCompactor {
         } catch (StalePartitionHeadException e) {
             return overtakenOrDamaged(task, e);
         }
+    }
+
+    /**
+     * Returns since when the records behind the unfinished pass have needed a pass of their own. If they come faster
+     * than passes end, this time falls further and further back. The queue cannot show that: each run renews its entry.
+     */
+    public Optional<Instant> nextPassDueSince(CompactionInput task) {
+        if (!task.config().isCompacted()) {
+            return Optional.empty();
+        }
+        long from = SwapItem.read(items, task.partition())
+                .passes()
+                .unfinished()
+                .map(cursor -> Math.max(cursor.scanEnd(), task.dirtyFrom()))
+                .orElse(task.dirtyFrom());
+        long end = new TableHold(items, task.topic(), task.partition(), task.now())
+                .compactionEnd(task.head())
+                .orElse(task.compactableTo());
+        List<SegmentStatistics> segments = new ArrayList<>();
+        try {
+            LogIterator.ofSegments(
+                            items, task.partition(), task.head().offsets().low(), end)
+                    .forEachRemaining(segment -> segments.add(SegmentStatistics.of(segment)));
+        } catch (StalePartitionHeadException e) {
+            // Another run is at work, and reports it.
+            return Optional.empty();
+        }
+        return UncompactedRange.of(segments, from, end, task.config(), task.now())
+                .dueSince(segments, task.config())
+                .filter(task.now()::isAfter);
     }
 
     /** @param isBegun whether a pass has begun with them, so that the dirty ratio does not count */

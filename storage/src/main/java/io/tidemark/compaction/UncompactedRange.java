@@ -3,6 +3,8 @@ package io.tidemark.compaction;
 import io.tidemark.topic.TopicConfig;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +81,29 @@ record UncompactedRange(long from, long to, long cleanSizeBytes, long dirtySizeB
         }
         double dirtyRatio = (double) dirtySizeBytes / (cleanSizeBytes + dirtySizeBytes);
         return dirtyRatio > config.minCleanableDirtyRatio();
+    }
+
+    /**
+     * Returns when this range began to need a pass: when the segment came that took it above the dirty ratio, or when
+     * one had waited for {@code max.compaction.lag.ms}. That can be in the future.
+     */
+    Optional<Instant> dueSince(List<SegmentStatistics> segments, TopicConfig config) {
+        List<Instant> times = new ArrayList<>();
+        long dirtyBytes = 0;
+        Instant oldEnough = Instant.MIN;
+        for (SegmentStatistics segment : segments) {
+            if (segment.lastOffset() < from || segment.lastOffset() >= to) {
+                continue;
+            }
+            dirtyBytes += segment.sizeBytes();
+            if (!config.minCompactionLag().isZero()) {
+                oldEnough = Collections.max(List.of(oldEnough, plus(segment.timeMs(), config.minCompactionLag())));
+            }
+            boolean isDirty = dirtyBytes > config.minCleanableDirtyRatio() * (cleanSizeBytes + dirtyBytes);
+            Instant due = plus(segment.writtenMs(), isDirty ? Duration.ZERO : config.maxCompactionLag());
+            times.add(Collections.max(List.of(oldEnough, due)));
+        }
+        return times.stream().min(Comparator.naturalOrder());
     }
 
     /**

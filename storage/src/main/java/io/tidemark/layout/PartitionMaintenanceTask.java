@@ -35,6 +35,7 @@ public record PartitionMaintenanceTask(TopicName topic, PartitionId partition, I
     static final String PREFIX = "due#";
     private static final String SEPARATOR = "#";
     private static final String TOPIC = "topic";
+    private static final String CLAIM = "claim";
 
     /** Creates an entry whose time is not rounded to {@link #STEP}. It does not replace the partition's other entries. */
     public static PartitionMaintenanceTask exactly(TopicName topic, PartitionId partition, Instant time) {
@@ -88,6 +89,27 @@ public record PartitionMaintenanceTask(TopicName topic, PartitionId partition, I
                 PREFIX,
                 PREFIX + PartitionItemKeys.sortable(now.toEpochMilli()) + "~",
                 limit);
+    }
+
+    /** Returns the query for the entries under this partition key that are scheduled after one time, and before another. */
+    public static ItemRangeQuery between(String shardKey, Instant after, Instant before, int limit) {
+        return ItemRangeQuery.ascending(
+                shardKey,
+                PREFIX + PartitionItemKeys.sortable(after.toEpochMilli()) + "~",
+                PREFIX + PartitionItemKeys.sortable(before.toEpochMilli()),
+                limit);
+    }
+
+    /** Also says that a run has the partition until this entry is due. Earlier releases see an ordinary entry. */
+    public Item encodeAsClaim() {
+        return new ItemBuilder()
+                .set(TOPIC, ItemValue.of(topic.value()))
+                .set(CLAIM, ItemValue.of(1))
+                .build();
+    }
+
+    public static boolean isClaim(Item item) {
+        return item.attributes().containsKey(CLAIM);
     }
 
     @Override

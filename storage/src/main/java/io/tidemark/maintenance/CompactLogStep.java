@@ -6,6 +6,8 @@ import io.tidemark.compaction.CompactionOutcome.Completed;
 import io.tidemark.compaction.CompactionOutcome.NotDue;
 import io.tidemark.compaction.CompactionOutcome.Overtaken;
 import io.tidemark.compaction.LogCompactor;
+import java.time.Instant;
+import java.util.Optional;
 
 /** Maintenance step that compacts a partition, keeping only the newest record of each key. Thread-safe. */
 final class CompactLogStep implements MaintenanceStep {
@@ -21,9 +23,13 @@ final class CompactLogStep implements MaintenanceStep {
     }
 
     @Override
+    public Optional<Instant> behindSince(MaintenanceStepInput job) {
+        return compaction.nextPassDueSince(inputOf(job));
+    }
+
+    @Override
     public MaintenanceStepResult run(MaintenanceStepInput job) {
-        CompactionOutcome outcome =
-                compaction.run(new CompactionInput(job.topic(), job.partition(), job.head(), job.now(), job.end()));
+        CompactionOutcome outcome = compaction.run(inputOf(job));
         if (outcome instanceof NotDue notDue) {
             return new MaintenanceStepResult.Idle(notDue.next());
         }
@@ -37,5 +43,9 @@ final class CompactLogStep implements MaintenanceStep {
             return new MaintenanceStepResult.Done(completed.head(), completed.more());
         }
         return MaintenanceStepResult.Unfinished.INSTANCE;
+    }
+
+    private static CompactionInput inputOf(MaintenanceStepInput job) {
+        return new CompactionInput(job.topic(), job.partition(), job.head(), job.now(), job.end());
     }
 }

@@ -2,12 +2,17 @@ package io.tidemark.maintenance;
 
 import io.tidemark.layout.ItemFormatVersion;
 import io.tidemark.layout.MaintenanceQueueEntry;
+import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.layout.TransactionMaintenanceTask;
 import io.tidemark.store.ConditionalWriteResult;
+import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemStore;
+import io.tidemark.topic.PartitionId;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -63,8 +68,29 @@ final class MaintenanceQueue {
         }
     }
 
+    boolean has(MaintenanceQueueEntry entry) {
+        return items.get(entry.key()).isPresent();
+    }
+
     void put(MaintenanceQueueEntry entry) {
         items.put(entry.key(), entry.encode(), List.of());
+    }
+
+    void putClaim(PartitionMaintenanceTask claim) {
+        items.put(claim.key(), claim.encodeAsClaim(), List.of());
+    }
+
+    /** Returns the partitions of a shard whose claims end between these times. */
+    Set<PartitionId> claimed(String shardKey, Instant after, Instant before) {
+        Set<PartitionId> claimed = new HashSet<>();
+        new ItemIterator(items, PartitionMaintenanceTask.between(shardKey, after, before, DueEntries.ENTRIES_PER_QUERY))
+                .forEachRemaining(entry -> {
+                    if (PartitionMaintenanceTask.isClaim(entry.item())) {
+                        claimed.add(PartitionMaintenanceTask.decode(entry.key(), entry.item())
+                                .partition());
+                    }
+                });
+        return claimed;
     }
 
     void delete(MaintenanceQueueEntry entry) {

@@ -39,7 +39,7 @@ final class MaintenanceReportBuilder {
     }
 
     synchronized void dueSince(Instant oldest) {
-        oldestDue = Optional.of(oldest);
+        oldestDue = Optional.of(oldestDue.filter(oldest::isAfter).orElse(oldest));
     }
 
     synchronized void done(MaintenanceStepName step) {

@@ -48,9 +48,6 @@ public final class MaintenanceRunner {
 
     private static final int MAX_PARTITIONS_REMEMBERED = 10_000;
 
-    /** A claim ends at a random time within this many milliseconds, so that each run has its own queue entry. */
-    private static final int CLAIM_SPREAD_MS = 60_000;
-
     private final ObjectStore objects;
     private final ItemStore items;
     private final RuntimeEnvironment environment;
@@ -105,15 +102,46 @@ public final class MaintenanceRunner {
 
     /** Does one maintenance run. It ends when the requested steps have no more work, or when its time is over. */
     public MaintenanceReport run(MaintenanceRequest request) {
-        if (settings.isOnlyProcess()) {
-            synchronized (this) {
-                return runNow(request);
-            }
-        }
-        return runNow(request);
+        return run(request, MaintenanceHelpers.NONE);
     }
 
-    private MaintenanceReport runNow(MaintenanceRequest request) {
+    /**
+     * Does one run. It starts helpers only if it is scheduled, and the table is on demand: of a fixed capacity, each
+     * helper would take another quarter from the clients.
+     */
+    public MaintenanceReport run(MaintenanceRequest request, MaintenanceHelpers helpers) {
+        if (settings.isOnlyProcess()) {
+            synchronized (this) {
+                return runNow(request, MaintenanceHelpers.NONE);
+            }
+        }
+        boolean allowsHelpers = request.isScheduled() && settings.writeCapacity() == 0 && settings.readCapacity() == 0;
+        return runNow(request, allowsHelpers ? helpers : MaintenanceHelpers.NONE);
+    }
+
+    /** Does the run of a helper, which only visits due partitions. After the deadline, it sends no request. */
+    public MaintenanceReport help(Instant deadline) {
+        if (settings.isOnlyProcess()) {
+            throw new IllegalArgumentException("Maintenance of a data directory has no helpers.");
+        }
+        Duration budget = Duration.between(environment.clock().instant(), deadline);
+        MaintenanceTimeLimits time =
+                new MaintenanceTimeLimits(environment.clock(), budget, /* reservesForSweep= */ false);
+        MaintenanceReportBuilder report = new MaintenanceReportBuilder();
+        MaintenanceStores stores = paced(items, time::isOver);
+        if (!time.isOver() && !waitsForCopy(stores, report) && checkOwnership(stores, report)) {
+            MaintenanceRequest request = MaintenanceRequest.due(budget);
+            PartitionMaintenanceRunner runner = partitionRunner(request, time, report);
+            DueEntries due = queue.due(time.start(), report.failures());
+            while (due.hasNextPortion() && !time.isOver()) {
+                List<PartitionMaintenanceTask> entries = toVisit(due.nextPortion(), request, time, report);
+                runner.run(QueuedPartition.of(queue.within(time), entries), () -> {});
+            }
+        }
+        return report.build(time, Optional.empty());
+    }
+
+    private MaintenanceReport runNow(MaintenanceRequest request, MaintenanceHelpers helpers) {
         MaintenanceTimeLimits time = new MaintenanceTimeLimits(environment.clock(), request);
         MaintenanceReportBuilder report = new MaintenanceReportBuilder();
         Optional<Duration> sinceLastRun = request.isScheduled() ? lastRun.replace(time.start()) : Optional.empty();
@@ -135,23 +163,44 @@ public final class MaintenanceRunner {
             return report.build(time, sinceLastRun);
         }
         if (request.topics().isEmpty()) {
-            visit.accept(DueEntries.only(PartitionMaintenanceTask.class, first));
+            List<PartitionMaintenanceTask> partitions = toVisit(first, request, time, report);
+            // Only this run can sweep. The sweep of a large log needs more than the last fifth of its time.
+            boolean sweepsFirst = helpers.startFor(partitions, time);
+            if (sweepsFirst) {
+                globalSteps.run(request, stores, time, report);
+            }
+            visit.accept(partitions);
             while (due.hasNextPortion() && !time.isOverForPartitions()) {
                 List<MaintenanceQueueEntry> portion = due.nextPortion();
                 if (due.canLookAhead()) {
                     // The search for transactions has not reached all entries.
                     runTransactions(portion, request, time, report);
                 }
-                visit.accept(DueEntries.only(PartitionMaintenanceTask.class, portion));
+                visit.accept(toVisit(portion, request, time, report));
             }
             due.waitingPartitions().forEach(report::leftDue);
-            globalSteps.run(request, stores, time, report);
+            if (!sweepsFirst) {
+                globalSteps.run(request, stores, time, report);
+            }
         } else {
             visit.accept(request.topics().stream()
                     .flatMap(topic -> partitionsOf(topic, time, report))
                     .toList());
         }
         return report.build(time, sinceLastRun);
+    }
+
+    private List<PartitionMaintenanceTask> toVisit(
+            List<MaintenanceQueueEntry> portion,
+            MaintenanceRequest request,
+            MaintenanceTimeLimits time,
+            MaintenanceReportBuilder report) {
+        List<PartitionMaintenanceTask> due = DueEntries.only(PartitionMaintenanceTask.class, portion);
+        return usesClaims(request) ? GroupClaimer.unclaimed(due, queue, time, report.failures()) : due;
+    }
+
+    private boolean usesClaims(MaintenanceRequest request) {
+        return request.isScheduled() && !settings.isOnlyProcess();
     }
 
     private static boolean waitsForCopy(MaintenanceStores stores, MaintenanceReportBuilder report) {
@@ -238,10 +287,10 @@ public final class MaintenanceRunner {
 
     private PartitionMaintenanceRunner partitionRunner(
             MaintenanceRequest request, MaintenanceTimeLimits time, MaintenanceReportBuilder report) {
-        Optional<Instant> claimUntil = request.isScheduled() && !settings.isOnlyProcess()
+        Optional<Instant> claimUntil = usesClaims(request)
                 ? Optional.of(time.start()
                         .plus(MAX_RUN_TIME)
-                        .plusMillis(environment.random().nextInt(CLAIM_SPREAD_MS)))
+                        .plusMillis(environment.random().nextInt(GroupClaimer.SPREAD_MS)))
                 : Optional.empty();
         long bytesBetweenSweeps = settings.isOnlyProcess() ? mergeLimits.bytesBetweenSweeps() : Long.MAX_VALUE;
         return new PartitionMaintenanceRunner(
@@ -262,7 +311,6 @@ public final class MaintenanceRunner {
         ItemStore limited = stores.items();
         boolean isRebuildRequested =
                 !request.topics().isEmpty() && request.steps().contains(MaintenanceStepName.REBUILD_INDEX);
-        int mapSizeBytes = LogCompactor.MAX_MAP_SIZE_BYTES / settings.parallel();
         return new PartitionSteps(
                         List.of(
                                 new SealTailStep(
@@ -275,8 +323,8 @@ public final class MaintenanceRunner {
                         Optional.of(new MergePagesStep(
                                 limited, stores.objects(), environment, settings.mergeMaxAge(), mergeLimits)),
                         List.of(
-                                new CompactLogStep(
-                                        new LogCompactor(limited, stores.objects(), environment, mapSizeBytes)),
+                                new CompactLogStep(new LogCompactor(
+                                        limited, stores.objects(), environment, settings.compactionMapBytes())),
                                 new JoinSegmentsStep(
                                         limited,
                                         stores.objects(),
@@ -286,7 +334,7 @@ public final class MaintenanceRunner {
                                         limited,
                                         stores.objects(),
                                         environment,
-                                        mapSizeBytes,
+                                        settings.keyIndexBytes(),
                                         request.steps().contains(MaintenanceStepName.INDEX_KEYS)),
                                 new MoveIdleProducersOutOfHeadStep(limited, environment, nextReadsOfOffloaded),
                                 new AddPlacesStep(

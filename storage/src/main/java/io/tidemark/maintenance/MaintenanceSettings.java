@@ -19,7 +19,7 @@ import java.time.Duration;
  * @param writeCapacity the table's fixed write units a second, or 0 if it is on demand. Maintenance starts at a quarter.
  * @param readCapacity the same for read units
  * @param mergeMemoryBytes memory for the downloads and upload buffers of a merge; a quarter of the heap by default. With
- *     less, fewer partitions are merged together.
+ *     less, fewer partitions are merged together. The keys of a compaction use it too.
  */
 public record MaintenanceSettings(
         Duration mergeMaxAge,
@@ -36,6 +36,8 @@ public record MaintenanceSettings(
     public static final Duration MAX = Duration.ofDays(30);
 
     public static final int MAX_PARALLEL = PartitionMaintenanceTask.SHARDS;
+
+    private static final int MAX_KEY_INDEX_BYTES = 64 << 20;
 
     public static final MaintenanceSettings USUAL = new MaintenanceSettings(Duration.ofDays(1), MIN_SWEEP_GRACE, 2);
 
@@ -78,6 +80,17 @@ public record MaintenanceSettings(
     public MaintenanceSettings withMergeMemoryBytes(long bytes) {
         return new MaintenanceSettings(
                 mergeMaxAge, sweepGrace, parallel, isOnlyProcess, writeCapacity, readCapacity, bytes);
+    }
+
+    /** Returns the memory for the keys of one compaction. A run does not merge meanwhile, so it can use that memory. */
+    int compactionMapBytes() {
+        return (int)
+                Math.min(Integer.MAX_VALUE, Math.max(mergeMemoryBytes, HeapShare.MAINTENANCE_TABLE.bytes()) / parallel);
+    }
+
+    /** Returns the memory in which one partition sorts keys for its index. */
+    int keyIndexBytes() {
+        return (int) Math.min(MAX_KEY_INDEX_BYTES, HeapShare.MAINTENANCE_TABLE.bytes()) / parallel;
     }
 
     private static void check(String name, Duration value, Duration min) {

@@ -26,11 +26,15 @@ final class MaintenanceTimeLimits {
 
     /** Creates the time limits of a maintenance run that starts now. */
     MaintenanceTimeLimits(Clock clock, MaintenanceRequest request) {
+        this(clock, request.budget(), request.isScheduled());
+    }
+
+    MaintenanceTimeLimits(Clock clock, Duration wanted, boolean reservesForSweep) {
         this.clock = clock;
         this.start = clock.instant();
-        Duration budget = request.budget().compareTo(MAX_BUDGET) < 0 ? request.budget() : MAX_BUDGET;
+        Duration budget = wanted.compareTo(MAX_BUDGET) < 0 ? wanted : MAX_BUDGET;
         this.end = start.plus(budget);
-        this.partitionsEnd = request.isScheduled() ? end.minus(budget.dividedBy(RESERVED_PART)) : end;
+        this.partitionsEnd = reservesForSweep ? end.minus(budget.dividedBy(RESERVED_PART)) : end;
     }
 
     Instant start() {

@@ -1,13 +1,16 @@
 package io.tidemark.maintenance;
 
+import io.tidemark.layout.LogSegment;
+
 /**
  * How much memory and disk space a merge may use.
  *
  * @param memoryBytes for the references, spans, downloads and upload buffers of one group of partitions
  * @param parallel number of partitions that write at the same time
  * @param bytesBetweenSweeps a process that is the only user of its stores sweeps after it has copied about this much
+ * @param segmentBytes the largest segment
  */
-record MergeLimits(long memoryBytes, int parallel, long bytesBetweenSweeps) {
+record MergeLimits(long memoryBytes, int parallel, long bytesBetweenSweeps, int segmentBytes) {
     /** An upload to S3 keeps one part of this size in memory, and a second copy of it while it is sent. */
     private static final int UPLOAD_PART_BYTES = 8 << 20;
 
@@ -19,7 +22,7 @@ record MergeLimits(long memoryBytes, int parallel, long bytesBetweenSweeps) {
     private static final long BYTES_BETWEEN_SWEEPS = 128 << 20;
 
     MergeLimits(long memoryBytes, int parallel) {
-        this(memoryBytes, parallel, BYTES_BETWEEN_SWEEPS);
+        this(memoryBytes, parallel, BYTES_BETWEEN_SWEEPS, LogSegment.MAX_SIZE_BYTES);
     }
 
     /** Returns the most bytes that a merge downloads at once. */

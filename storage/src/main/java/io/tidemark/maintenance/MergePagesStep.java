@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 
 /**
  * Maintenance step that copies the batches of many {@link BatchReferencePage}s into one {@link LogSegment}. Readers
@@ -70,11 +69,10 @@ final class MergePagesStep {
      * Writes at most one segment for each partition. A failure becomes the result of its partition.
      *
      * @param jobs partitions in the order in which their batches lie in an object
-     * @param claim is asked before a partition is merged; returns false if another run is responsible for it
      * @param enoughBytes after copying this much, the step ends its segments early
      */
-    Results run(List<MaintenanceStepInput> jobs, Predicate<PartitionId> claim, long enoughBytes) {
-        Round round = new Round(claim, enoughBytes);
+    Results run(List<MaintenanceStepInput> jobs, long enoughBytes) {
+        Round round = new Round(enoughBytes);
         List<MergePlan> group = new ArrayList<>();
         long groupBytes = 0;
         for (MaintenanceStepInput job : jobs) {
@@ -97,13 +95,11 @@ final class MergePagesStep {
 
     /** One call of {@link #run}. */
     private final class Round {
-        private final Predicate<PartitionId> claim;
         private final long enoughBytes;
         private final Map<PartitionId, MaintenanceStepResult> results = new ConcurrentHashMap<>();
         private long copiedBytes;
 
-        Round(Predicate<PartitionId> claim, long enoughBytes) {
-            this.claim = claim;
+        Round(long enoughBytes) {
             this.enoughBytes = enoughBytes;
         }
 
@@ -114,7 +110,7 @@ final class MergePagesStep {
                 return Optional.empty();
             }
             try {
-                Optional<MergePlan> plan = MergePlan.read(items, job);
+                Optional<MergePlan> plan = MergePlan.read(items, job, limits.segmentBytes());
                 if (plan.isEmpty()) {
                     end(job, new MaintenanceStepResult.Skipped("another run has merged or deleted the pages"));
                 }
@@ -149,10 +145,6 @@ final class MergePagesStep {
             MaintenanceStepInput job = plan.job();
             if (isOver(job)) {
                 end(job, MaintenanceStepResult.Unfinished.INSTANCE);
-                return Optional.empty();
-            }
-            if (!claim.test(job.partition())) {
-                end(job, new MaintenanceStepResult.Skipped("another run is merging the partition or its neighbours"));
                 return Optional.empty();
             }
             Optional<LogSegment> uncommitted = items.get(segmentKey(job))

@@ -1,7 +1,6 @@
 package io.tidemark.maintenance;
 
 import io.tidemark.layout.BatchReferencePage;
-import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.PartitionHead;
 import io.tidemark.store.ItemIterator;
 import io.tidemark.store.ItemQueryResult;
@@ -18,8 +17,9 @@ import java.util.Optional;
  * The pages that would form the next segment of a partition.
  *
  * @param pages consecutive pages, at least one
+ * @param limitBytes the size of a full segment
  */
-record MergePlan(MaintenanceStepInput job, List<BatchReferencePage> pages) {
+record MergePlan(MaintenanceStepInput job, List<BatchReferencePage> pages, int limitBytes) {
     /** A partition with this many references is merged at once, because a fetch pays for each of them. */
     static final int MANY_REFERENCES = 1_000;
 
@@ -44,16 +44,17 @@ record MergePlan(MaintenanceStepInput job, List<BatchReferencePage> pages) {
      * Reads the first pages that are not merged, as many as fit into a segment. Returns empty if the first page was
      * merged or deleted meanwhile.
      */
-    static Optional<MergePlan> read(ItemStore items, MaintenanceStepInput job) {
+    static Optional<MergePlan> read(ItemStore items, MaintenanceStepInput job, int maxBytes) {
+        int limitBytes = Math.min(job.topic().config().segmentSizeBytes(), maxBytes);
         long start = start(job.head());
         return ItemIterator.first(items, BatchReferencePage.atOrBelow(job.partition(), start))
                 .map(found -> BatchReferencePage.decode(found.key(), found.item()))
                 .filter(page -> page.lastOffset() >= start)
-                .map(first -> new MergePlan(job, readFrom(items, job, first)));
+                .map(first -> new MergePlan(job, readFrom(items, job, first, limitBytes), limitBytes));
     }
 
     private static List<BatchReferencePage> readFrom(
-            ItemStore items, MaintenanceStepInput job, BatchReferencePage first) {
+            ItemStore items, MaintenanceStepInput job, BatchReferencePage first, int limitBytes) {
         List<BatchReferencePage> pages = new ArrayList<>(List.of(first));
         long sizeBytes = first.sizeBytes();
         int references = first.references().size();
@@ -66,17 +67,13 @@ record MergePlan(MaintenanceStepInput job, List<BatchReferencePage> pages) {
             BatchReferencePage page = BatchReferencePage.decode(found.key(), found.item());
             sizeBytes += page.sizeBytes();
             references += page.references().size();
-            if (page.baseOffset() != next || sizeBytes > limitBytes(job) || references > MAX_REFERENCES) {
+            if (page.baseOffset() != next || sizeBytes > limitBytes || references > MAX_REFERENCES) {
                 break;
             }
             pages.add(page);
             next = page.lastOffset() + 1;
         }
         return pages;
-    }
-
-    private static int limitBytes(MaintenanceStepInput job) {
-        return Math.min(job.topic().config().segmentSizeBytes(), LogSegment.MAX_SIZE_BYTES);
     }
 
     long sizeBytes() {
@@ -92,7 +89,7 @@ record MergePlan(MaintenanceStepInput job, List<BatchReferencePage> pages) {
         boolean hasLaterPages = pages.get(pages.size() - 1).lastOffset() + 1
                 < job.head().offsets().sealed();
         return hasLaterPages
-                || sizeBytes() >= limitBytes(job)
+                || sizeBytes() >= limitBytes
                 || references() >= MANY_REFERENCES
                 || !dueByAge(maxAge).isAfter(job.now());
     }

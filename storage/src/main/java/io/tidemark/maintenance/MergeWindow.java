@@ -31,22 +31,27 @@ final class MergeWindow {
     /** Limits the requests in flight. Four batch reads get this many small objects. */
     static final int MAX_OBJECTS = 400;
 
+    /** A get passes over the batches of other partitions up to this part of a window: 512 KiB cost as much as a request. */
+    private static final int GAPS_PER_WINDOW = 32;
+
     /** Limits the memory for ranges of tiny batches. */
     private static final int MAX_RANGES = 16_384;
 
     private final Map<SegmentDraft, List<BatchByteRange>> ranges = new LinkedHashMap<>();
 
-    /** For each object key, the part of the object that covers all of its ranges. */
-    private final Map<String, ObjectRange> spans = new LinkedHashMap<>();
+    /** For each object key, the parts of the object that cover all of its ranges. Usually there is one. */
+    private final Map<String, List<ObjectRange>> spans = new LinkedHashMap<>();
 
+    private int spanCount;
     private long spanBytes;
     private long batchBytes;
     private int rangeCount;
 
     /** A reference of a draft, at {@code index} among its remaining ones. */
     private record Candidate(SegmentDraft draft, int index, long timeMs, BatchByteRange range) {
-        static final Comparator<Candidate> OLDEST_FIRST =
-                Comparator.comparingLong(Candidate::timeMs).thenComparing(Candidate::objectKey);
+        static final Comparator<Candidate> OLDEST_FIRST = Comparator.comparingLong(Candidate::timeMs)
+                .thenComparing(Candidate::objectKey)
+                .thenComparingLong(Candidate::position);
 
         static Optional<Candidate> of(SegmentDraft draft, int index) {
             List<BatchReferenceWithOffset> remaining = draft.remaining();
@@ -55,6 +60,10 @@ final class MergeWindow {
             }
             BatchReferenceWithOffset next = remaining.get(index);
             return Optional.of(new Candidate(draft, index, next.reference().timeMs(), BatchByteRange.of(next)));
+        }
+
+        long position() {
+            return range.source() instanceof BatchSource.Stored stored ? stored.position() : 0;
         }
 
         String objectKey() {
@@ -97,15 +106,20 @@ final class MergeWindow {
      * window. So the rest of it usually fits too, and the next window need not read it again.
      */
     private boolean cover(ObjectRange part, long maxBytes) {
-        Optional<ObjectRange> known = Optional.ofNullable(spans.get(part.key()));
+        List<ObjectRange> ofObject = spans.getOrDefault(part.key(), new ArrayList<>());
+        Optional<ObjectRange> known = ofObject.stream()
+                .filter(old -> union(old, part).length() - old.length() - part.length() <= maxBytes / GAPS_PER_WINDOW)
+                .findFirst();
         ObjectRange span = known.map(old -> union(old, part)).orElse(part);
         long newBytes =
                 spanBytes + span.length() - known.map(ObjectRange::length).orElse(0);
-        boolean mayBegin = spans.size() < MAX_OBJECTS && spanBytes < maxBytes / 2;
-        if (!spans.isEmpty() && (newBytes > maxBytes || (known.isEmpty() && !mayBegin))) {
+        boolean mayBegin = spanCount < MAX_OBJECTS && spanBytes < maxBytes / 2;
+        if (!spans.isEmpty() && (newBytes > maxBytes || (ofObject.isEmpty() && !mayBegin))) {
             return false;
         }
-        spans.put(span.key(), span);
+        known.ifPresentOrElse(ofObject::remove, () -> spanCount++);
+        ofObject.add(span);
+        spans.put(span.key(), ofObject);
         spanBytes = newBytes;
         return true;
     }
@@ -129,9 +143,9 @@ final class MergeWindow {
         return batchBytes;
     }
 
-    /** Reads each object once. The returned function works like {@link BatchLoader#load}, without any request. */
+    /** Reads each span once. The returned function works like {@link BatchLoader#load}, without any request. */
     Function<List<BatchByteRange>, List<StoredBatch>> download(ObjectStore objects) {
-        List<ObjectRange> wanted = List.copyOf(spans.values());
+        List<ObjectRange> wanted = spans.values().stream().flatMap(List::stream).toList();
         List<Optional<Bytes>> contents;
         try {
             contents = objects.getAll(wanted);
@@ -139,10 +153,10 @@ final class MergeWindow {
             // A local store refuses a damaged object. Let each partition read alone, so that only its users fail.
             return new BatchLoader(objects)::load;
         }
-        Map<String, Bytes> found = new HashMap<>();
+        Map<ObjectRange, Bytes> found = new HashMap<>();
         for (int i = 0; i < wanted.size(); i++) {
-            String key = wanted.get(i).key();
-            contents.get(i).ifPresent(content -> found.put(key, content));
+            ObjectRange span = wanted.get(i);
+            contents.get(i).ifPresent(content -> found.put(span, content));
         }
         return own -> own.stream()
                 .flatMap(range -> BatchLoader.split(range, copyOf(range, found)).stream())
@@ -150,14 +164,17 @@ final class MergeWindow {
     }
 
     /** Returns the bytes of the range in a buffer into which the base offsets can be written. */
-    private ByteBuffer copyOf(BatchByteRange range, Map<String, Bytes> found) {
+    private ByteBuffer copyOf(BatchByteRange range, Map<ObjectRange, Bytes> found) {
         Bytes bytes;
         if (range.source() instanceof BatchSource.Stored stored) {
-            Bytes content = Optional.ofNullable(found.get(stored.objectKey()))
+            ObjectRange span = Objects.requireNonNull(spans.get(stored.objectKey())).stream()
+                    .filter(each -> each.position() <= stored.position()
+                            && stored.position() + range.sizeBytes() <= each.position() + each.length())
+                    .findFirst()
+                    .orElseThrow();
+            Bytes content = Optional.ofNullable(found.get(span))
                     .orElseThrow(() -> new StalePartitionHeadException("object " + stored.objectKey() + " is gone"));
-            long spanStart =
-                    Objects.requireNonNull(spans.get(stored.objectKey())).position();
-            bytes = content.part(stored.position() - spanStart, range.sizeBytes());
+            bytes = content.part(stored.position() - span.position(), range.sizeBytes());
         } else {
             bytes = ((BatchSource.GeneratedMarker) range.source()).marker().bytes();
         }

@@ -39,6 +39,7 @@ final class PartitionMaintenanceRunner {
     private final PartitionSteps steps;
     private final Lanes lanes;
     private final Rules rules;
+    private final GroupClaimer claimer;
     private final MaintenanceTimeLimits time;
     private final MaintenanceReportBuilder report;
 
@@ -49,7 +50,7 @@ final class PartitionMaintenanceRunner {
      * How a run treats the queue and the disk.
      *
      * @param runsAllSteps false if an operator has selected steps. A partition then stays queued for the others.
-     * @param claimUntil present if the run must claim a partition before it merges it
+     * @param claimUntil present if the run must claim a partition before it visits it
      * @param bytesBetweenSweeps the merge pauses after about this many bytes, so that a sweep can free their objects
      */
     record Rules(boolean runsAllSteps, Optional<Instant> claimUntil, long bytesBetweenSweeps) {}
@@ -67,6 +68,7 @@ final class PartitionMaintenanceRunner {
         this.steps = steps;
         this.lanes = lanes;
         this.rules = rules;
+        this.claimer = new GroupClaimer(lanes, time, this::fail);
         this.time = time;
         this.report = report;
     }
@@ -82,12 +84,14 @@ final class PartitionMaintenanceRunner {
                 .toList();
         while (!waiting.isEmpty()) {
             // Objects are shared by all groups. So each group merges only its oldest pages before the sweep.
-            int groups = (waiting.size() + GROUP_SIZE - 1) / GROUP_SIZE;
-            long bytesPerGroup = Math.max(MIN_BYTES_PER_GROUP, rules.bytesBetweenSweeps() / groups);
+            List<List<QueuedPartition>> groups = QueuedPartition.groupsOf(waiting, GROUP_SIZE);
+            long bytesPerGroup = Math.max(MIN_BYTES_PER_GROUP, rules.bytesBetweenSweeps() / groups.size());
             List<QueuedPartition> paused = new ArrayList<>();
-            for (int from = 0; from < waiting.size(); from += GROUP_SIZE) {
-                List<QueuedPartition> group = waiting.subList(from, Math.min(from + GROUP_SIZE, waiting.size()));
-                paused.addAll(runGroup(group, bytesPerGroup));
+            for (List<QueuedPartition> group : groups) {
+                List<QueuedPartition> own = rules.claimUntil()
+                        .map(until -> claimer.claim(group, until))
+                        .orElse(group);
+                paused.addAll(runGroup(own, bytesPerGroup));
             }
             if (!paused.isEmpty()) {
                 sweep.run();
@@ -112,13 +116,14 @@ final class PartitionMaintenanceRunner {
 
     /** Reads the partition, and runs the steps before the merge. Returns empty if no further step can run. */
     private Optional<PartitionVisit> begin(QueuedPartition queued) {
-        if (time.isOverForPartitions()) {
-            report.leftDue(queued.id());
-            return Optional.empty();
-        }
-        report.visited(queued.id());
-        tried.add(queued.id());
         try {
+            if (time.isOverForPartitions()) {
+                report.leftDue(queued.id());
+                queued.release();
+                return Optional.empty();
+            }
+            report.visited(queued.id());
+            tried.add(queued.id());
             Optional<PartitionVisit> visit = read(queued).map(job -> new PartitionVisit(queued, job, heads, report));
             // Without a head, the topic was deleted. The purge removes its data.
             visit.ifPresentOrElse(found -> run(steps.beforeMerge(), found), () -> reschedule(queued, Optional.empty()));
@@ -150,6 +155,7 @@ final class PartitionMaintenanceRunner {
 
     /** Repeats {@code step} until it has finished the partition, or until the deadline. */
     private void repeat(MaintenanceStep step, PartitionVisit visit) {
+        boolean hadTime = !time.isOverForPartitions();
         for (int round = 0; round < MAX_ROUNDS && !time.isOverForPartitions(); round++) {
             MaintenanceStepResult result = runOnce(step, visit.job());
             if (result instanceof MaintenanceStepResult.Unfinished) {
@@ -160,6 +166,9 @@ final class PartitionMaintenanceRunner {
             }
         }
         leaveDue(visit, step.name());
+        if (hadTime) {
+            step.behindSince(visit.job()).ifPresent(report::dueSince);
+        }
     }
 
     private void leaveDue(PartitionVisit visit, MaintenanceStepName step) {
@@ -180,26 +189,23 @@ final class PartitionMaintenanceRunner {
 
     /**
      * Repeats the merge until nothing is due, or until the deadline. Returns the partitions that must go on after a
-     * sweep. Removes those from {@code visits} that are left to another run.
+     * sweep.
      */
     private List<PartitionVisit> merge(MergePagesStep merge, List<PartitionVisit> visits, long bytesUntilPause) {
         Map<PartitionId, PartitionVisit> active = new LinkedHashMap<>();
         visits.stream()
                 .filter(visit -> visit.allows(MaintenanceStepName.MERGE))
                 .forEach(visit -> active.put(visit.queued().id(), visit));
-        List<PartitionVisit> refused = new ArrayList<>();
         long copiedBytes = 0;
         int round = 0;
         for (; round < MAX_ROUNDS && !active.isEmpty() && !time.isOverForPartitions(); round++) {
             if (copiedBytes >= bytesUntilPause) {
                 return List.copyOf(active.values());
             }
-            MergePagesStep.Results results = merge.run(
-                    active.values().stream().map(PartitionVisit::job).toList(),
-                    id -> claim(Objects.requireNonNull(active.get(id)), refused),
-                    bytesUntilPause);
+            MergePagesStep.Results results =
+                    merge.run(active.values().stream().map(PartitionVisit::job).toList(), bytesUntilPause);
+
             copiedBytes += results.copiedBytes();
-            visits.removeAll(refused);
             active.entrySet().removeIf(entry -> {
                 MaintenanceStepResult result =
                         Objects.requireNonNull(results.byPartition().get(entry.getKey()));
@@ -211,20 +217,6 @@ final class PartitionMaintenanceRunner {
             active.values().forEach(visit -> leaveDue(visit, MaintenanceStepName.MERGE));
         }
         return List.of();
-    }
-
-    /**
-     * Returns whether this run may merge the partition. After one refusal, it leaves the rest of the group to the other
-     * run. Otherwise both would read the same objects.
-     */
-    private boolean claim(PartitionVisit visit, List<PartitionVisit> refused) {
-        if (rules.claimUntil().isEmpty()
-                || visit.queued().isClaimed()
-                || (refused.isEmpty() && visit.queued().claim(rules.claimUntil().get()))) {
-            return true;
-        }
-        refused.add(visit);
-        return false;
     }
 
     /** Runs the steps after the merge, and updates the queue. */

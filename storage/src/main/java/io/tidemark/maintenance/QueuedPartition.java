@@ -6,11 +6,14 @@ import io.tidemark.topic.TopicName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** A partition with those of its queue entries that one maintenance run handles. Used by one thread at a time. */
 final class QueuedPartition {
@@ -21,7 +24,10 @@ final class QueuedPartition {
 
     private final MaintenanceQueue queue;
     private final PartitionMaintenanceTask oldest;
+
+    /** A claim comes first. */
     private final List<PartitionMaintenanceTask> entries = new ArrayList<>();
+
     private boolean isClaimed;
 
     private QueuedPartition(MaintenanceQueue queue, PartitionMaintenanceTask oldest) {
@@ -41,6 +47,32 @@ final class QueuedPartition {
         return List.copyOf(partitions.values());
     }
 
+    /**
+     * Cuts partitions into groups, oldest first. Runs that read the queue at different moments should cut it alike.
+     *
+     * <p>With a size of 32, partitions 0 to 31 of a topic are one group if all are due, and so are 32 to 63. The others
+     * are counted from the end of the queue, because runs shorten it at its front.
+     */
+    static List<List<QueuedPartition>> groupsOf(List<QueuedPartition> partitions, int size) {
+        Function<QueuedPartition, PartitionId> block =
+                queued -> new PartitionId(queued.id().topic(), queued.id().partition() / size);
+        Map<PartitionId, List<QueuedPartition>> blocks =
+                partitions.stream().collect(Collectors.groupingBy(block, HashMap::new, Collectors.toList()));
+        blocks.values().removeIf(members -> members.size() < size);
+        List<List<QueuedPartition>> groups = new ArrayList<>(blocks.values());
+        List<QueuedPartition> others = partitions.stream()
+                .filter(queued -> !blocks.containsKey(block.apply(queued)))
+                .toList();
+        for (int to = others.size(); to > 0; to -= size) {
+            groups.add(others.subList(Math.max(0, to - size), to));
+        }
+        // The last member counts. Otherwise a slow partition would keep its place through its neighbours.
+        groups.sort(Comparator.<List<QueuedPartition>, Instant>comparing(
+                        group -> group.get(group.size() - 1).oldest.at())
+                .thenComparing(group -> group.get(0).oldest, ORDER));
+        return groups;
+    }
+
     TopicName topic() {
         return oldest.topic();
     }
@@ -49,12 +81,12 @@ final class QueuedPartition {
         return oldest.partition();
     }
 
-    boolean isClaimed() {
-        return isClaimed;
+    boolean isStillQueued() {
+        return queue.has(oldest);
     }
 
     /**
-     * Hides the partition from other runs, by replacing its entries with one for a later time. If this run crashes,
+     * Hides the partition from other runs, by replacing its oldest entry with one for a later time. If this run crashes,
      * the partition is due again at that time.
      *
      * @param until should be a time that no other entry has, because this run will delete the entry
@@ -62,25 +94,23 @@ final class QueuedPartition {
      */
     boolean claim(Instant until) {
         PartitionMaintenanceTask claim = PartitionMaintenanceTask.exactly(topic(), id(), until);
-        List<PartitionMaintenanceTask> later = List.copyOf(entries.subList(1, entries.size()));
-        entries.add(claim);
+        entries.add(0, claim);
         isClaimed = true;
-        queue.put(claim);
+        queue.putClaim(claim);
         if (!queue.take(oldest)) {
             queue.delete(claim);
             entries.clear();
             isClaimed = false;
             return false;
         }
-        queue.deleteAll(later);
-        entries.retainAll(List.of(claim));
+        entries.remove(oldest);
         return true;
     }
 
     /** Gives a claimed partition its old place in the queue. */
     void release() {
         if (isClaimed) {
-            replace(Optional.of(oldest));
+            queue.replace(entries.subList(0, 1), Optional.of(oldest));
         }
     }
 

@@ -21,9 +21,9 @@ final class UncompactedRangeTest {
      * timestamps are 1,000, 2,000 and 3,000.
      */
     private static final List<SegmentStatistics> SEGMENTS = List.of(
-            new SegmentStatistics(0, 9, 100, 1_000),
-            new SegmentStatistics(10, 19, 200, 2_000),
-            new SegmentStatistics(20, 29, 300, 3_000));
+            new SegmentStatistics(0, 9, 100, 1_000, 1_500),
+            new SegmentStatistics(10, 19, 200, 2_000, 2_500),
+            new SegmentStatistics(20, 29, 300, 3_000, 3_500));
 
     @ParameterizedTest
     @CsvSource({

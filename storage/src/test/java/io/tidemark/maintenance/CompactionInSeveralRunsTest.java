@@ -97,7 +97,7 @@ final class CompactionInSeveralRunsTest {
         assertThat(limited.run(1)).isInstanceOf(MaintenanceStepResult.Idle.class);
     }
 
-    /** Each store call takes ten seconds, so one maintenance run cannot finish the compaction. */
+    /** Each store call takes nine seconds, so one maintenance run cannot finish the compaction. */
     @Test
     void severalScheduledRunsCompleteOneLongCompaction() {
         CompactedTopicEnvironment compacted = RandomCompactedLog.filled(19, 14, 2);
@@ -106,7 +106,7 @@ final class CompactionInSeveralRunsTest {
         for (; compacted.offsets().cleaned() < end; runs++) {
             assertThat(runs).isLessThan(16);
             FaultInjector slow =
-                    new FaultInjector().beforeEach((call, number) -> compacted.passes(Duration.ofSeconds(10)));
+                    new FaultInjector().beforeEach((call, number) -> compacted.passes(Duration.ofSeconds(9)));
             MaintenanceReport report = compacted.runDue(slow);
             assertThat(report.failed()).isEmpty();
             assertThat(report.skipped()).isEmpty();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Exhaustive;
 import io.tidemark.layout.BatchReference;
 import io.tidemark.layout.BatchReferencePage;
+import io.tidemark.layout.LogSegment;
 import io.tidemark.layout.SmallObjectItem;
 import io.tidemark.maintenance.MaintenanceReport.Incident;
 import io.tidemark.record.Bytes;
@@ -316,8 +317,10 @@ final class GroupMergeTest {
             }
         });
 
-        MaintenanceReport report =
-                env.runDue(disk, MaintenanceSettings.ONLY_PROCESS, new MergeLimits(1 << 28, 2, 2 << 20));
+        MaintenanceReport report = env.runDue(
+                disk,
+                MaintenanceSettings.ONLY_PROCESS,
+                new MergeLimits(1 << 28, 2, 2 << 20, LogSegment.MAX_SIZE_BYTES));
 
         assertThat(report.failed()).isEmpty();
         assertThat(report.partitionsVisited()).isEqualTo(40);

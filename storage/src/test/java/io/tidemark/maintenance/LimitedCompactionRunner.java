@@ -25,7 +25,7 @@ record LimitedCompactionRunner(CompactedTopicEnvironment compacted, int mapSizeB
     private static final Duration CALL = Duration.ofMillis(1);
 
     LimitedCompactionRunner(CompactedTopicEnvironment compacted) {
-        this(compacted, LogCompactor.MAX_MAP_SIZE_BYTES);
+        this(compacted, MaintenanceSettings.USUAL.compactionMapBytes());
     }
 
     MaintenanceStepResult run(int calls) {

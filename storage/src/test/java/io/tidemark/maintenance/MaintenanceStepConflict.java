@@ -214,7 +214,8 @@ enum MaintenanceStepConflict {
     }
 
     private static LogCompactor compaction(ConcurrentChangeEnvironment env) {
-        return new LogCompactor(env.items(), env.objects(), env.environment(), LogCompactor.MAX_MAP_SIZE_BYTES);
+        return new LogCompactor(
+                env.items(), env.objects(), env.environment(), MaintenanceSettings.USUAL.compactionMapBytes());
     }
 
     private static MaintenanceStep merge(ConcurrentChangeEnvironment env) {

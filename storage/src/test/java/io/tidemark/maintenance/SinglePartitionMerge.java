@@ -25,9 +25,8 @@ final class SinglePartitionMerge implements MaintenanceStep {
 
     @Override
     public MaintenanceStepResult run(MaintenanceStepInput job) {
-        MaintenanceStepResult result = merge.run(List.of(job), partition -> true, Long.MAX_VALUE)
-                .byPartition()
-                .get(job.partition());
+        MaintenanceStepResult result =
+                merge.run(List.of(job), Long.MAX_VALUE).byPartition().get(job.partition());
         if (result instanceof MaintenanceStepResult.Failed failed) {
             throw failed.cause();
         }

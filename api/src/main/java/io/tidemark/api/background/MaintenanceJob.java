@@ -5,15 +5,19 @@ import io.tidemark.api.http.ErrorTextShortener;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.api.invocation.InvocationMetric;
+import io.tidemark.maintenance.MaintenanceHelpers;
 import io.tidemark.maintenance.MaintenanceReport;
 import io.tidemark.maintenance.MaintenanceReport.Incident;
 import io.tidemark.maintenance.MaintenanceRequest;
+import io.tidemark.maintenance.MaintenanceRunner;
 import io.tidemark.maintenance.MaintenanceStepName;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.sweep.OrphanSweepResult;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +37,9 @@ import java.util.stream.Collectors;
 public final class MaintenanceJob implements Job {
     public static final String NAME = "maintenance";
 
+    private static final String HELPER = "helper";
+    private static final String DEADLINE = "deadline_ms";
+
     /** Deprecated names. Both ask for a small head, and one step keeps it small. */
     private static final Map<String, MaintenanceStepName> OTHER_STEP_NAMES = Map.of(
             "drop-attempts", MaintenanceStepName.OFFLOAD_PRODUCERS,
@@ -41,9 +48,20 @@ public final class MaintenanceJob implements Job {
     private static final System.Logger LOG = System.getLogger(MaintenanceJob.class.getName());
 
     private final HandlerDependencies service;
+    private final MaintenanceHelpers helpers;
 
     public MaintenanceJob(HandlerDependencies service) {
+        this(service, MaintenanceHelpers.NONE);
+    }
+
+    public MaintenanceJob(HandlerDependencies service, MaintenanceHelpers helpers) {
         this.service = service;
+        this.helpers = helpers;
+    }
+
+    /** Returns the event that starts a helper. */
+    public static String helperEvent(Instant deadline) {
+        return StrictJsonMapper.text(Map.of(HELPER, true, DEADLINE, deadline.toEpochMilli()));
     }
 
     @Override
@@ -67,16 +85,21 @@ public final class MaintenanceJob implements Job {
 
     @Override
     public Map<String, Object> run(Map<String, Object> event, FunctionInvocation invocation) {
-        Optional<String> warning = warning(event);
+        boolean isHelper = event.containsKey(HELPER);
+        Optional<String> warning = isHelper ? Optional.empty() : warning(event);
         warning.ifPresent(text -> LOG.log(System.Logger.Level.WARNING, text));
         Duration left = invocation.context().timeLimit();
         Duration margin = service.maintenanceMargin();
         Duration budget = left.compareTo(margin.multipliedBy(2)) > 0 ? left.minus(margin) : left.dividedBy(2);
-        MaintenanceReport report =
-                service.tidemark().maintain(new MaintenanceRequest(budget, steps(event), topics(event)));
+        MaintenanceRunner runner = service.tidemark().maintenance();
+        MaintenanceReport report = isHelper
+                ? runner.help(Collections.min(
+                        List.of(deadline(event), service.clock().instant().plus(budget))))
+                : runner.run(new MaintenanceRequest(budget, steps(event), topics(event)), helpers);
         invocation.add(InvocationMetric.MAINTENANCE_SKIPPED, report.skipped().size());
         invocation.add(InvocationMetric.MAINTENANCE_FAILED, report.failed().size());
-        invocation.add(InvocationMetric.MAINTENANCE_LEFT_DUE, report.leftDue());
+        // The scheduled run counts the same queue.
+        invocation.add(InvocationMetric.MAINTENANCE_LEFT_DUE, isHelper ? 0 : report.leftDue());
         report.lags().oldestDue().ifPresent(lag -> invocation.add(InvocationMetric.MAINTENANCE_LAG, lag.toSeconds()));
         invocation.add(InvocationMetric.TABLE_HOLDS, report.heldForTables());
         report.lags().merge().ifPresent(lag -> invocation.add(InvocationMetric.MERGE_LAG, lag.toSeconds()));
@@ -104,6 +127,13 @@ public final class MaintenanceJob implements Job {
                 .filter(swept -> !swept.finished() || swept.objectsDeleted() > 0 || swept.queueEntriesRestored() > 0)
                 .isPresent();
         return !hasCommits && !hasIncidents && !hasSwept && report.heldForTables() == 0;
+    }
+
+    private static Instant deadline(Map<String, Object> event) {
+        if (event.get(DEADLINE) instanceof Number ms) {
+            return Instant.ofEpochMilli(ms.longValue());
+        }
+        throw new IllegalArgumentException("Only maintenance itself starts a \"helper\". For a whole run, send {}.");
     }
 
     private static Set<MaintenanceStepName> steps(Map<String, Object> event) {

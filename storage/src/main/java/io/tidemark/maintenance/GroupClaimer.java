@@ -1,0 +1,94 @@
+package io.tidemark.maintenance;
+
+import io.tidemark.layout.PartitionMaintenanceTask;
+import io.tidemark.topic.PartitionId;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+
+/**
+ * Decides which partitions of a group one run visits, while other runs go through the same queue.
+ *
+ * <p>Neighbours share objects, so a group should stay with one run. The run that claims its first partition claims the
+ * others too. All other runs pass on to the next group.
+ *
+ * <p>A claim only saves work. A run by hand, or one of release 0.8.0, bypasses it. Then the head decides.
+ */
+final class GroupClaimer {
+    /** A claim ends at a random time within this many milliseconds, so that each run has its own queue entry. */
+    static final int SPREAD_MS = 60_000;
+
+    private final Lanes lanes;
+    private final MaintenanceTimeLimits time;
+    private final BiConsumer<QueuedPartition, RuntimeException> fail;
+
+    /** A refused claim costs three writes. So after the first one, the run reads an entry before it claims a group. */
+    private boolean hasRivals;
+
+    GroupClaimer(Lanes lanes, MaintenanceTimeLimits time, BiConsumer<QueuedPartition, RuntimeException> fail) {
+        this.lanes = lanes;
+        this.time = time;
+        this.fail = fail;
+    }
+
+    /**
+     * Returns the entries whose partitions no run has claimed. Appends add entries while a run merges, and a second run
+     * would repeat that merge. A claim is written before its entry is deleted, so a reader sees at least one of them.
+     */
+    static List<PartitionMaintenanceTask> unclaimed(
+            List<PartitionMaintenanceTask> due,
+            MaintenanceQueue queue,
+            MaintenanceTimeLimits time,
+            MaintenanceFailureLog failures) {
+        Instant latestEnd = time.start()
+                .plus(time.elapsed())
+                .plus(MaintenanceRunner.MAX_RUN_TIME)
+                .plusMillis(2L * SPREAD_MS);
+        Set<PartitionId> claimed = new HashSet<>();
+        due.stream().map(entry -> entry.key().partitionKey()).distinct().forEach(shard -> {
+            try {
+                if (!time.isOverForPartitions()) {
+                    claimed.addAll(queue.claimed(shard, time.start(), latestEnd));
+                }
+            } catch (RuntimeException e) {
+                failures.failed(Optional.empty(), "claims of " + shard, e);
+            }
+        });
+        return due.stream()
+                .filter(entry -> !claimed.contains(entry.partition()))
+                .toList();
+    }
+
+    /**
+     * Returns the partitions for which this run is responsible. When its time is over, it claims no more of them.
+     *
+     * <p>It stops at the first refusal. So if two runs cut their groups differently, each still gets neighbours.
+     */
+    List<QueuedPartition> claim(List<QueuedPartition> group, Instant until) {
+        Set<QueuedPartition> own = ConcurrentHashMap.newKeySet();
+        AtomicBoolean isRefused = new AtomicBoolean();
+        BiConsumer<QueuedPartition, Boolean> claim = (queued, readsFirst) -> {
+            if (isRefused.get()) {
+                return;
+            }
+            try {
+                if (time.isOverForPartitions() || ((!readsFirst || queued.isStillQueued()) && queued.claim(until))) {
+                    own.add(queued);
+                } else {
+                    isRefused.set(true);
+                }
+            } catch (RuntimeException e) {
+                fail.accept(queued, e);
+            }
+        };
+        claim.accept(group.get(0), hasRivals);
+        lanes.forEach(group.subList(1, group.size()), queued -> claim.accept(queued, false));
+        hasRivals |= isRefused.get();
+        return group.stream().filter(own::contains).toList();
+    }
+}
