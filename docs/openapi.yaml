@@ -510,7 +510,7 @@ paths:
 
         With `Accept: text/event-stream`, a server (but not AWS Lambda) sends all pages in one answer. Each record is
         an event without a type. After each page comes an event of the type `checkpoint`, and after the last page one
-        of the type `end`. Their data has the fields `next_page_token`, `caught_up` and `lost` of the page. A client
+        of the type `end`. Their data has the fields `next_page_token`, `caught_up`, `lost` and `uncompared` of the page. A client
         that connects again with `Last-Event-ID` gets the records after its last checkpoint, so some can come twice.
       parameters:
         - $ref: "#/components/parameters/range_from"
@@ -553,6 +553,7 @@ paths:
         - $ref: "#/components/parameters/range_key"
         - $ref: "#/components/parameters/range_exact_key"
         - $ref: "#/components/parameters/range_filters"
+        - $ref: "#/components/parameters/decimal_mark"
         - name: max_wait_ms
           in: query
           description: |
@@ -650,6 +651,7 @@ paths:
         - $ref: "#/components/parameters/range_key"
         - $ref: "#/components/parameters/range_exact_key"
         - $ref: "#/components/parameters/range_filters"
+        - $ref: "#/components/parameters/decimal_mark"
         - name: page_token
           in: query
           description: from the answer before; no other parameter may differ from the first request
@@ -2961,6 +2963,14 @@ components:
         one as `null`, which meets only `["=",null]`. A text that is no time works only with `=` and `!=`.
       schema: {type: string}
       example: '[{"value":{"city":["Oslo"]}}]'
+    decimal_mark:
+      name: decimal_mark
+      in: query
+      description: |
+        The decimal mark of the texts that `compare` reads as numbers. The other mark then separates groups of three
+        digits. Without it, `1,200.00` is a number, and `1,200` and `800,50` are `uncompared`. It changes neither the
+        numbers in JSON objects, nor those of the patterns, nor `numeric`. Releases before 0.9.0 answer with status 400.
+      schema: {type: string, enum: [point, comma]}
     search_in:
       name: search_in
       in: query
@@ -5154,6 +5164,7 @@ components:
         exact_key: {type: [string, "null"]}
         filters:
           description: an array of up to 10 patterns, or its JSON text
+        decimal_mark: {type: [string, "null"], enum: [point, comma, null]}
         max_wait_ms: {type: [integer, "null"], format: int32, minimum: 0, maximum: 20000}
       additionalProperties: false
     RangeTime:
@@ -5201,10 +5212,31 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/LostOffsets"
+        uncompared:
+          $ref: "#/components/schemas/Uncompared"
         data:
           type: array
           items:
             $ref: "#/components/schemas/RangeRecord"
+      additionalProperties: false
+    Uncompared:
+      description: |
+        The records that were left out only because `compare` could not read a value as a number or a time; absent if
+        there are none. Empty and missing values do not count. Add up the pages of a read: each record counts once.
+        The answer of a histogram includes the answers before it.
+      type: object
+      required: [count, example]
+      properties:
+        count: {type: integer, format: int64, minimum: 1}
+        example:
+          description: One such value. Texts are cut to 60 characters.
+          type: object
+          required: [field, value, expected]
+          properties:
+            field: {type: string, description: "a path such as `value.amount`"}
+            value: {type: string, description: "the value as a text, or `{…}` for an inner object, or `(binary data)`"}
+            expected: {type: string, enum: [number, time], description: what the pattern has}
+          additionalProperties: false
       additionalProperties: false
     LostOffsets:
       type: object
@@ -5261,6 +5293,8 @@ components:
         next_page_token:
           description: present if another request can count further
           type: string
+        uncompared:
+          $ref: "#/components/schemas/Uncompared"
         data:
           type: array
           items:

@@ -5,6 +5,7 @@ import io.tidemark.api.json.ExactKeyFilter;
 import io.tidemark.api.json.KeyFilter;
 import io.tidemark.api.json.RecordSearch;
 import io.tidemark.range.RecordFilter;
+import io.tidemark.range.Uncompared;
 import io.tidemark.record.StoredRecord;
 import io.tidemark.schemas.registry.SchemaLookup;
 import java.util.List;
@@ -38,7 +39,8 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
 
     @Override
     public boolean matches(StoredRecord record) {
-        return test(record, /* isTooLarge= */ false) != Verdict.NO;
+        Verdict verdict = test(record, /* isTooLarge= */ false);
+        return verdict == Verdict.YES || verdict == Verdict.UNKNOWN;
     }
 
     @Override
@@ -49,9 +51,16 @@ record RangeFilters(List<RecordFilter> all) implements RecordFilter {
             if (verdict == Verdict.NO) {
                 return verdict;
             }
-            together = verdict == Verdict.UNKNOWN ? verdict : together;
+            together = together == Verdict.YES || verdict == Verdict.UNCOMPARED ? verdict : together;
         }
         return together;
+    }
+
+    @Override
+    public Optional<Uncompared.Example> uncomparedIn(StoredRecord record) {
+        return all.stream()
+                .flatMap(filter -> filter.uncomparedIn(record).stream())
+                .findFirst();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.invocation.FunctionInvocation;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeSelection;
+import io.tidemark.range.Uncompared;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -29,6 +30,9 @@ final class RangePoll {
     private long leftMs;
 
     private boolean wasWoken;
+
+    /** The sum of all tries, because the client gets only the last reply. */
+    private Uncompared uncompared = Uncompared.NONE;
 
     /** Whether the request begins a read that follows. A later try is then the client's first page, too. */
     private boolean hasOwnToken;
@@ -70,9 +74,10 @@ final class RangePoll {
         Optional<RangePage.Start> start = page.start()
                 .map(fixed -> hasOwnToken ? new RangePage.Start(fixed.topicId(), fixed.endOffsets(), token) : fixed);
         hasOwnToken |= start.flatMap(RangePage.Start::token).isPresent();
+        uncompared = uncompared.plus(page.uncompared());
         ApiReply reply = answer.writer()
                 .apply(new RangePage(
-                        page.records(), page.nextToken(), page.lost(), page.caughtUp(), retryAfter, start));
+                        page.records(), page.nextToken(), page.lost(), page.caughtUp(), retryAfter, start, uncompared));
         leftMs = Math.min(
                 leftMs, Duration.between(service.clock().instant(), end).toMillis());
         if (pauseMs == 0 || !page.lost().isEmpty() || leftMs <= 0) {

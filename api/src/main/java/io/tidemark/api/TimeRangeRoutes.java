@@ -194,6 +194,9 @@ final class TimeRangeRoutes {
         ObjectNode json =
                 StrictJsonMapper.object().put("kind", "KafkaRecordHistogram").put("exact", histogram.isExact());
         histogram.nextToken().ifPresent(token -> json.put("next_page_token", token));
+        if (histogram.uncompared().count() > 0) {
+            json.set("uncompared", RangePageJson.uncompared(histogram.uncompared()));
+        }
         ArrayNode data = json.putArray("data");
         histogram
                 .buckets()

@@ -1,10 +1,14 @@
 package io.tidemark.range;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.tidemark.layout.Varints;
 import io.tidemark.record.ResultOrError;
 import io.tidemark.topic.Topic;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How far a histogram has come. Its page token holds this. Only a few partitions are begun at a time, so the token of a
@@ -14,13 +18,26 @@ import java.util.List;
  * @param begun the cursors of the partitions that are counted in part
  * @param nextPartition the partitions from this number on are not begun
  */
-record CountProgress(BucketCounts counted, List<PartitionCursor> begun, int nextPartition) {
-    /** Returns how many numbers {@link #write} writes. */
+record CountProgress(BucketCounts counted, List<PartitionCursor> begun, int nextPartition, Uncompared uncompared) {
+    /** Begins a token with uncompared records. Any other begins with its times, and none goes from 1 to 0. */
+    private static final short HAS_UNCOMPARED = 0x0100;
+
+    private static final int UNCOMPARED_NUMBERS = 3 + 3 * (1 + Uncompared.Example.MAX_CHARS);
+
+    /** Returns how many numbers {@link #write} writes at most. */
     int numbers() {
-        return 3 + 2 * counted.buckets().size() + PartitionCursor.NUMBERS * begun.size();
+        return UNCOMPARED_NUMBERS + 3 + 2 * counted.buckets().size() + PartitionCursor.NUMBERS * begun.size();
     }
 
     void write(ByteBuffer buffer) {
+        if (uncompared.count() > 0) {
+            Varints.putUnsigned(buffer.putShort(HAS_UNCOMPARED), uncompared.count());
+            Varints.putUnsigned(buffer, uncompared.example().isPresent() ? 1 : 0);
+            uncompared.example().stream()
+                    .flatMap(example -> Stream.of(example.field(), example.value(), example.expected()))
+                    .map(text -> text.getBytes(UTF_8))
+                    .forEach(text -> buffer.put((byte) text.length).put(text));
+        }
         Varints.putUnsigned(buffer, counted.times().fromMs().orElseThrow());
         Varints.putUnsigned(buffer, counted.times().toMs().orElseThrow());
         for (Histogram.Bucket bucket : counted.buckets()) {
@@ -33,6 +50,17 @@ record CountProgress(BucketCounts counted, List<PartitionCursor> begun, int next
 
     /** @throws IllegalArgumentException if the numbers make no sense */
     static CountProgress read(Topic topic, Bucketing bucketing, ByteBuffer buffer) {
+        Uncompared uncompared = Uncompared.NONE;
+        if (buffer.mark().getShort() == HAS_UNCOMPARED) {
+            uncompared = new Uncompared(
+                    Varints.getUnsigned(buffer),
+                    Varints.getUnsigned(buffer) == 0
+                            ? Optional.empty()
+                            : Optional.of(
+                                    new Uncompared.Example(readText(buffer), readText(buffer), readText(buffer))));
+        } else {
+            buffer.reset();
+        }
         TimeRange times = TimeRange.between(Varints.getUnsigned(buffer), Varints.getUnsigned(buffer));
         if (!(bucketing.divide(times.fromMs().orElseThrow(), times.toMs().orElseThrow())
                 instanceof ResultOrError.Success<BucketCounts> buckets)) {
@@ -44,6 +72,12 @@ record CountProgress(BucketCounts counted, List<PartitionCursor> begun, int next
             counted.addPossible(bucket.fromMs(), bucket.fromMs(), Varints.getUnsigned(buffer));
         }
         int nextPartition = Varints.getUnsignedInt(buffer);
-        return new CountProgress(counted, PartitionCursor.readAll(topic, buffer), nextPartition);
+        return new CountProgress(counted, PartitionCursor.readAll(topic, buffer), nextPartition, uncompared);
+    }
+
+    private static String readText(ByteBuffer buffer) {
+        byte[] text = new byte[Byte.toUnsignedInt(buffer.get())];
+        buffer.get(text);
+        return new String(text, UTF_8);
     }
 }

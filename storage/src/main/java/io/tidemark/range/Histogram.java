@@ -7,8 +7,9 @@ import java.util.Optional;
  * The numbers of records in consecutive time ranges: of equal width, or units of the calendar.
  *
  * @param nextToken present if another call can count further. Its histogram replaces this one.
+ * @param uncompared of the records that this call and those before it have passed
  */
-public record Histogram(List<Bucket> buckets, Optional<String> nextToken) {
+public record Histogram(List<Bucket> buckets, Optional<String> nextToken, Uncompared uncompared) {
     public static final int MAX_BUCKETS = 1_000;
 
     /**
@@ -19,6 +20,11 @@ public record Histogram(List<Bucket> buckets, Optional<String> nextToken) {
 
     public Histogram {
         buckets = List.copyOf(buckets);
+    }
+
+    /** Creates a histogram that has compared all its records. */
+    public Histogram(List<Bucket> buckets, Optional<String> nextToken) {
+        this(buckets, nextToken, Uncompared.NONE);
     }
 
     /** Creates a histogram without a token. */

@@ -42,7 +42,7 @@ final class HistogramCounter {
     }
 
     ResultOrError<Histogram> firstPage() {
-        return emptyCounts().map(counts -> nextPage(new CountProgress(counts, List.of(), 0)));
+        return emptyCounts().map(counts -> nextPage(new CountProgress(counts, List.of(), 0, Uncompared.NONE)));
     }
 
     /** Counts the partitions in groups. Once a group is left unfinished, the later ones only give their bounds. */
@@ -52,6 +52,7 @@ final class HistogramCounter {
         List<Turn> turns = turns(before);
         List<PartitionCursor> begun = new ArrayList<>();
         int nextPartition = before.nextPartition();
+        Uncompared uncompared = before.uncompared();
         for (int from = 0; from < turns.size(); from += TopicSnapshots.PARTITIONS_AT_ONCE) {
             List<Turn> group = turns.subList(from, Math.min(from + TopicSnapshots.PARTITIONS_AT_ONCE, turns.size()));
             Duty duty = begun.isEmpty() ? Duty.COUNT : Duty.ESTIMATE;
@@ -61,6 +62,7 @@ final class HistogramCounter {
                 bounds.addAll(result.rest());
                 if (duty == Duty.COUNT) {
                     counted.addAll(result.counted());
+                    uncompared = uncompared.plus(result.uncompared());
                     nextPartition = Math.max(nextPartition, result.cursor().partition() + 1);
                     if (!result.cursor().isFinished()) {
                         begun.add(result.cursor());
@@ -69,7 +71,7 @@ final class HistogramCounter {
             }
         }
         bounds.addAll(counted);
-        Histogram histogram = new Histogram(bounds.buckets());
+        Histogram histogram = new Histogram(bounds.buckets(), Optional.empty(), uncompared);
         return begun.isEmpty() || histogram.isExact()
                 ? histogram
                 : new Histogram(
@@ -78,7 +80,8 @@ final class HistogramCounter {
                                 snapshots.topic(),
                                 query,
                                 bucketing,
-                                new CountProgress(counted, begun, nextPartition))));
+                                new CountProgress(counted, begun, nextPartition, uncompared))),
+                        uncompared);
     }
 
     /** A partition that is left to count. It has a cursor if it is begun. */

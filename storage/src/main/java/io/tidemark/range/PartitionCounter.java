@@ -32,6 +32,7 @@ final class PartitionCounter {
     private final BucketCounts rest;
     private final List<UnreadRange> step = new ArrayList<>();
     private long unreadStepBytes;
+    private Uncompared uncompared = Uncompared.NONE;
 
     /** Below this offset, each match is in {@link #counted}. */
     private long next;
@@ -53,7 +54,7 @@ final class PartitionCounter {
      * @param counted the records that the cursor has passed
      * @param rest the bounds for the other records
      */
-    record Result(PartitionCursor cursor, BucketCounts counted, BucketCounts rest) {}
+    record Result(PartitionCursor cursor, BucketCounts counted, BucketCounts rest, Uncompared uncompared) {}
 
     /** @param sharing how many partitions are counted together */
     PartitionCounter(RangeQuery query, BucketCounts buckets, ReadBudget budget, int sharing, Duty duty) {
@@ -87,7 +88,8 @@ final class PartitionCounter {
         return new Result(
                 new PartitionCursor(cursor.partition(), duty == Duty.ESTIMATE ? next : reached, offsets.end(), 0),
                 counted,
-                rest);
+                rest,
+                uncompared);
     }
 
     private void add(UnreadRange unread) {
@@ -161,6 +163,8 @@ final class PartitionCounter {
             counted.add(record.timestampMs(), 1);
         } else if (verdict == Verdict.UNKNOWN && counted.times().contains(record.timestampMs())) {
             counted.addPossible(record.timestampMs(), record.timestampMs(), 1);
+        } else if (verdict == Verdict.UNCOMPARED && counted.times().contains(record.timestampMs())) {
+            uncompared = matcher.add(uncompared, record);
         }
         next = record.offset() + 1;
         duty = Duty.COUNT;

@@ -53,6 +53,7 @@ final class PartitionScanner {
     private long stepRecords;
 
     private long recordsInSteps;
+    private Uncompared uncompared = Uncompared.NONE;
 
     private long timeMs;
     private long foundBytes;
@@ -78,8 +79,9 @@ final class PartitionScanner {
      *
      * @param isMeasured false while {@code sizeBytes} counts only its stored bytes. To measure a record can mean to
      *     decode it. So a partition that is not first leaves that until the page takes the record.
+     * @param before what the scanner had counted when it came to the record
      */
-    record Match(RangeRecord record, long sizeBytes, boolean isMeasured) {}
+    record Match(RangeRecord record, long sizeBytes, boolean isMeasured, Uncompared before) {}
 
     /**
      * The part of a page that falls to one partition.
@@ -154,6 +156,11 @@ final class PartitionScanner {
         return new PartitionCursor(partition, left.from(), left.end(), timeMs);
     }
 
+    /** Counts only up to the {@link #cursor}. The next page tests the records behind it again. */
+    Uncompared uncompared() {
+        return peek().map(Match::before).orElse(uncompared);
+    }
+
     List<RangePage.LostOffsets> lost() {
         return lost;
     }
@@ -172,7 +179,7 @@ final class PartitionScanner {
     Match measureNext() {
         if (!found.element().isMeasured()) {
             Match stored = found.remove();
-            found.addFirst(measured(stored.record()));
+            found.addFirst(measured(stored.record(), stored.before()));
             foundBytes += found.element().sizeBytes() - stored.sizeBytes();
         }
         return found.element();
@@ -435,11 +442,13 @@ final class PartitionScanner {
     private boolean test(
             LogStretch current, StoredBatch batch, StoredRecord record, boolean isTooLarge, boolean isFirst) {
         Verdict verdict = matcher.test(batch, record, isTooLarge);
-        if (verdict != Verdict.NO) {
+        if (verdict == Verdict.UNCOMPARED) {
+            uncompared = matcher.add(uncompared, record);
+        } else if (verdict != Verdict.NO) {
             RangeRecord whole =
                     new RangeRecord(partition, record, batch.timestampType(), current.isAborted(batch), isTooLarge);
             RangeRecord match = verdict == Verdict.YES ? whole : withoutContent(whole);
-            if (!add(isFirst ? measured(match) : unmeasured(match), isFirst)) {
+            if (!add(isFirst ? measured(match, uncompared) : unmeasured(match), isFirst)) {
                 unread = unread.startingAt(record.offset());
                 return false;
             }
@@ -472,16 +481,19 @@ final class PartitionScanner {
     }
 
     /** A record that is too large for a page loses its content. */
-    private Match measured(RangeRecord match) {
+    private Match measured(RangeRecord match, Uncompared before) {
         long sizeBytes = limits.sizeOf().applyAsLong(match.record());
         return sizeBytes <= limits.maxBytes() || match.isTooLarge()
-                ? new Match(match, sizeBytes, /* isMeasured= */ true)
-                : measured(withoutContent(match));
+                ? new Match(match, sizeBytes, /* isMeasured= */ true, before)
+                : measured(withoutContent(match), before);
     }
 
     private Match unmeasured(RangeRecord match) {
         return new Match(
-                match, share.emptyRecordBytes() + RecordMemory.ofContent(match.record()), /* isMeasured= */ false);
+                match,
+                share.emptyRecordBytes() + RecordMemory.ofContent(match.record()),
+                /* isMeasured= */ false,
+                uncompared);
     }
 
     private RangeRecord withoutContent(RangeRecord match) {

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param retryAfter how long a reader that follows should wait before it asks again. Zero unless the page has caught up
  *     and has no records.
  * @param start only on the first page of a read, and if it follows, on the page after one that has caught up
+ * @param uncompared of the records that this page has passed. The sum of all pages has each record once.
  */
 public record RangePage(
         List<RangeRecord> records,
@@ -23,7 +24,8 @@ public record RangePage(
         List<LostOffsets> lost,
         Map<Integer, Long> caughtUp,
         Duration retryAfter,
-        Optional<Start> start) {
+        Optional<Start> start,
+        Uncompared uncompared) {
     /** The offsets from {@code from} up to, but not including, {@code to}. */
     public record LostOffsets(int partition, long from, long to) {}
 
@@ -44,6 +46,17 @@ public record RangePage(
         records = List.copyOf(records);
         lost = List.copyOf(lost);
         caughtUp = Map.copyOf(caughtUp);
+    }
+
+    /** Creates a page that has compared all its records. */
+    public RangePage(
+            List<RangeRecord> records,
+            Optional<String> nextToken,
+            List<LostOffsets> lost,
+            Map<Integer, Long> caughtUp,
+            Duration retryAfter,
+            Optional<Start> start) {
+        this(records, nextToken, lost, caughtUp, retryAfter, start, Uncompared.NONE);
     }
 
     /** Creates a page that fixes no ends. */

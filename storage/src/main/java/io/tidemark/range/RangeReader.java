@@ -103,7 +103,14 @@ final class RangeReader {
         // An answer has no room for both lists, and the ends are of no use to a reader that has lost records.
         return page.lost().isEmpty()
                 ? page
-                : new RangePage(page.records(), page.nextToken(), page.lost(), page.caughtUp(), page.retryAfter());
+                : new RangePage(
+                        page.records(),
+                        page.nextToken(),
+                        page.lost(),
+                        page.caughtUp(),
+                        page.retryAfter(),
+                        Optional.empty(),
+                        page.uncompared());
     }
 
     /** Fixes the end of a partition. Starts at the given offset, or else where the time index allows it. */
@@ -160,7 +167,8 @@ final class RangeReader {
                 scanners.stream().flatMap(scanner -> scanner.lost().stream()).toList(),
                 caughtUp,
                 records.isEmpty() && !caughtUp.isEmpty() ? pause() : Duration.ZERO,
-                start);
+                start,
+                scanners.stream().map(PartitionScanner::uncompared).reduce(Uncompared.NONE, Uncompared::plus));
     }
 
     private Duration pause() {

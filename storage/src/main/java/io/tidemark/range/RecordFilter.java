@@ -2,6 +2,7 @@ package io.tidemark.range;
 
 import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredRecord;
+import java.util.Optional;
 import java.util.Set;
 
 /** A test that selects the records of one page of a time range. Several threads call it at once. */
@@ -11,7 +12,9 @@ public interface RecordFilter {
         YES,
         NO,
         /** The record is too large for the test. A read returns it without content. */
-        UNKNOWN
+        UNKNOWN,
+        /** The record is left out, but only because a value cannot be compared. The answer counts it. */
+        UNCOMPARED
     }
 
     /** Returns the filter for the records whose key has exactly these bytes. It uses the topic's key index, if there is one. */
@@ -36,6 +39,11 @@ public interface RecordFilter {
             return Verdict.UNKNOWN;
         }
         return matches(record) ? Verdict.YES : Verdict.NO;
+    }
+
+    /** Returns the value for which a record has got {@link Verdict#UNCOMPARED}. */
+    default Optional<Uncompared.Example> uncomparedIn(StoredRecord record) {
+        return Optional.empty();
     }
 
     /** Returns whether the tests have done enough work for one page. The page then ends as soon as it has advanced. */

@@ -37,6 +37,13 @@ final class RecordMatcher {
         return verdict == Verdict.YES && isTooLarge && !spellings.isEmpty() ? Verdict.UNKNOWN : verdict;
     }
 
+    /** Counts one more record. Only the first is tested again, for the example. */
+    Uncompared add(Uncompared before, StoredRecord record) {
+        return new Uncompared(
+                before.count() + 1,
+                before.count() == 0 ? query.filter().orElseThrow().uncomparedIn(record) : before.example());
+    }
+
     private boolean hasText(StoredRecord record) {
         for (int i = 0; i < spellings.size(); i++) {
             if (record.key().filter(spellings.get(i)).isPresent()

@@ -145,6 +145,41 @@ class RandomTimeRangeTest {
         });
     }
 
+    @Test
+    void pagesOfReadsAndHistogramsCountEachUncomparedRecordOnce() throws InterruptedException {
+        SeededTestRunner.forEach(4, 60, seed -> {
+            RandomLog log = logOf(seed, TIMESTAMPS.get((int) (seed % 4)));
+            Random random = new Random(seed);
+            RangeSelection selection =
+                    log.select(TimeRange.between(0, RandomLog.TIME_SPAN_MS), IsolationLevel.READ_COMMITTED);
+            long count = log.scan(selection.isolation()).stream()
+                    .filter(row -> isIn(selection.times(), row)
+                            && row.record().offset() % 2 == 1
+                            && !row.record().key().orElseThrow().utf8().contains("y-1"))
+                    .count();
+            Uncompared expected =
+                    count == 0 ? Uncompared.NONE : new Uncompared(count, Optional.of(CountedFilter.EXAMPLE));
+            for (Order order : Order.values()) {
+                RangeQuery query = new RangeQuery(selection, Optional.of(Bytes.utf8("y-1")), order, false);
+                Uncompared sum = Uncompared.NONE;
+                Optional<String> token = Optional.empty();
+                do {
+                    RangePage page = value(log.tidemark.readRange(
+                            withFilter(query, random), token, RangeTestTopic.limits(1 + random.nextInt(9))));
+                    sum = sum.plus(page.uncompared());
+                    token = page.nextToken();
+                } while (token.isPresent());
+                Histogram last;
+                do {
+                    last = value(log.tidemark.histogram(withFilter(query, random), 3, token, RequestDeadline.NONE));
+                    token = last.nextToken();
+                } while (token.isPresent());
+
+                assertThat(List.of(sum, last.uncompared())).containsOnly(expected);
+            }
+        });
+    }
+
     /** Returns the rows as a scan has them, if each partition has come in the direction of the query. */
     private static List<Row> byPartition(List<Row> rows, RangeQuery query) {
         List<Row> sorted = new ArrayList<>(rows);

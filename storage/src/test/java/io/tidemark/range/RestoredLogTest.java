@@ -64,7 +64,10 @@ final class RestoredLogTest {
         RangeQuery query = log.query(TimeRange.between(0, 100));
         Bucketing one = new Bucketing.Equal(1);
         CountProgress progress = new CountProgress(
-                TestEnvironment.value(one.divide(0, 100)), List.of(new PartitionCursor(1, 3, 5, 0)), 2);
+                TestEnvironment.value(one.divide(0, 100)),
+                List.of(new PartitionCursor(1, 3, 5, 0)),
+                2,
+                Uncompared.NONE);
         Optional<String> token = Optional.of(PageToken.encode(log.topic, query, one, progress));
 
         restore();

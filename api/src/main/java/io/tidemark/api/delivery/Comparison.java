@@ -1,6 +1,7 @@
 package io.tidemark.api.delivery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tidemark.range.Uncompared;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -11,10 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * One pair of the operator {@code compare}, such as {@code ">", 10}. Only reads have this operator. It compares as SQL
@@ -28,10 +27,8 @@ public final class Comparison {
     /** Parsing takes quadratic time, so a longer text is no number. */
     private static final int MAX_CHARS = 400;
 
-    private static final Pattern NUMBER =
-            Pattern.compile("[-+]?+(?:\\d++\\.?+\\d*+|\\.\\d++)(?:[eE][-+]?+\\d{1,9}+)?+");
     private static final Pattern LEADING_ZERO = Pattern.compile("0\\d");
-    private static final Pattern TEXT_WITH_EXPONENT = Pattern.compile("\"[-+.\\d]++[eE]");
+    private static final Pattern TEXT_WITH_EXPONENT = Pattern.compile("\"[-+.,\\d]++[eE]");
     private static final Pattern DURATION = Pattern.compile("-?\\d++(?:\\.\\d++)?+s");
     private static final Pattern CLOCK = Pattern.compile("\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?");
     private static final Pattern YEAR = Pattern.compile("\\d{4}");
@@ -60,7 +57,7 @@ public final class Comparison {
     private Comparison(String operator, JsonNode operand) {
         this.operator = operator;
         this.operand = operand;
-        this.bound = operand.isTextual() ? time(operand.asText()) : quantity(operand.asText());
+        this.bound = operand.isTextual() ? time(operand.asText()) : quantity(operand.asText(), DecimalMark.UNNAMED);
         this.timeBound =
                 timeOrMonth(operand.asText() + (YEAR.matcher(operand.asText()).matches() ? "-01" : ""));
     }
@@ -101,57 +98,75 @@ public final class Comparison {
      * @param spellings of one value: JSON literals, or strings in quotes but without escapes
      * @param isText whether the schema says that the value is a text
      */
-    boolean holdsFor(List<String> spellings, boolean isText) {
+    FilterResult test(String field, List<String> spellings, boolean isText, DecimalMark mark) {
         // An empty cell is null in a column of any other type than text.
         boolean isEmptyCell = spellings.get(0).equals("\"\"") && !isText && (bound.isPresent() || operand.isNull());
         if (isEmptyCell || spellings.get(0).equals("null")) {
-            return operator.equals("=") && operand.isNull();
+            return FilterResult.of(operator.equals("=") && operand.isNull());
         }
-        return switch (operator) {
-            case "=" -> spellings.stream().anyMatch(spelling -> isEqual(spelling, isText));
-            case "!=" -> spellings.stream().noneMatch(spelling -> isEqual(spelling, isText));
-            default -> orders(spellings).anyMatch(order -> operator.contains(order < 0 ? "<" : order > 0 ? ">" : "="));
-        };
+        boolean isOrdering = !operator.equals("=") && !operator.equals("!=");
+        boolean isRead = false;
+        for (String spelling : spellings) {
+            DecimalMark own = spelling.startsWith("\"") ? mark : DecimalMark.UNNAMED;
+            Optional<Integer> order =
+                    bound.isEmpty() ? Optional.empty() : order(bound, quantity(unquoted(spelling), own));
+            if (isOrdering ? allows(order) : isEqual(spelling, isText, order)) {
+                return FilterResult.of(!operator.equals("!="));
+            }
+            isRead |= order.isPresent();
+        }
+        // A number is taken as a year only if the value has no spelling as a number.
+        if (isOrdering && !isRead && timeBound.isPresent()) {
+            for (String spelling : spellings) {
+                Optional<Integer> order = order(timeBound, timeOrMonth(unquoted(spelling)));
+                if (allows(order)) {
+                    return FilterResult.YES;
+                }
+                isRead |= order.isPresent();
+            }
+        }
+        String shown = unquoted(spellings.get(0));
+        boolean needsReading = isOrdering
+                || (operator.equals("=") && (operand.isTextual() ? bound.isPresent() : operand.isNumber() && !isText));
+        return needsReading && !isRead && !shown.isBlank()
+                ? FilterResult.of(new Uncompared.Example(field, shown, operand.isNumber() ? "number" : "time"))
+                : FilterResult.of(operator.equals("!="));
+    }
+
+    private boolean allows(Optional<Integer> order) {
+        return order.isPresent() && operator.contains(order.get() < 0 ? "<" : order.get() > 0 ? ">" : "=");
     }
 
     /** A code is not equal to its number: neither the postal code 01234, nor the airport 0E8, nor what a schema calls a text. */
-    private boolean isEqual(String spelling, boolean isText) {
+    private boolean isEqual(String spelling, boolean isText, Optional<Integer> order) {
         if (operand.isNumber() && TEXT_WITH_EXPONENT.matcher(spelling).lookingAt()) {
             return false;
         }
         String text = unquoted(spelling);
-        if (text.equals(operand.asText())) {
+        if (text.equals(operand.asText()) && order.orElse(0) == 0) {
             return spelling.startsWith("\"") || !operand.isTextual();
         }
         boolean isCode =
                 !operand.isTextual() && (isText || LEADING_ZERO.matcher(text).lookingAt());
-        return !isCode && order(bound, text, Comparison::quantity).equals(Optional.of(0));
+        return !isCode && order.equals(Optional.of(0));
     }
 
-    /** A number is taken as a year only if the value has no spelling as a number. */
-    private Stream<Integer> orders(List<String> spellings) {
-        List<Integer> plain = spellings.stream()
-                .flatMap(each -> order(bound, unquoted(each), Comparison::quantity).stream())
-                .toList();
-        return plain.isEmpty()
-                ? spellings.stream().flatMap(each -> order(timeBound, unquoted(each), Comparison::timeOrMonth).stream())
-                : plain.stream();
-    }
-
-    private static Optional<Integer> order(
-            Optional<Quantity> bound, String text, Function<String, Optional<Quantity>> reader) {
-        return bound.flatMap(wanted -> reader.apply(text)
-                .filter(found -> found.kind() == wanted.kind())
-                .map(found -> found.amount().compareTo(wanted.amount())));
+    private static Optional<Integer> order(Optional<Quantity> bound, Optional<Quantity> found) {
+        return bound.isPresent()
+                        && found.isPresent()
+                        && found.get().kind() == bound.get().kind()
+                ? Optional.of(found.get().amount().compareTo(bound.get().amount()))
+                : Optional.empty();
     }
 
     private static String unquoted(String spelling) {
         return spelling.startsWith("\"") ? spelling.substring(1, spelling.length() - 1) : spelling;
     }
 
-    private static Optional<Quantity> quantity(String text) {
-        if (text.length() <= MAX_CHARS && NUMBER.matcher(text).matches()) {
-            return Optional.of(new Quantity(Kind.NUMBER, new BigDecimal(text)));
+    private static Optional<Quantity> quantity(String text, DecimalMark mark) {
+        Optional<BigDecimal> number = text.length() <= MAX_CHARS ? mark.read(text) : Optional.empty();
+        if (number.isPresent()) {
+            return Optional.of(new Quantity(Kind.NUMBER, number.get()));
         }
         if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
             return Optional.of(

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -88,57 +89,71 @@ public final class EventFilter implements RecordFilter {
     private final Compiled compiled;
     private final boolean isForSearch;
     private final RecordDecoder decoder;
+    private final DecimalMark mark;
     private long stepsOfEarlierRecords;
     private long steps;
 
     /** Tests a record, each part as its JSON if it has a schema. Thread-safe. */
     @FunctionalInterface
     public interface RecordTest {
-        Verdict test(StoredRecord record);
+        FilterResult test(StoredRecord record);
     }
 
     /** @param isShown false if the record does not have this JSON, but means it */
     private record Input(JsonParser json, String text, boolean isShown) {}
 
-    private record Compiled(FilterCondition patterns, List<Field> onParts, int sizeBytes) {}
+    private record Compiled(FilterCondition patterns, List<Field> onParts, boolean compares, int sizeBytes) {}
 
     /** A condition whose name has dots also looks into objects. Then only the rest of its name is still to be found. */
     private record Search(Field condition, String rest) {}
 
     /** Says for the fields of one object which conditions they meet. A condition whose field is missing has no entry. */
     private static final class Findings {
-        private final IdentityHashMap<Field, Boolean> met = new IdentityHashMap<>(4);
+        private final IdentityHashMap<Field, FilterResult> met = new IdentityHashMap<>(4);
 
         /** A field can have several values, as in an array. One that meets the condition is enough. */
-        void add(Field condition, boolean isMet) {
-            met.merge(condition, isMet, Boolean::logicalOr);
+        void add(Field condition, FilterResult result) {
+            met.merge(condition, result, FilterResult::or);
         }
 
-        boolean meet(FilterCondition condition) {
+        void add(Field condition, boolean isMet) {
+            add(condition, FilterResult.of(isMet));
+        }
+
+        /** Adds a value that counts as missing, if it is uncompared. A condition that a missing value meets stays met. */
+        void addIfUncompared(Field condition, FilterResult result) {
+            if (result.uncompared().isPresent() && !meet(condition).isYes()) {
+                add(condition, result);
+            }
+        }
+
+        FilterResult meet(FilterCondition condition) {
             if (condition instanceof AllOf all) {
-                return !hasOne(all.parts(), /* isMet= */ false);
+                FilterResult result = FilterResult.YES;
+                for (int i = 0; i < all.parts().size() && !result.isNo(); i++) {
+                    result = result.and(meet(all.parts().get(i)));
+                }
+                return result;
             }
             if (condition instanceof AnyOf any) {
-                return hasOne(any.parts(), /* isMet= */ true);
-            }
-            Boolean isMet = met.get(condition);
-            if (isMet != null) {
-                return isMet;
-            }
-            return condition instanceof Nested nested ? meet(nested.content()) : ((Leaf) condition).allowsAbsence();
-        }
-
-        private boolean hasOne(List<FilterCondition> conditions, boolean isMet) {
-            for (FilterCondition condition : conditions) {
-                if (meet(condition) == isMet) {
-                    return true;
+                FilterResult result = FilterResult.NO;
+                for (int i = 0; i < any.parts().size() && !result.isYes(); i++) {
+                    result = result.or(meet(any.parts().get(i)));
                 }
+                return result;
             }
-            return false;
+            FilterResult result = met.get(condition);
+            if (result != null) {
+                return result;
+            }
+            return condition instanceof Nested nested
+                    ? meet(nested.content())
+                    : FilterResult.of(((Leaf) condition).allowsAbsence());
         }
     }
 
-    private EventFilter(Compiled compiled, boolean isForSearch, RecordDecoder decoder) {
+    private EventFilter(Compiled compiled, boolean isForSearch, RecordDecoder decoder, DecimalMark mark) {
+        this.mark = mark;
         this.compiled = compiled;
         this.decoder = decoder;
         this.isForSearch = isForSearch;
@@ -148,12 +163,13 @@ public final class EventFilter implements RecordFilter {
     public static RecordFilter.Compiler compiler(SchemaLookup schemas) {
         return patterns -> ofSubscription(patterns)
                 .then(valid -> cached(patterns))
-                .map(valid -> new EventFilter(valid, /* isForSearch= */ false, new RecordDecoder(schemas)));
+                .map(valid -> new EventFilter(
+                        valid, /* isForSearch= */ false, new RecordDecoder(schemas), DecimalMark.UNNAMED));
     }
 
     static ResultOrError<FilterCondition> ofSubscription(List<String> patterns) {
         return cached(patterns)
-                .then(compiled -> compiled.patterns().compares()
+                .then(compiled -> compiled.compares()
                         ? refused("Only a read has the operator compare. A subscription has numeric.")
                         : ResultOrError.of(compiled.patterns()));
     }
@@ -162,12 +178,13 @@ public final class EventFilter implements RecordFilter {
      * Works like {@link #compiler}, for a user who looks for records. Only JSON meets a condition for JSON. A condition
      * for text sees JSON as its text, and of other bytes only that they exist.
      */
-    public static ResultOrError<RecordTest> compileForSearch(List<String> patterns, SchemaLookup schemas) {
-        return compileForSearch(patterns, schemas, /* takesShortcut= */ true);
+    public static ResultOrError<RecordTest> compileForSearch(
+            List<String> patterns, DecimalMark mark, SchemaLookup schemas) {
+        return compileForSearch(patterns, mark, schemas, /* takesShortcut= */ true);
     }
 
     static ResultOrError<RecordTest> compileForSearch(
-            List<String> patterns, SchemaLookup schemas, boolean takesShortcut) {
+            List<String> patterns, DecimalMark mark, SchemaLookup schemas, boolean takesShortcut) {
         RecordDecoder decoder = new RecordDecoder(schemas);
         return cached(patterns).map(compiled -> {
             FilterShortcut shortcut =
@@ -180,8 +197,8 @@ public final class EventFilter implements RecordFilter {
                 Optional<Bytes> value =
                         readsValue ? decoder.decode(RecordPart.VALUE, record).flatMap(Decoded::json) : Optional.empty();
                 return takesShortcut && key.isEmpty() && value.isEmpty() && shortcut.rulesOut(record)
-                        ? Verdict.PASSED_OVER
-                        : new EventFilter(compiled, /* isForSearch= */ true, decoder).test(record, key, value);
+                        ? FilterResult.NO
+                        : new EventFilter(compiled, /* isForSearch= */ true, decoder, mark).test(record, key, value);
             };
         });
     }
@@ -230,8 +247,11 @@ public final class EventFilter implements RecordFilter {
             }
         }
         AnyOf any = new AnyOf(conditions);
-        Compiled compiled =
-                new Compiled(any, any.fields().toList(), BYTES_PER_CHAR * (int) chars + BYTES_PER_OPERATOR * operators);
+        Compiled compiled = new Compiled(
+                any,
+                any.fields().toList(),
+                any.compares(),
+                BYTES_PER_CHAR * (int) chars + BYTES_PER_OPERATOR * operators);
         COMPILED.put(List.copyOf(patterns), compiled);
         return ResultOrError.of(compiled);
     }
@@ -267,13 +287,14 @@ public final class EventFilter implements RecordFilter {
     public Verdict test(DeliveredRecord delivered) {
         stepsOfEarlierRecords += steps;
         steps = STEPS_PER_COMPARISON + delivered.maxJsonBytes();
-        return test(
+        FilterResult result = test(
                 delivered.record(),
                 delivered.decodedKey().map(DeliveredRecord.Json::text),
                 delivered.decodedValue().map(DeliveredRecord.Json::text));
+        return result.isYes() ? Verdict.MATCHES : result.isNo() ? Verdict.PASSED_OVER : Verdict.TOO_COSTLY;
     }
 
-    private Verdict test(StoredRecord record, Optional<Bytes> decodedKey, Optional<Bytes> decodedValue) {
+    private FilterResult test(StoredRecord record, Optional<Bytes> decodedKey, Optional<Bytes> decodedValue) {
         List<Field> onParts = compiled.onParts();
         Findings found = new Findings();
         try {
@@ -289,9 +310,9 @@ public final class EventFilter implements RecordFilter {
             for (Field condition : named(onParts, HEADERS)) {
                 found.add(condition, meets((Nested) condition, record.headers()));
             }
-            return found.meet(compiled.patterns()) ? Verdict.MATCHES : Verdict.PASSED_OVER;
+            return found.meet(compiled.patterns());
         } catch (StreamConstraintsException e) {
-            return Verdict.TOO_COSTLY;
+            return FilterResult.TOO_COSTLY;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -302,7 +323,7 @@ public final class EventFilter implements RecordFilter {
         return stepsOfEarlierRecords + steps > MAX_STEPS_PER_RECORD;
     }
 
-    private boolean meets(Nested condition, List<RecordHeader> headers) throws IOException {
+    private FilterResult meets(Nested condition, List<RecordHeader> headers) throws IOException {
         Findings found = new Findings();
         for (RecordHeader header : headers) {
             List<Field> conditions = named(condition.inner(), header.name());
@@ -310,11 +331,11 @@ public final class EventFilter implements RecordFilter {
                 testPart(conditions, header.value().get(), ValueType.ANY, found);
             } else {
                 for (Field inner : conditions) {
-                    compare(inner, "null", ValueType.ANY, /* isShown= */ true, found);
+                    compare(inner, "null", "null", ValueType.ANY, /* isShown= */ true, found);
                 }
             }
         }
-        return found.meet(condition.content());
+        return found.meet(condition.content()).inside(HEADERS);
     }
 
     private List<Field> named(List<Field> conditions, String name) throws StreamConstraintsException {
@@ -355,9 +376,15 @@ public final class EventFilter implements RecordFilter {
                 if (condition instanceof Leaf leaf && compared.isPresent()) {
                     boolean isNumber =
                             leaf.hasNumber() && NUMBER.matcher(text.get()).matches();
-                    compare(leaf, isNumber ? text.get() : quoted(compared.get()), type, /* isShown= */ true, found);
+                    String value = isNumber ? text.get() : quoted(compared.get());
+                    // A header such as 1.200 is a text, although it could be JSON.
+                    boolean hasMark = mark == DecimalMark.COMMA && type.equals(ValueType.ANY);
+                    compare(leaf, value, hasMark ? quoted(compared.get()) : value, type, /* isShown= */ true, found);
                 } else if (condition instanceof Leaf leaf) {
                     found.add(leaf, isForSearch ? leaf.asksForPresence() : !leaf.allowsOnlyAbsence());
+                    if (!leaf.comparisons().isEmpty()) {
+                        found.addIfUncompared(leaf, leaf.compare(quoted("(binary data)"), ValueType.ANY, mark));
+                    }
                 } else if (!isJson) {
                     found.add(condition, !isForSearch);
                 } else if (scanned.met.containsKey(condition)) {
@@ -405,6 +432,8 @@ public final class EventFilter implements RecordFilter {
             if (type.isWrapper() || type.isEncoded()) {
                 int end = (int) json.currentTokenLocation().getCharOffset() + 1;
                 scanMeaningOf(input.text().substring(start, end), type, searches, found);
+            } else if (compiled.compares()) {
+                countObject(input, start, searches, found);
             }
         } else {
             spend(STEPS_PER_COMPARISON / 10L * searches.size());
@@ -413,8 +442,18 @@ public final class EventFilter implements RecordFilter {
             ValueType meant = json.isNaN() ? ValueType.DOUBLE : type;
             for (Search search : searches) {
                 if (search.rest().isEmpty()) {
-                    compare(search.condition(), value, meant, input.isShown(), found);
+                    compare(search.condition(), value, value, meant, input.isShown(), found);
                 }
+            }
+        }
+    }
+
+    /** An object is neither a number nor a time. */
+    private void countObject(Input input, int start, List<Search> searches, Findings found) {
+        int end = (int) input.json().currentTokenLocation().getCharOffset() + 1;
+        for (Search search : searches) {
+            if (search.rest().isEmpty() && search.condition() instanceof Leaf leaf && end - start > "{}".length()) {
+                found.addIfUncompared(leaf, leaf.compare(quoted("{…}"), ValueType.ANY, mark));
             }
         }
     }
@@ -435,7 +474,7 @@ public final class EventFilter implements RecordFilter {
         }
     }
 
-    /** Adds only matches. So {@code exists: false} still finds what the JSON does not show. */
+    /** Adds no mismatch. So {@code exists: false} still finds what the JSON does not show. */
     private void scanMeant(Optional<String> text, ValueType type, List<Search> searches, Findings found)
             throws IOException {
         if (text.isEmpty()) {
@@ -447,8 +486,12 @@ public final class EventFilter implements RecordFilter {
             json.nextToken();
             scan(new Input(json, text.get(), /* isShown= */ false), type, searches, meant);
         }
-        meant.met.values().removeIf(isMet -> !isMet);
-        found.met.putAll(meant.met);
+        for (Map.Entry<Field, FilterResult> each : meant.met.entrySet()) {
+            if (each.getValue().isYes()) {
+                found.add(each.getKey(), each.getValue());
+            }
+            found.addIfUncompared(each.getKey(), each.getValue());
+        }
     }
 
     private void scanObject(Input input, ValueType type, List<Search> searches, Findings found) throws IOException {
@@ -486,12 +529,12 @@ public final class EventFilter implements RecordFilter {
             }
         }
         for (Nested nested : entered) {
-            found.add(nested, inObject.meet(nested.content()));
+            found.add(nested, inObject.meet(nested.content()).inside(nested.name()));
         }
         for (Search search : searches) {
-            Boolean isMet = inObject.met.get(search.condition());
-            if (isMet != null) {
-                found.add(search.condition(), isMet);
+            FilterResult result = inObject.met.get(search.condition());
+            if (result != null) {
+                found.add(search.condition(), result);
             }
         }
     }
@@ -511,11 +554,15 @@ public final class EventFilter implements RecordFilter {
         return next;
     }
 
-    private void compare(Field condition, String value, ValueType type, boolean isShown, Findings found)
+    /** @param compared the value as the operator {@code compare} sees it */
+    private void compare(
+            Field condition, String value, String compared, ValueType type, boolean isShown, Findings found)
             throws StreamConstraintsException {
         if (condition instanceof Leaf leaf) {
             spend(stepsToCompare(leaf, value.length()));
-            found.add(leaf, leaf.matches(value, type, isShown));
+            boolean isMet = leaf.matches(value, type, isShown);
+            boolean isDecided = isMet || leaf.comparisons().isEmpty() || (!isShown && value.equals("null"));
+            found.add(leaf, isDecided ? FilterResult.of(isMet) : leaf.compare(compared, type, mark));
         }
     }
 

@@ -95,15 +95,26 @@ sealed interface FilterCondition {
             if (!isShown && value.equals("null")) {
                 return allowed.valueStream().anyMatch(JsonNode::isNull);
             }
-            if (isShown && type.equals(ValueType.ANY) && comparisons.isEmpty()) {
+            if (isShown && type.equals(ValueType.ANY)) {
                 return matches(machine, value);
             }
             List<String> spellings = type.spellings(value);
             return (isShown ? matches(machine, value) : spellings.stream().allMatch(each -> matches(machine, each)))
-                    || (spellings.size() > 1 && spellings.stream().anyMatch(each -> matches(affirming, each)))
-                    || comparisons.stream()
-                            .anyMatch(
-                                    pairs -> pairs.stream().allMatch(pair -> pair.holdsFor(spellings, type.isText())));
+                    || (spellings.size() > 1 && spellings.stream().anyMatch(each -> matches(affirming, each)));
+        }
+
+        /** Tests a value against the operators {@code compare}, which {@link #matches} leaves out. */
+        FilterResult compare(String value, ValueType type, DecimalMark mark) {
+            List<String> spellings = type.spellings(value);
+            FilterResult any = FilterResult.NO;
+            for (List<Comparison> pairs : comparisons) {
+                FilterResult all = FilterResult.YES;
+                for (Comparison pair : pairs) {
+                    all = all.and(pair.test(name, spellings, type.isText(), mark));
+                }
+                any = any.or(all);
+            }
+            return any;
         }
 
         private boolean matches(Machine entries, String value) {

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 
 /**
  * Rules out the records of a search that lack a text which the patterns need. This is the only place where a filter
- * judges a record without parsing it. It rules out only what {@link EventFilter} would pass over. Thread-safe.
+ * judges a record without parsing it. It rules out only what {@link EventFilter} would pass over.
+ * A {@code compare} needs no text, so each record that fails only by one is parsed and counted. Thread-safe.
  */
 final class FilterShortcut {
     /** To look for more texts of one field would take longer than to parse. */

@@ -1,11 +1,13 @@
 package io.tidemark.api.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpLimits;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.range.PageLimits;
 import io.tidemark.range.RangePage;
 import io.tidemark.range.RangeRecord;
+import io.tidemark.range.Uncompared;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.RequestDeadline;
 import io.tidemark.record.StoredRecord;
@@ -115,6 +117,9 @@ public final class RangePageJson {
         if (advisesPause) {
             json.writeNumberField("retry_after_ms", page.retryAfter().toMillis());
         }
+        if (page.uncompared().count() > 0) {
+            json.writeObjectField("uncompared", uncompared(page.uncompared()));
+        }
         if (!page.lost().isEmpty()) {
             json.writeArrayFieldStart("lost");
             for (RangePage.LostOffsets lost : page.lost()) {
@@ -126,6 +131,16 @@ public final class RangePageJson {
             }
             json.writeEndArray();
         }
+    }
+
+    public static ObjectNode uncompared(Uncompared records) {
+        ObjectNode json = StrictJsonMapper.object().put("count", records.count());
+        records.example()
+                .ifPresent(example -> json.putObject("example")
+                        .put("field", example.field())
+                        .put("value", example.value())
+                        .put("expected", example.expected()));
+        return json;
     }
 
     private static void writeStart(JsonGenerator json, RangePage page) throws IOException {

@@ -91,6 +91,7 @@ public final class RouteTable {
             "key",
             "exact_key",
             "filters",
+            "decimal_mark",
             "max_wait_ms");
 
     private static final List<Route> OF_THE_LOG = List.of(
@@ -143,6 +144,7 @@ public final class RouteTable {
                             "key",
                             "exact_key",
                             "filters",
+                            "decimal_mark",
                             "page_token")
                     .with(LARGE),
             onBothHosts("GET", PARTITION + "/offset", LOOKUP, "getPartitionOffset", DESCRIBE_TOPIC)

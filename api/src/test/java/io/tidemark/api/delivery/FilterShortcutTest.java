@@ -52,6 +52,8 @@ class FilterShortcutTest {
             "{'prefix':{'equals-ignore-case':'OS'}}",
             "{'exists':false}",
             "{'anything-but':'Oslo'}",
+            "{'compare':['>',5]}",
+            "'Oslo',{'compare':['=',5]}",
             "'Oslo',10");
 
     @Test
@@ -74,6 +76,8 @@ class FilterShortcutTest {
                 "{'value':{'a':{'key':[#]}}}",
                 "{'value':{'$or':[{'a':[#]},{'b':['Bern']}]}}",
                 "{'$or':[{'key':['Bern']},{'value':{'a':[#]}}]}",
+                "{'value':{'a.key':[{'compare':['>',5]}],'b':[#]}}",
+                "{'$or':[{'key':[{'compare':['>',5]}]},{'value':{'a':[#]}}]}",
                 "{'headers':{'h':[#]}}"
             })
     void eachVerdictIsThatOfTheParser(String pattern) {
@@ -105,12 +109,12 @@ class FilterShortcutTest {
     }
 
     private static void requireSameVerdicts(String pattern, List<StoredRecord> records) {
-        EventFilter.RecordTest quick =
-                HttpErrorConverter.valueOf(EventFilter.compileForSearch(List.of(json(pattern)), SCHEMAS));
-        EventFilter.RecordTest parsing = HttpErrorConverter.valueOf(
-                EventFilter.compileForSearch(List.of(json(pattern)), SCHEMAS, /* takesShortcut= */ false));
+        EventFilter.RecordTest quick = HttpErrorConverter.valueOf(
+                EventFilter.compileForSearch(List.of(json(pattern)), DecimalMark.UNNAMED, SCHEMAS));
+        EventFilter.RecordTest parsing = HttpErrorConverter.valueOf(EventFilter.compileForSearch(
+                List.of(json(pattern)), DecimalMark.UNNAMED, SCHEMAS, /* takesShortcut= */ false));
 
-        assertThat(records).as(pattern).allMatch(record -> quick.test(record) == parsing.test(record));
+        assertThat(records).as(pattern).allMatch(record -> quick.test(record).equals(parsing.test(record)));
     }
 
     private static StoredRecord record(String key, String value) {

@@ -150,6 +150,52 @@ abstract class FindRecordsTest {
         assertThat(timestamps(read("{'filters':" + filters + "}"))).isEqualTo(timestamps);
     }
 
+    @ParameterizedTest
+    @CsvSource({"time, 1", "time, 4", "newest, 1", "newest, 4", "partition, 3"})
+    void pagesAndHistogramCountEachUncomparedRecordOnce(String order, int limit) {
+        for (int i = 0; i < 30; i++) {
+            String sum = List.of("1,200", "1,200.00", "", "n/a", "800").get(i % 5);
+            produce(i % 2, 100 + i, text(i < 25 ? "a" : "b"), "{'type':'JSON','data':{'sum':'" + sum + "'}}");
+        }
+        String query =
+                "?key=a&filters=" + URLEncoder.encode(json("[{'value':{'sum':[{'compare':['>',750]}]}}]"), UTF_8);
+        int count = 0;
+        String token = "";
+        do {
+            JsonNode page = api.get(
+                            TOPIC + "/records" + query + "&order=" + order + "&limit=" + limit + "&page_token=" + token)
+                    .json();
+            count += page.at("/uncompared/count").asInt();
+            token = page.path("next_page_token").asText();
+        } while (!token.isEmpty());
+
+        assertThat(count).isEqualTo(10);
+        assertThat(api.get(TOPIC + "/histogram" + query + "&decimal_mark=point")
+                        .json()
+                        .path("uncompared"))
+                .hasToString(json("{'count':5,'example':{'field':'value.sum','value':'n/a','expected':'number'}}"));
+        assertThat(api.get(TOPIC + "/records" + query + "&search=800").json().has("uncompared"))
+                .isFalse();
+    }
+
+    @Test
+    void longPollKeepsTheUncomparedRecordsOfItsFirstTry() {
+        HttpAnswer answer =
+                read("{'follow':true,'max_wait_ms':300,'filters':[{'value':{'city':[{'compare':['>',1]}]}}]}");
+
+        assertThat(answer.json().at("/uncompared/count").asInt()).isEqualTo(3);
+    }
+
+    @Test
+    void tokenFitsOnlyItsDecimalMark() {
+        String query = "{'limit':1,'filters':[{'value':{'sum':[{'compare':['>',1]}]}}]";
+        JsonNode token = read(query + "}").json().path("next_page_token");
+
+        assertThat(read(query + ",'decimal_mark':'comma','page_token':" + token + "}")
+                        .text())
+                .contains("is for another query");
+    }
+
     @Test
     void plusInABodyIsOnlyAPlus() {
         assertThat(timestamps(read("{'key':'o+1'}"))).isEqualTo("20");

@@ -154,7 +154,8 @@ abstract class FirstPageTest {
                 .encode();
         IntStream.range(0, 1_000).forEach(i -> env.items().put(PartitionHead.key(wide.partition(i)), head, List.of()));
         // A cursor with records before it has up to 15 more bytes, for their number and time. The page has two tokens.
-        int missingBytes = 2 * 1_000 * 15 * 4 / 3;
+        // An uncompared value and its field have 60 characters each, which may need escapes.
+        int missingBytes = 2 * 1_000 * 15 * 4 / 3 + 1_000;
 
         InMemoryApiClient.HttpAnswer answer = api.get(TOPICS + "/wide/records?follow=true");
 

@@ -234,6 +234,19 @@ abstract class TypedFiltersTest {
                 .collect(Collectors.joining(" "));
     }
 
+    @ParameterizedTest
+    @CsvSource({"born, 0", "price, 0", "any, 2"})
+    void valueIsUncomparedOnlyIfItAlsoMeansNoNumber(String field, int count) {
+        producePeople();
+
+        HttpAnswer answer = api.post(
+                TOPIC + "/records:read",
+                json("{'decimal_mark':'comma','filters':[{'value':{'" + field + "':[{'compare':['>',99999]}]}}]}"));
+
+        assertThat(answer.json().path("data")).hasToString("[]");
+        assertThat(answer.json().at("/uncompared/count").asInt()).isEqualTo(count);
+    }
+
     private HttpAnswer subscribe(String pattern) {
         return api.send(
                 "PUT",

@@ -1,0 +1,31 @@
+package io.tidemark.api.delivery;
+
+import java.math.BigDecimal;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Says how {@code compare} reads a number in a text. The other mark separates groups of three digits. */
+public enum DecimalMark {
+    /** Groups need a point behind them, because 1,200 has two meanings. */
+    UNNAMED('.', ",", "(?=\\.)"),
+    POINT('.', ",", ""),
+    COMMA(',', ".", "");
+
+    private final char mark;
+    private final String separator;
+    private final Pattern number;
+
+    DecimalMark(char mark, String separator, String afterGroups) {
+        this.mark = mark;
+        this.separator = separator;
+        String whole = "(?:\\d++|[1-9]\\d{0,2}+(?:[" + separator + "]\\d{3})++" + afterGroups + ")";
+        this.number = Pattern.compile(
+                "[-+]?+(?:" + whole + "(?:[" + mark + "]\\d*+)?+|[" + mark + "]\\d++)(?:[eE][-+]?+\\d{1,9}+)?+");
+    }
+
+    Optional<BigDecimal> read(String text) {
+        return number.matcher(text).matches()
+                ? Optional.of(new BigDecimal(text.replace(separator, "").replace(mark, '.')))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,49 @@
+package io.tidemark.api.delivery;
+
+import io.tidemark.range.RecordFilter.Verdict;
+import io.tidemark.range.Uncompared.Example;
+import java.util.Optional;
+
+/**
+ * Says whether a record meets a condition. {@code UNCOMPARED} combines with others as the unknown of SQL does.
+ *
+ * @param uncompared the value that has led to that verdict
+ */
+public record FilterResult(Verdict verdict, Optional<Example> uncompared) {
+    static final FilterResult YES = new FilterResult(Verdict.YES, Optional.empty());
+    static final FilterResult NO = new FilterResult(Verdict.NO, Optional.empty());
+    static final FilterResult TOO_COSTLY = new FilterResult(Verdict.UNKNOWN, Optional.empty());
+
+    static FilterResult of(boolean isMet) {
+        return isMet ? YES : NO;
+    }
+
+    static FilterResult of(Example uncompared) {
+        return new FilterResult(Verdict.UNCOMPARED, Optional.of(uncompared));
+    }
+
+    boolean isYes() {
+        return verdict == Verdict.YES;
+    }
+
+    boolean isNo() {
+        return verdict == Verdict.NO;
+    }
+
+    FilterResult and(FilterResult other) {
+        return isYes() || other.isNo() ? other : this;
+    }
+
+    FilterResult or(FilterResult other) {
+        return isNo() || other.isYes() ? other : this;
+    }
+
+    /** Puts the name of an object before that of the example's field. */
+    FilterResult inside(String name) {
+        if (uncompared.isEmpty()) {
+            return this;
+        }
+        Example inner = uncompared.get();
+        return of(new Example(name + "." + inner.field(), inner.value(), inner.expected()));
+    }
+}
