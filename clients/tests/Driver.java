@@ -190,6 +190,7 @@ public class Driver {
                 case "key" -> query.key(value.asText());
                 case "exact_key" -> query.exactKey(value.isTextual() ? value.asText() : untagged(value));
                 case "filters" -> query.filters(value.toString());
+                case "decimal_mark" -> query.decimalMark(value.asText());
                 case "partition" -> query.partition(value.asInt());
                 case "newest_first" -> query.newestFirst();
                 case "limit" -> query.limit(value.asLong());

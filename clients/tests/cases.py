@@ -725,6 +725,27 @@ class Values(Case):
         self.assertTrue(found[0]["bytes"].startswith("AAAA"))
 
 
+class Amounts(Case):
+    def search(self, **more: str) -> dict[str, object]:
+        return {"filters": [{"value": [{"compare": [">", 750]}]}], **more}
+
+    @only_on("server", "functions")
+    def test_uncompared_records_give_one_warning_that_offers_the_mark(self):
+        self.create()
+        self.write("800,50", "900", "1.200,00", "")
+
+        self.assertEqual(self.warnings("read", query=self.search(decimal_mark="comma")), "")
+        self.assertEqual(self.texts(query=self.search(decimal_mark="comma")), ["800,50", "900", "1.200,00"])
+        self.assertRegex(self.warnings("read", query=self.search()), "(?i)2 so far.*800,50.*decimal_?mark")
+        self.assertEqual(self.warnings("read", query=self.search()), "")
+
+    @only_on("release")
+    def test_decimal_mark_names_the_release(self):
+        self.create()
+
+        self.fails("needs a server of release 0.9.0", "read", query={"decimal_mark": "comma"})
+
+
 class Reading(Case):
     def write_minutes(self, *minutes):
         self.do("write_all", url=URL, records=[{"value": text(str(m)), "time": at(m), "partition": 0} for m in minutes])

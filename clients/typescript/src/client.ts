@@ -54,6 +54,8 @@ interface SearchOptions extends ReaderOptions {
   exactKey?: string | number | bigint | Uint8Array | object;
   /** Patterns as for a subscription, such as `[{ value: { city: ["Oslo"] } }]`. */
   filters?: object[];
+  /** How `compare` in `filters` reads texts: "point" for 1,200.5, or "comma" for 1.200,5. */
+  decimalMark?: "point" | "comma";
   partition?: number;
   /** True by default. */
   readCommitted?: boolean;
@@ -86,6 +88,7 @@ const SEARCH = [
   "key",
   "exactKey",
   "filters",
+  "decimalMark",
   "partition",
   "readCommitted",
   "onLost",
@@ -320,6 +323,7 @@ function queryOf({
   key,
   exactKey,
   filters,
+  decimalMark,
   partition,
   readCommitted = true,
 }: SearchOptions): Record<string, unknown> {
@@ -329,6 +333,7 @@ function queryOf({
     key: key === undefined ? undefined : keyText(key),
     exact_key: exactKey === undefined ? undefined : toBase64(toStored(exactKey)),
     filters,
+    decimal_mark: decimalMark,
     partition,
     isolation_level: readCommitted ? "read_committed" : "read_uncommitted",
   };

@@ -83,7 +83,7 @@ export function parseCursor(topic: string, given: string | Uint8Array, asked: Qu
   if (KEYS.some((name) => asked[name] !== undefined && asked[name] !== query[name])) {
     throw new TidemarkError("The cursor is not for this key. Give the key as the first read did, or no cursor.");
   }
-  const ignored = ["filters", "partition", "search"].filter(
+  const ignored = ["decimal_mark", "filters", "partition", "search"].filter(
     (name) => asked[name] !== undefined && toJson(asked[name]) !== toJson(query[name] ?? null),
   );
   if (ignored.length) {

@@ -12,6 +12,7 @@ export interface Page extends Progress {
   data: Fields[];
   retry_after_ms?: number;
   lost?: { partition_id: number; from_offset: number; to_offset: number }[];
+  uncompared?: { count: number; example: { field: string; value: string; expected: string } };
 }
 
 export interface PageSettings {
@@ -50,6 +51,8 @@ export class Pages {
           this.#maxWaitMs = 0;
         } else if (lacksField(error, "exact_key")) {
           throw new TidemarkError("exactKey needs a server of release 0.8.0 or later.", 400);
+        } else if (lacksField(error, "decimal_mark")) {
+          throw new TidemarkError("decimalMark needs a server of release 0.9.0 or later.", 400);
         } else if (this.#settings.keepTrying && isOutage(error)) {
           warn(`The follower goes on after this error: ${messageOf(error)}`);
           await sleep(OUTAGE_PAUSE_MS, this.#settings.signal);

@@ -2,7 +2,8 @@
 
 import { Witness, witnesses } from "./condition.js";
 import { type Cursor, ENDED, NO_CURSOR, PageCursors, type Query, textOf, unseenFrom, unseenTo } from "./cursor.js";
-import { RecordsLost, TidemarkError } from "./errors.js";
+import { toJson } from "./encoding.js";
+import { RecordsLost, TidemarkError, warnOnce } from "./errors.js";
 import { sleep } from "./http.js";
 import type { Page, Pages } from "./pages.js";
 import { type Form, TopicRecord } from "./records.js";
@@ -119,6 +120,7 @@ export class Reader<V> {
       const [first, end] = [Math.max(from, unseenFrom(start, partition)), Math.min(to, unseenTo(start, partition))];
       this.#lose(partition, first, end, "were deleted before the read reached them");
     }
+    warnOfUncompared(start, page);
     this.#witness.see(page);
     [this.#start, this.#cursors, this.#done] = [start, new PageCursors(start, page), 0];
     // It begins when the program has gone on to a second page, so a small read costs no further request.
@@ -166,4 +168,17 @@ export class Reader<V> {
       this.#settings.onLost(lost);
     }
   }
+}
+
+function warnOfUncompared({ topic, query }: Cursor, { uncompared }: Page): void {
+  if (!uncompared) return;
+  const { count, example } = uncompared;
+  const mark = query.decimal_mark as string | undefined;
+  const search = toJson(query.filters) + (mark ? ` with a decimal ${mark}` : "");
+  const offer = ' For numbers such as 1,200 add decimalMark: "point", and for 800,50 "comma".';
+  warnOnce(
+    `In ${topic}, the filters ${search} leave out records whose value could not be compared`,
+    `: ${count} so far, such as ${toJson(example.value)} in ${example.field}.` +
+      (example.expected === "number" && !mark ? offer : ""),
+  );
 }

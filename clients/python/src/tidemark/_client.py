@@ -5,7 +5,7 @@ from base64 import b64encode
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import timedelta
 from functools import wraps
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast
 from urllib.parse import quote
 
 from . import _login, _write
@@ -190,6 +190,7 @@ class Topic:
         key: Any = None,
         exact_key: Any = None,
         filters: Filters | None = None,
+        decimal_mark: Literal["point", "comma"] | None = None,
         partition: int | None = None,
         newest_first: bool = False,
         limit: int | None = None,
@@ -199,13 +200,14 @@ class Topic:
         """Yields each record from `start` up to but not including `end`, once. Fetches pages as they are needed.
 
         `exact_key` finds only the bytes that `write` stores for that key. `key` also finds other spellings.
+        `decimal_mark` says how `compare` in `filters` reads texts: "point" for 1,200.5, or "comma" for 1.200,5.
         Raises `RecordsLost` if retention overtakes the read, or calls `on_lost` and goes on.
         With the `cursor` of an earlier read, it goes on from there to the present end, with that read's search.
         If both reads are `newest_first`, it goes on with the older records.
         """
         if limit is not None and limit < 0:
             raise ValueError("limit must be 0 or more. For all records, leave it out.")
-        query = _query(start, search, self._keys(key, exact_key), filters, partition, read_committed)
+        query = _query(start, search, self._keys(key, exact_key), filters, decimal_mark, partition, read_committed)
         query |= ({} if end is None else {"to": for_api(end)}) | ({"order": "newest"} if newest_first else {})
         if cursor and end is not None and not newest_first:
             raise ValueError("A read with a cursor has no end, unless it is newest first.")
@@ -222,6 +224,7 @@ class Topic:
         key: Any = None,
         exact_key: Any = None,
         filters: Filters | None = None,
+        decimal_mark: Literal["point", "comma"] | None = None,
         partition: int | None = None,
         read_committed: bool = True,
         on_lost: OnLost | None = None,
@@ -237,10 +240,11 @@ class Topic:
         """
         keys = self._keys(key, exact_key)
         if cursor:
-            first = parse_cursor(self.name, cursor, _query(None, search, keys, filters, partition, read_committed))
+            query = _query(None, search, keys, filters, decimal_mark, partition, read_committed)
+            first = parse_cursor(self.name, cursor, query)
         else:
             token = "latest" if start == "latest" else None
-            query = _query(None if token else start, search, keys, filters, partition, read_committed)
+            query = _query(None if token else start, search, keys, filters, decimal_mark, partition, read_committed)
             first = Cursor(self.name, query, token, {}, True)
         pages = Pages(self._http, self._path, max_wait_ms, keep_trying)
         records = Records(pages, first, self._encoder.form, on_lost, True)
@@ -312,6 +316,7 @@ def _query(
     search: str | None,
     keys: dict[str, str | None],
     filters: Filters | None,
+    decimal_mark: str | None,
     partition: int | None,
     read_committed: bool,
 ) -> dict[str, Any]:
@@ -320,6 +325,7 @@ def _query(
         "search": search,
         **keys,
         "filters": filters,
+        "decimal_mark": decimal_mark,
         "partition": partition,
         "isolation_level": "read_committed" if read_committed else "read_uncommitted",
     }

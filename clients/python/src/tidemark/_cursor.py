@@ -13,7 +13,7 @@ from ._log import warn
 KEYS = ("key", "exact_key")
 # The token of a read backwards that has nothing left.
 ENDED = "ended"
-_SELECTION = ("filters", "partition", "search")
+_SELECTION = ("decimal_mark", "filters", "partition", "search")
 
 
 class Cursor(NamedTuple):

@@ -44,6 +44,8 @@ class Pages:
                     self._max_wait_ms = 0
                 elif lacks_field(error, "exact_key"):
                     raise TidemarkError("exact_key needs a server of release 0.8.0 or later.", 400) from None
+                elif lacks_field(error, "decimal_mark"):
+                    raise TidemarkError("decimal_mark needs a server of release 0.9.0 or later.", 400) from None
                 elif self.cancellation.is_cancelled:
                     break
                 elif self._keeps_trying and is_outage(error):

@@ -8,6 +8,7 @@ from typing import Any
 from ._condition import Witness
 from ._cursor import ENDED, Cursor, PageCursors
 from ._errors import RecordsLost, TidemarkError
+from ._log import warn_once
 from ._pages import Page, Pages
 from ._records import NO_CURSOR, Form, TopicRecord
 
@@ -116,6 +117,8 @@ class Records(Iterator[TopicRecord]):
         for lost in self._page.get("lost", ()):
             start, end = self._start.unseen(lost["partition_id"], lost["from_offset"], lost["to_offset"])
             self._lose(lost["partition_id"], start, end, "were deleted before the read reached them")
+        if "uncompared" in self._page:
+            _warn_of_uncompared(self._start, self._page["uncompared"])
         self._witness.see(self._page)
         self._place = (PageCursors(self._start, self._page), 0)
         self._is_reported = True
@@ -169,3 +172,14 @@ class Records(Iterator[TopicRecord]):
             if self._on_lost is None:
                 raise lost
             self._on_lost(lost)
+
+
+def _warn_of_uncompared(start: Cursor, uncompared: dict[str, Any]) -> None:
+    example, mark = uncompared["example"], start.query.get("decimal_mark")
+    search = f"{start.query.get('filters')}" + (f" with a decimal {mark}" if mark else "")
+    offer = ' For numbers such as 1,200 add decimal_mark="point", and for 800,50 "comma".'
+    warn_once(
+        f"In {start.topic}, the filters {search} leave out records whose value could not be compared",
+        f": {uncompared['count']} so far, such as {example['value']!r} in {example['field']}."
+        + (offer if example["expected"] == "number" and not mark else ""),
+    )

@@ -90,7 +90,7 @@ record Cursor(
 
     /** Returns the options of a later call that differ from those of the first. */
     List<String> ignoredOf(ObjectNode asked) {
-        return differing(asked, "filters", "partition", "search");
+        return differing(asked, "decimal_mark", "filters", "partition", "search");
     }
 
     boolean lacksKeyOf(ObjectNode asked) {

@@ -47,6 +47,9 @@ final class Pages {
                 } else if (e.lacksField("exact_key")) {
                     throw new TidemarkException(
                             "exactKey needs a server of release 0.8.0 or later.", 400, "", false, false);
+                } else if (e.lacksField("decimal_mark")) {
+                    throw new TidemarkException(
+                            "decimalMark needs a server of release 0.9.0 or later.", 400, "", false, false);
                 } else if (!e.isOutage() || !(keepsTrying || isEnded(caller))) {
                     throw e;
                 } else if (!isEnded(caller)) {

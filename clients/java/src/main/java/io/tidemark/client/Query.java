@@ -93,6 +93,11 @@ public final class Query {
         });
     }
 
+    /** @param mark how {@code compare} in the filters reads texts: "point" for 1,200.5, or "comma" for 1.200,5 */
+    public Query decimalMark(String mark) {
+        return with(copy -> copy.selection.put("decimal_mark", mark));
+    }
+
     public Query partition(int partition) {
         return with(copy -> copy.selection.put("partition", partition));
     }

@@ -152,6 +152,7 @@ final class Reader implements Iterator<TopicRecord> {
             long to = Math.min(lost.path("to_offset").asLong(), start.unseenTo(partition));
             lose(start, partition, from, to, "were deleted before the read reached them");
         }
+        Warnings.ifUncompared(start, fetched.progress().path("uncompared"));
         witness.see(fetched);
         PageCursors cursors = new PageCursors(start, fetched);
         page = Optional.of(new Current(start, fetched, cursors));

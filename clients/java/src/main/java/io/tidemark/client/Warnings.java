@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 final class Warnings {
     private static final int MAX_REMEMBERED = 1000;
 
-    /** What this process has warned of: a topic for its texts, a group for its wait, or a topic and a group for their letters. */
+    /** What this process has warned of: a topic for its texts, a group for its wait, a search, or a topic and a group for their letters. */
     private static final Set<Object> WARNED = ConcurrentHashMap.newKeySet();
 
     /** Spares most texts the parser. */
@@ -40,6 +40,23 @@ final class Warnings {
                     "A text for " + topic + " is valid JSON, so a read parses it: \"1.10\" gives a number."
                             + " To keep texts, use withForm(Form.TEXT).");
         }
+    }
+
+    static void ifUncompared(Cursor start, JsonNode uncompared) {
+        if (uncompared.isMissingNode()) {
+            return;
+        }
+        JsonNode example = uncompared.path("example");
+        String mark = start.query().path("decimal_mark").asText("");
+        String search = "In " + start.topic() + ", the filters " + start.query().path("filters")
+                + (mark.isEmpty() ? "" : " with a decimal " + mark);
+        String offer = " For numbers such as 1,200 add decimalMark(\"point\"), and for 800,50 \"comma\".";
+        once(
+                search,
+                search + " leave out records whose value could not be compared: " + uncompared.path("count")
+                        + " so far, such as " + example.path("value") + " in "
+                        + example.path("field").asText() + "."
+                        + (mark.isEmpty() && example.path("expected").asText().equals("number") ? offer : ""));
     }
 
     static void ifOfOtherTopic(TopicRecord letter, String topic, String group) {
