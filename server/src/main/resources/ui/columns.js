@@ -5,6 +5,7 @@ import { matches, TEXT } from './text.js';
 
 const MAX_AUTOMATIC = 12;
 const MAX_FIELDS = 200;
+const EMPTY = /^(" *"|null|\[\s*]|\{\s*})$/;
 
 /** Key and value as a whole have their own places in a row. */
 const isField = (path) => path.includes('.');
@@ -47,26 +48,38 @@ export class Columns {
     this.search = search;
     this.searched = new Set(conditions.map(({ path }) => path).filter(isField));
     this.seen = new Set();
+    this.firstRow = undefined;
+    this.varying = new Set();
+    this.filled = new Set();
   }
 
   /** Notes the fields of further records, and which of them have the searched text. */
   learn(records) {
     for (const record of records.filter((each) => objectText(each, 'value'))) {
+      const row = new Map();
       for (const { path, json, isColumn } of fieldsOf(record)) {
         if (isColumn && this.seen.size < MAX_FIELDS) {
           this.seen.add(path);
+        }
+        if (this.seen.has(path) && !EMPTY.test(json)) {
+          row.set(path, json);
+          this.filled.add(path);
         }
         if (isColumn && this.searched.size < MAX_AUTOMATIC && matches(shownText(json), TEXT, this.search).length) {
           this.searched.add(path);
         }
       }
+      this.firstRow ??= row;
+      this.filled.forEach((path) => row.get(path) !== this.firstRow.get(path) && this.varying.add(path));
     }
     this.#offer();
   }
 
-  /** Returns the paths of the columns, the searched ones first. Without any, rows show whole values. */
+  /** Returns the paths of the columns, the searched ones first, and equal or empty ones last. Without any, rows show whole values. */
   paths() {
-    const all = this.#chosen ?? [...new Set([...this.searched, ...this.seen])].slice(0, MAX_AUTOMATIC);
+    const worth = (path) => Number(this.varying.has(path)) + Number(this.filled.has(path));
+    const ranked = [...this.seen].sort((first, second) => worth(second) - worth(first));
+    const all = this.#chosen ?? [...new Set([...this.searched, ...ranked])].slice(0, MAX_AUTOMATIC);
     return this.seen.size ? [...new Set([...[...this.searched].filter((path) => all.includes(path)), ...all])] : [];
   }
 

@@ -4,6 +4,7 @@ import { quote, token, user } from './api.js';
 import { CSV_HEADER, csvLine } from './csv.js';
 import { count, size } from './format.js';
 import { rangePages } from './reader.js';
+import { addUncompared, notCompared } from './search.js';
 
 /** The browser keeps the whole file in memory. */
 const MAX_BYTES = 50_000_000;
@@ -16,7 +17,7 @@ const FORMATS = {
 /**
  * Returns a file, and a report for the user. If the file is full, the result also has a command that reads all records.
  *
- * @param query the parameters `from`, `to`, `partition`, `key`, `filters`, `search` and `ignore_case` of a range
+ * @param query the parameters `from`, `to`, `partition`, `key`, `filters`, `decimal_mark`, `search` and `ignore_case` of a range
  * @param format jsonl or csv
  */
 export async function exportRecords(topic, query, format, { signal, progress, maxBytes = MAX_BYTES } = {}) {
@@ -26,14 +27,16 @@ export async function exportRecords(topic, query, format, { signal, progress, ma
   let bytes = parts[0].length;
   let written = 0;
   let hasGaps = false;
+  let uncompared;
   const result = (note, command) => ({
     file: new File(parts, `${topic}${command || hasGaps ? '-incomplete' : ''}.${format}`, { type }),
-    report: `Exported ${count(written, 'committed record')}.`
+    report: `Exported ${count(written, 'committed record')}${notCompared(uncompared)}.`
       + `${hasGaps ? ' Some are missing: they are too large for HTTP, or were deleted during the export.' : ''}${note}`,
     command,
   });
   for await (const page of rangePages(topic, { ...query, isolation_level: 'read_committed' }, signal)) {
     const whole = page.data.filter((record) => !record.too_large);
+    uncompared = addUncompared(uncompared, page.uncompared);
     hasGaps ||= whole.length < page.data.length || Boolean(page.lost?.length);
     for (const record of whole) {
       const part = encoder.encode(line(record));
@@ -49,9 +52,9 @@ export async function exportRecords(topic, query, format, { signal, progress, ma
   return result('');
 }
 
-function readCommand(topic, { from, to, partition, key, filters, search, ignore_case: ignoresCase }, format) {
+function readCommand(topic, { from, to, partition, key, filters, decimal_mark: mark, search, ignore_case: ignoresCase }, format) {
   // The port of `tidemark page` serves no commands.
-  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, key, filters, grep: search, 'grep-in': search && 'all', format })
+  const options = Object.entries({ url: token ? undefined : location.origin, user: user || undefined, from, to, partition, key, filters, 'decimal-mark': mark, grep: search, 'grep-in': search && 'all', format })
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `--${name}=${quote(value)}`);
   return `tidemark read ${options.join(' ')}${ignoresCase ? ' --ignore-case' : ''} -- ${quote(topic)}`;

@@ -8,7 +8,7 @@ const PAUSE_MS = 1000;
 /**
  * Follows until the signal aborts. Returns a function that gives the curl command for the same records.
  *
- * @param on has `arrived(records)` for each page, `interrupted()` for a lost connection, and `ended(reason)`
+ * @param on has `arrived(records, uncompared)` for each page, `interrupted()` for a lost connection, and `ended(reason)`
  */
 export function follow(topic, query, limit, signal, on) {
   const path = `${topicPath(topic)}/records`;
@@ -30,7 +30,7 @@ function stream(path, signal, on, refused) {
   let closed = refused;
   events.onopen = () => (closed = () => on.ended('The server ended the live view'));
   events.onmessage = (event) => waiting.push(parseAnswer(event.data));
-  events.addEventListener('checkpoint', () => on.arrived(waiting.splice(0)));
+  events.addEventListener('checkpoint', (event) => on.arrived(waiting.splice(0), JSON.parse(event.data).uncompared));
   events.onerror = () => {
     waiting = [];
     if (events.readyState === EventSource.CLOSED) {
@@ -49,7 +49,7 @@ async function poll(path, query, signal, on) {
       const page = await post(path, query, signal);
       query.page_token = page.next_page_token;
       pauseMs = page.caught_up ? (page.retry_after_ms ?? PAUSE_MS) : 0;
-      on.arrived(page.data);
+      on.arrived(page.data, page.uncompared);
     } catch (error) {
       if (signal.aborted) {
         return;

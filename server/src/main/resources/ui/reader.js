@@ -28,7 +28,7 @@ export function range(topic, query, pageSize, signal) {
     direction: query.order === 'newest' ? BACKWARD : FORWARD,
     async next() {
       const { value: page } = await pages.next();
-      return { records: page.data, isLast: !page.next_page_token };
+      return { records: page.data, isLast: !page.next_page_token, uncompared: page.uncompared };
     },
     command: () => curlGet([withQuery(`${topicPath(topic)}/records`, { ...query, limit: pageSize, ...AS_TEXT })]),
   };

@@ -1,14 +1,14 @@
 import { get, topicPath } from './api.js';
 import { columnName, Columns } from './columns.js';
 import { button, copyButton, extrasButton, h, options, redraw } from './dom.js';
-import { whyEmpty } from './empty.js';
 import { exportRecords } from './export.js';
 import { focusOn } from './focus.js';
 import { count, iso } from './format.js';
+import { hintsFor } from './hints.js';
 import { follow } from './live.js';
 import { AS_TEXT, fromOffset, range } from './reader.js';
 import { recordRow } from './row.js';
-import { isSearch, SearchBox } from './search.js';
+import { addUncompared, isSearch, notCompared, SearchBox } from './search.js';
 
 const PAGE = 100;
 
@@ -61,6 +61,7 @@ export class RecordTable {
     this.status = h('p', { class: 'caption', role: 'status' }, 'Loading…');
     this.indexHint = h('p', { class: 'caption index-hint', hidden: true },
       'This search for a key scans the topic. An index makes it faster: set ', h('code', {}, 'tidemark.key.index'), ' to true in Settings.');
+    this.hints = h('p', { class: 'caption problem hints', 'aria-live': 'polite' });
     this.head = h('tr');
     this.body = h('tbody');
     this.more = button('', () => this.#reporting(() => this.#load()), { class: false, hidden: true });
@@ -69,6 +70,8 @@ export class RecordTable {
         h('div', { class: 'extra' }, this.search.ignoreCase, this.order, this.partition, this.offset, this.followButton, this.exportChoice,
           copyButton('Copy query as curl', () => this.command()))),
       this.search.hint,
+      this.search.uncompared,
+      this.hints,
       this.indexHint,
       this.exportStatus,
       h('div', { class: 'above-records' }, this.status, this.columns.button),
@@ -151,6 +154,9 @@ export class RecordTable {
     this.more.hidden = true;
     this.indexHint.hidden = true;
     this.shown = 0;
+    this.uncompared = undefined;
+    this.#countUncompared(undefined);
+    this.hints.textContent = '';
     this.isSorted = true;
     this.lastTime = undefined;
     return this.#reading.signal;
@@ -206,18 +212,19 @@ export class RecordTable {
     const before = this.shown;
     const noun = isSearch(this.filter()) ? 'matching record' : 'record';
     for (let requests = 1; ; requests++) {
-      const { records, isLast } = await this.source.next();
+      const { records, isLast, uncompared } = await this.source.next();
       signal.throwIfAborted();
       if (!this.shown) {
         this.#clear(); // removes the old rows only when the new ones are ready, so that the page does not jump
       }
       this.#learn(records);
       this.body.append(...records.map((record) => this.#row(record)));
+      this.#countUncompared(uncompared);
       this.shown += records.length;
       if (!isLast && records.length < PAGE && this.filter().key !== undefined) {
         this.indexHint.hidden = Boolean(this.partitions[0].key_index);
       }
-      const found = `${count(this.shown, noun)}${isLast ? '' : ' so far'}, ${this.#orderWith(records, isLast)}`;
+      const found = `${count(this.shown, noun)}${isLast ? '' : ' so far'}${notCompared(this.uncompared)}, ${this.#orderWith(records, isLast)}`;
       const isFull = this.shown - before >= PAGE;
       if (isLast || isFull || requests === MAX_REQUESTS) {
         if (isLast && document.activeElement === this.more) {
@@ -226,9 +233,9 @@ export class RecordTable {
         this.search.answered(!this.shown);
         this.more.hidden = isLast;
         this.more.textContent = isFull ? 'Show more' : 'Search further';
-        this.status.textContent = isLast && !this.shown ? 'No records here.' : found;
-        if (isLast && !this.shown && isSearch(this.filter())) {
-          await this.#sayWhyEmpty(signal);
+        this.status.textContent = isLast && !this.shown && !this.uncompared ? 'No records here.' : found;
+        if (!before && isSearch(this.filter())) {
+          await this.#showHints(this.#query(), this.shown > 0, signal);
         }
         return;
       }
@@ -236,12 +243,16 @@ export class RecordTable {
     }
   }
 
-  async #sayWhyEmpty(signal) {
-    const { from, to, partition } = this.#query();
-    const reason = await whyEmpty(this.topic, { from, to, partition }, this.search.read().conditions, signal)
-      .catch(() => undefined); // the answer stays right without its reason
-    if (reason && !signal.aborted) {
-      this.status.textContent = `No records here. ${reason}`;
+  #countUncompared(more) {
+    this.uncompared = addUncompared(this.uncompared, more);
+    this.search.showExample('table', this.uncompared?.example);
+  }
+
+  async #showHints({ from, to, partition, decimal_mark: mark }, hasRecords, signal) {
+    const hints = await hintsFor(this.topic, { from, to, partition, decimal_mark: mark }, this.search.read().conditions, hasRecords, signal)
+      .catch(() => []); // the answer stays right without them
+    if (!signal.aborted) {
+      this.hints.textContent = hints.join('\n');
     }
   }
 
@@ -303,7 +314,7 @@ export class RecordTable {
   }
 
   #stopFollowing(reason) {
-    const arrived = count(this.shown, 'new record');
+    const arrived = count(this.shown, 'new record') + notCompared(this.uncompared);
     this.#begin(false);
     this.status.textContent = `${reason} after ${arrived}.`;
   }
@@ -319,14 +330,16 @@ export class RecordTable {
     this.#clear();
     this.status.textContent = 'Connecting…';
     const query = { ...this.#query(), from: undefined, to: undefined, page_token: 'latest', ...AS_TEXT };
+    this.#showHints(query, undefined, signal);
     this.command = follow(this.topic, query, MAX_LIVE_ROWS, signal, {
-      arrived: (records) => this.#arrived(records),
+      arrived: (records, uncompared) => this.#arrived(records, uncompared),
       interrupted: () => (this.status.textContent = 'The connection is lost. Connecting again…'),
       ended: (reason) => this.search.fallsBack(new Error(reason)) || this.#stopFollowing(reason),
     });
   }
 
-  #arrived(records) {
+  #arrived(records, uncompared) {
+    this.#countUncompared(uncompared);
     this.#learn(records);
     for (const record of records) {
       const row = this.#row(record);
@@ -343,7 +356,8 @@ export class RecordTable {
       }
     });
     this.shown += records.length;
-    this.status.textContent = this.shown ? `${count(this.shown, 'new record')}, last arrived first` : 'Waiting for new records…';
+    this.status.textContent = this.shown || this.uncompared
+      ? `${count(this.shown, 'new record')}${notCompared(this.uncompared)}, last arrived first` : 'Waiting for new records…';
   }
 
   /** An export is a range. Neither the live view nor a start at an offset is one. */

@@ -1,15 +1,19 @@
-import { dependsOnFields, parameters, readSearch, warning } from './conditions.js';
-import { button, checkbox, h, redraw } from './dom.js';
+import { dependsOnFields, nameOf, parameters, quoted, readSearch, warning } from './conditions.js';
+import { button, checkbox, h, options, redraw } from './dom.js';
+import { number } from './format.js';
 import { sample } from './sample.js';
 
 const TYPING_PAUSE_MS = 250;
 const NO_TEXT = 'Ignore case applies only to a text, not to a condition.';
+const ONLY_POINT = 'In a condition, a point is always the decimal mark. Write thousands without it.';
+const MARKS = { '': 'not named', point: 'point: 1,200.5', comma: 'comma: 1.200,5' };
 const OLD_API = '. The API is of an older release, so this can miss records: it compares no text as a number or a time, '
   + 'and does not see the zeros of Protobuf.';
 
 /** The search box of the records, with its switches. A line below it says what it has taken as conditions. */
 export class SearchBox {
   #compares = true;
+  #examples = {};
   #open = new AbortController();
 
   /** @param changed called when the search is another one, but not while the user types */
@@ -28,12 +32,18 @@ export class SearchBox {
     this.reading = h('span');
     this.offer = h('div');
     this.hint = h('div', { class: 'toolbar conditions', hidden: true }, this.reading, this.onlyText);
+    this.example = h('span', { class: 'problem' });
+    this.mark = h('select', { 'aria-label': 'Decimal mark', change: () => this.#change() }, options(MARKS));
+    this.uncompared = h('div', { class: 'toolbar conditions uncompared', hidden: true }, this.example, h('label', {}, 'Decimal mark ', this.mark));
   }
 
   /** Returns the search as parameters of a range. Without a search, all are undefined. */
   query() {
     const { conditions, search } = this.read();
-    return { ...parameters(conditions, this.#compares), search, ignore_case: (search && this.ignoreCase.control.checked) || undefined };
+    const { key, filters } = parameters(conditions, this.#compares);
+    return {
+      key, filters, search, ignore_case: (search && this.ignoreCase.control.checked) || undefined, decimal_mark: (filters && this.mark.value) || undefined,
+    };
   }
 
   /** Returns the search as `readSearch` does. */
@@ -53,6 +63,20 @@ export class SearchBox {
     redraw(this.offer, isEmpty && other && button(['Search for ', h('code', {}, other), ' instead'], () => this.#retype(other)));
   }
 
+  /**
+   * Shows a value that the API could not compare, and offers the decimal mark.
+   *
+   * @param source `table` or `timeline`. Each can read records that the other does not.
+   */
+  showExample(source, found) {
+    this.#examples[source] = found;
+    const example = this.#examples.table ?? this.#examples.timeline;
+    this.example.textContent = example
+      ? `Records are left out, because a value could not be compared, such as ${quoted(example.value)} in ${nameOf(example.field)}.` : '';
+    this.mark.parentElement.hidden = example?.expected !== 'number' && !this.query().decimal_mark && document.activeElement !== this.mark;
+    this.uncompared.hidden = !example && this.mark.parentElement.hidden;
+  }
+
   /** Goes on without the operator `compare` if this error says that the API lacks it. Returns whether it does. */
   fallsBack(error) {
     if (!this.#compares || !error.message.includes('Unrecognized match type compare')) {
@@ -68,6 +92,7 @@ export class SearchBox {
     return {
       search: this.input.value || undefined,
       ignore_case: this.ignoreCase.control.checked || undefined,
+      decimal_mark: this.mark.value || undefined,
       only_text: this.onlyText.control.checked || undefined,
     };
   }
@@ -77,6 +102,7 @@ export class SearchBox {
     this.input.value = state.get('search') ?? '';
     this.ignoreCase.control.checked = state.get('ignore_case') === 'true';
     this.onlyText.control.checked = state.get('only_text') === 'true';
+    this.mark.value = Object.keys(MARKS).find((mark) => mark === state.get('decimal_mark')) ?? '';
     this.#explain();
   }
 
@@ -115,6 +141,7 @@ export class SearchBox {
       search !== undefined && [conditions.length ? beforeText : 'the text ', h('code', {}, search)],
       !this.#compares && OLD_API,
       [...conditions.map(warning), this.ignoreCase.control.checked && !search && NO_TEXT].map((text) => text && h('div', {}, text)),
+      this.mark.value === 'comma' && conditions.some(({ value }) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(value)) && h('div', {}, ONLY_POINT),
       this.offer]);
   }
 
@@ -124,6 +151,12 @@ export class SearchBox {
     return this.#change();
   }
 }
+
+/** Adds up the field `uncompared` of answers. */
+export const addUncompared = (sum, more) => (sum && more ? { ...sum, count: sum.count + more.count } : sum ?? more);
+
+/** Returns what stands behind a count of matches. */
+export const notCompared = (uncompared) => (uncompared ? ` (${number(uncompared.count)} more could not be compared)` : '');
 
 /** Returns whether parameters of a range select records by their content. */
 export const isSearch = ({ key, filters, search }) => [key, filters, search].some((part) => part !== undefined);

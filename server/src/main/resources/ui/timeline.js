@@ -1,8 +1,8 @@
-import { extrasButton, h, textInput } from './dom.js';
+import { extrasButton, h, redraw, textInput } from './dom.js';
 import {
   count, counted, day, dayAndMinute, fromInput, isDay, month, number, offsetNearChange, span, startOf, TIME_EXAMPLES, toInput, year, ZONE,
 } from './format.js';
-import { isSearch } from './search.js';
+import { isSearch, notCompared } from './search.js';
 import { Count, divide, extent, maxBars, withinApi } from './times.js';
 
 const MIN_SPAN_MS = 20;
@@ -21,8 +21,10 @@ export class Timeline {
   /**
    * @param query the parameters of a range that select the counted records, without the times
    * @param select called with the selected span of time; with undefined if nothing is selected
+   * @param showExample called with a value that the count could not compare, or with undefined
    */
-  constructor(topic, query, select) {
+  constructor(topic, query, select, showExample) {
+    this.showExample = showExample;
     this.topic = topic;
     this.query = query;
     this.select = select;
@@ -41,6 +43,7 @@ export class Timeline {
     this.scale = h('div', { class: 'scale', 'aria-hidden': 'true' });
     this.legendText = h('span');
     this.further = h('button', { type: 'button', class: 'quiet-button', click: () => this.#countOn(MAX_STEPS) }, 'Count further');
+    // The legend comes and goes, so its place is below the tabs.
     this.legend = h('p', { class: 'caption legend', hidden: true }, this.legendText, this.further);
     this.caption = h('p', { class: 'caption', role: 'status' });
     this.day = h('input', { type: 'date', change: () => this.#typedDay() });
@@ -53,7 +56,7 @@ export class Timeline {
     this.element = h('section', { class: 'timeline card', 'aria-label': 'Time line' },
       h('div', { class: 'heading' }, this.caption, extrasButton('Times'),
         h('div', { class: 'extra' }, button('Last 15 minutes', 'Select the last 15 minutes', () => this.#showRecent()), this.clearButton)),
-      h('div', { class: 'chart' }, this.scale, this.bars, this.axis), this.legend,
+      h('div', { class: 'chart' }, this.scale, this.bars, this.axis),
       h('div', { class: 'toolbar extra' },
         h('label', {}, 'Day ', this.day),
         h('span', { class: 'range' }, this.from, h('span', { 'aria-hidden': 'true' }, '–'), this.to),
@@ -65,10 +68,12 @@ export class Timeline {
   /** Loads the whole time line. */
   async load(selection) {
     this.whole = await extent(this.topic);
+    this.element.inert = !this.whole;
     if (!this.whole) {
-      this.element.hidden = true;
+      this.caption.textContent = 'No records.';
       return;
     }
+    this.element.hidden = false;
     this.selection = selection;
     await Promise.all([this.#show(this.whole.from, this.whole.to), this.#countSelection()]);
   }
@@ -78,6 +83,7 @@ export class Timeline {
     if (JSON.stringify(query) !== JSON.stringify(this.query)) {
       this.query = query;
       this.caption.textContent = 'Counting…';
+      this.showExample(undefined);
       await (this.shown && Promise.all([this.#show(this.shown.from, this.shown.to), this.#countSelection()]));
     }
   }
@@ -131,11 +137,12 @@ export class Timeline {
     const goesOn = !bars.isComplete && steps > 1;
     this.times = bars.times;
     this.unit = bars.unit;
+    this.uncompared = bars.uncompared;
     this.buckets = bars.buckets;
     this.showsMatches = isSearch(bars.query);
     this.isExact = this.buckets.every((bucket) => bucket.at_least === bucket.at_most);
     this.legend.hidden = this.isExact;
-    this.legendText.textContent = `Hatched: records that may ${this.showsMatches ? 'match' : 'be in this bar'}. `
+    this.legendText.textContent = `Hatched bars: records that may ${this.showsMatches ? 'match' : 'be in them'}. `
       + (goesOn ? 'Counting…' : 'The server did not read them all.');
     this.further.hidden = goesOn || bars.isComplete;
     this.#draw();
@@ -205,9 +212,13 @@ export class Timeline {
     const certain = this.buckets.reduce((sum, bucket) => sum + bucket.at_least, 0);
     // A record that may be in several bars is in the upper bound of each. So those bounds have no useful sum.
     const all = `${this.isExact ? '' : 'At least '}${count(certain, this.#noun())}`;
-    this.caption.textContent = selection
-      ? `${span(selection.from, selection.to)}${this.selected?.selection === selection ? `: ${counted(this.selected.bucket, this.#noun())}` : ''}`
-      : `${all}, ${this.#shownSpan()}. Select a time to see its records.`;
+    const selected = this.selected?.selection === selection ? this.selected : undefined;
+    const uncompared = selection ? selected?.uncompared : this.uncompared;
+    const leftOut = h('span', { class: 'problem' }, notCompared(uncompared));
+    redraw(this.caption, selection
+      ? [span(selection.from, selection.to), selected && `: ${counted(selected.bucket, this.#noun())}`, leftOut]
+      : [all, leftOut, `, ${this.#shownSpan()}.`, !uncompared && ' Select a time to see its records.']);
+    this.showExample(uncompared?.example);
     this.day.value = isDay(selection) ? toInput(selection.from).slice(0, 10) : '';
     for (const [input, time] of [[this.from, selection?.from ?? this.times[0]], [this.to, selection?.to ?? this.times.at(-1)]]) {
       // A count can arrive while the user types.
@@ -248,7 +259,7 @@ export class Timeline {
     const between = new Count(this.topic, { times: [selection.from, selection.to] }, this.query);
     const countOn = (steps) => between.step(signal).then(() => {
       if (!signal.aborted) {
-        this.selected = { selection, bucket: between.buckets[0] };
+        this.selected = { selection, bucket: between.buckets[0], uncompared: between.uncompared };
         this.#mark();
         if (steps > 1 && !between.isComplete) {
           countOn(steps - 1);

@@ -2,6 +2,7 @@
 
 import { get, topicPath, withQuery } from './api.js';
 import { iso, LAST_TIME, startOf, ZONE } from './format.js';
+import { addUncompared } from './search.js';
 
 const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
@@ -64,6 +65,10 @@ export class Count {
 
   get buckets() {
     return this.runs.flatMap((run) => run.answer.data);
+  }
+
+  get uncompared() {
+    return this.runs.map((run) => run.answer.uncompared).reduce(addUncompared);
   }
 
   get isComplete() {

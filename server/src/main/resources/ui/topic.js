@@ -25,7 +25,7 @@ export async function showTopic(main, isCurrent, topic, query) {
     return undefined;
   }
   const selected = selection(query);
-  const subtitle = h('span');
+  const subtitle = h('span', { class: 'late' });
   const table = new RecordTable(topic, partitions, query, () => {
     remember(topic, timeline.selection, table);
     timeline.count(table.filter());
@@ -39,7 +39,10 @@ export async function showTopic(main, isCurrent, topic, query) {
   const timeline = new Timeline(topic, table.filter(), async (chosen) => {
     remember(topic, chosen, table);
     await table.show(chosen);
-  });
+  }, (example) => table.search.showExample('timeline', example));
+  // All above the tabs has its final height at once. Otherwise they would move under the pointer.
+  timeline.element.hidden = partitions.every((partition) => partition.high_watermark === partition.log_start_offset);
+  table.search.hint.before(timeline.legend);
   const settings = h('div', { class: 'settings' }, settingsPanel(topic, partitions, allowed, configs, reloadConfigs));
   const settingsState = () => JSON.stringify([configs, partitions.map((partition) => partition.key_index)]);
   let shownSettings = settingsState();
@@ -75,7 +78,6 @@ export async function showTopic(main, isCurrent, topic, query) {
   /** Reads the ends of the partitions again, so that a new record appears. */
   async function reload() {
     await reloadPartitions();
-    timeline.element.hidden = false;
     await Promise.all([showRecords(undefined), summarize()]);
   }
 

@@ -42,7 +42,7 @@ record Condition(String path, String operator, String typed) {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     /** The value of one option: alternatives with "or" between them. Each has conditions with "and" between them. */
-    record AnyOf(List<List<Condition>> alternatives) {}
+    record AnyOf(List<List<Condition>> alternatives, String typed) {}
 
     /** Reads the value of an option. */
     static final class Converter implements ITypeConverter<AnyOf> {
@@ -64,7 +64,7 @@ record Condition(String path, String operator, String typed) {
             if (alternatives.size() > 1) {
                 found.forEach(Condition::checkInAlternative);
             }
-            return new AnyOf(alternatives);
+            return new AnyOf(alternatives, text);
         }
     }
 
@@ -92,7 +92,10 @@ record Condition(String path, String operator, String typed) {
                 && !condition.value().isNumber()
                 && !Comparison.isTimeOrMonth(condition.text())) {
             throw new TypeConversionException(
-                    condition.operator() + " needs a number or a time, not " + condition.typed());
+                    condition.operator() + " needs a number or a time, not " + condition.typed()
+                            + (condition.typed().matches("(?is).*\\s(and|or)\\s.*")
+                                    ? ". Each condition needs its field, and a name with \"and\" or \"or\" needs double quotes"
+                                    : ""));
         }
         return condition;
     }
@@ -201,6 +204,20 @@ record Condition(String path, String operator, String typed) {
     /** A path leads into the value, unless it begins with another part of the record. */
     static String fullPath(String path) {
         return path.matches("(?s)key|value|(key|value|headers)\\..+") ? path : "value." + path;
+    }
+
+    /** Returns the shortest name for a full path. */
+    static String nameOf(String path) {
+        return path.replaceFirst("^value\\.(?!(key|value)$|(key|value|headers)\\.)", "");
+    }
+
+    static boolean needsQuotes(String name) {
+        return name.matches("(?is).*(\\s(and|or)\\s|[=!<>]).*");
+    }
+
+    /** Returns what to type for another condition on this field. */
+    String with(String otherOperator, String value) {
+        return (needsQuotes(path) ? TextNode.valueOf(path).toString() : path) + otherOperator + value;
     }
 
     static ObjectNode pattern(String path, ArrayNode allowed) {

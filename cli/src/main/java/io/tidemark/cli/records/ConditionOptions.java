@@ -6,10 +6,12 @@ import io.tidemark.api.delivery.Comparison;
 import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.cli.client.ApiRefusal;
+import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Terminal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -49,7 +51,18 @@ final class ConditionOptions {
                     + " '[{\"value\":{\"city\":[\"Oslo\"]}}]'")
     Filters filters = new Filters(JsonNodeFactory.instance.arrayNode());
 
+    @Option(
+            names = "--decimal-mark",
+            paramLabel = "point|comma",
+            description = "how the records write numbers in texts: point for 1,200.5, or comma for 1.200,5")
+    Optional<Mark> decimalMark = Optional.empty();
+
     private volatile boolean apiCompares = true;
+
+    enum Mark {
+        POINT,
+        COMMA
+    }
 
     /** The value of {@code --filters}. */
     record Filters(ArrayNode patterns) {
@@ -69,6 +82,13 @@ final class ConditionOptions {
         conditions()
                 .flatMap(condition -> condition.warning().stream())
                 .forEach(warning -> spec.commandLine().getErr().println("tidemark: " + Terminal.safe(warning)));
+        if (decimalMark.equals(Optional.of(Mark.COMMA))
+                && conditions().anyMatch(condition -> condition.typed().matches("-?[1-9]\\d{0,2}\\.\\d{3}"))) {
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "tidemark: in a condition, a point is always the decimal mark. Write thousands without it");
+        }
     }
 
     /** Returns the parameters of the API for these options; none if they select all records. */
@@ -78,6 +98,8 @@ final class ConditionOptions {
         ArrayNode all = patterns();
         if (!all.isEmpty()) {
             parameters.put("filters", StrictJsonMapper.text(all));
+            decimalMark.ifPresent(
+                    mark -> parameters.put("decimal_mark", mark.name().toLowerCase(Locale.ROOT)));
         }
         return parameters;
     }
@@ -93,7 +115,7 @@ final class ConditionOptions {
                 .findFirst();
     }
 
-    private Stream<Condition> conditions() {
+    Stream<Condition> conditions() {
         return where.stream().flatMap(option -> option.alternatives().stream()).flatMap(List::stream);
     }
 
@@ -139,6 +161,11 @@ final class ConditionOptions {
         try {
             return request.apply(parameters());
         } catch (ApiRefusal e) {
+            if (e.status() == 400
+                    && String.valueOf(e.getMessage()).contains("\"decimal_mark\"")
+                    && decimalMark.isPresent()) {
+                throw new CommandFailure("--decimal-mark needs an API of release 0.9.0 or later.");
+            }
             boolean isUnknown = String.valueOf(e.getMessage()).contains("Unrecognized match type " + Comparison.NAME);
             if (!isUnknown || !apiCompares || where.isEmpty()) {
                 throw e;

@@ -96,26 +96,35 @@ public final class HistogramCommand implements Runnable {
         filter.warnOfMistakes();
         conditions.warnOfMistakes();
         List<JsonNode> rows = new ArrayList<>();
-        count().path("data").forEach(rows::add);
+        Map<String, String> query = range.parameters(times);
+        ApiClient api = connection.connect();
+        SearchHints hints = new SearchHints(api, range.source, query, conditions);
+        JsonNode histogram = count(api, query);
+        histogram.path("data").forEach(rows::add);
         if (newest) {
             Collections.reverse(rows);
-        }
-        if (!listing.isTable()) {
-            listing.print(rows);
-            return;
         }
         long largest = rows.stream()
                 .mapToLong(row -> row.path("at_most").asLong())
                 .max()
                 .orElse(0);
-        if (largest == 0) {
+        if (!listing.isTable()) {
+            listing.print(rows);
+        } else if (largest == 0) {
             Output.of(spec).println("No records.");
-            if (isSearch() && Terminal.showsErrors()) {
-                EmptyAnswer empty = new EmptyAnswer(connection.connect(), range.source, range.parameters(times));
-                spec.commandLine().getErr().println(empty.explain(conditions, filter));
-            }
-            return;
+        } else {
+            printBars(rows, largest);
         }
+        UncomparedWarning uncompared = new UncomparedWarning(conditions);
+        uncompared.add(histogram);
+        uncompared.print();
+        hints.print(largest > 0);
+        if (largest == 0 && listing.isTable() && isSearch() && Terminal.showsErrors()) {
+            hints.whyEmpty(filter).ifPresent(spec.commandLine().getErr()::println);
+        }
+    }
+
+    private void printBars(List<JsonNode> rows, long largest) {
         // Where the clocks change, only the offset says which time is meant.
         boolean needsOffset = rows.stream()
                         .map(this::start)
@@ -157,8 +166,7 @@ public final class HistogramCommand implements Runnable {
         return !conditions.parameters().isEmpty() || filter.grep.isPresent();
     }
 
-    private JsonNode count() {
-        Map<String, String> query = range.parameters(times);
+    private JsonNode count(ApiClient api, Map<String, String> query) {
         query.putAll(filter.parameters());
         query.putAll(unit.map(by -> Map.of(
                         "by",
@@ -166,7 +174,6 @@ public final class HistogramCommand implements Runnable {
                         "zone",
                         times.zone().getId()))
                 .orElseGet(() -> Map.of("buckets", Integer.toString(buckets))));
-        ApiClient api = connection.connect();
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
             while (true) {
                 JsonNode histogram = conditions.call(selected -> {

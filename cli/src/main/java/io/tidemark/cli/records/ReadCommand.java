@@ -133,10 +133,16 @@ public final class ReadCommand implements Runnable {
                     "--key, --where, --filters and --newest cannot begin at an offset. Give a time, or -o end --follow");
         }
         RecordPrinter printer = output.printer(spec, times.zone());
-        long count = offset.isPresent() && !needsRange ? readFrom(offset.get(), printer) : readRange(printer);
+        Map<String, String> selected = range.parameters(times);
+        ApiClient api = connection.connect();
+        SearchHints hints = new SearchHints(api, range.source, selected, conditions);
+        long count = offset.isPresent() && !needsRange
+                ? readFrom(api, offset.get(), printer)
+                : readRange(api, selected, printer, hints);
+        hints.print(count > 0);
         printer.warnOfUnseenFields(spec.commandLine().getErr());
         if (count == 0 && Terminal.showsErrors()) {
-            spec.commandLine().getErr().println(whyEmpty());
+            whyEmpty(hints).ifPresent(spec.commandLine().getErr()::println);
         }
         if (gaps > 0) {
             throw new CommandFailure("The output is not complete.");
@@ -159,21 +165,20 @@ public final class ReadCommand implements Runnable {
         return newest || order.equalsIgnoreCase("newest");
     }
 
-    private String whyEmpty() {
+    private Optional<String> whyEmpty(SearchHints hints) {
         if (offset.equals(Optional.of(END))) {
-            return "No records follow the end. --follow waits for new ones.";
+            return Optional.of("No records follow the end. --follow waits for new ones.");
         }
         return conditions.parameters().isEmpty() && (filter.grep.isEmpty() || offset.isPresent())
                 ? filter.advice()
-                        .orElse("No records. \"tidemark histogram " + range.source.topic
-                                + "\" shows when there are some.")
-                : new EmptyAnswer(connection.connect(), range.source, range.parameters(times))
-                        .explain(conditions, filter);
+                        .or(() -> Optional.of("No records. \"tidemark histogram " + range.source.topic
+                                + "\" shows when there are some."))
+                : hints.whyEmpty(filter);
     }
 
-    private long readFrom(TypedOffset first, RecordPrinter printer) {
+    private long readFrom(ApiClient api, TypedOffset first, RecordPrinter printer) {
         Predicate<ReadRecord> selection = range.selection(times);
-        List<PartitionTail> partitions = PartitionTail.of(connection.connect(), range.source, filter);
+        List<PartitionTail> partitions = PartitionTail.of(api, range.source, filter);
         if (first.isAbsolute() && partitions.size() > 1) {
             throw new CommandFailure("Each partition has its own offsets, so --offset needs one --partition.");
         }
@@ -195,15 +200,15 @@ public final class ReadCommand implements Runnable {
         return count.get();
     }
 
-    private long readRange(RecordPrinter printer) {
+    private long readRange(ApiClient api, Map<String, String> selected, RecordPrinter printer, SearchHints hints) {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("order", newest ? "newest" : order);
         offset.filter(END::equals).ifPresent(end -> query.put("page_token", "latest"));
-        range.parameters(times).forEach(query::put);
+        selected.forEach(query::put);
         RecordPage.FORMATS.forEach(query::put);
         if (follow) {
             query.put("follow", true);
         }
-        ApiClient api = connection.connect();
+        UncomparedWarning uncompared = new UncomparedWarning(conditions);
         Function<ApiCall, RecordPage> pages = printer.printsRawValues()
                 ? call -> RecordPage.readRaw(api, call)
                 : call -> RecordPage.parse(api.bytes(call));
@@ -221,6 +226,11 @@ public final class ReadCommand implements Runnable {
                         .filter(token -> read < limit)
                         .map(token -> request(pages, query.put("page_token", token), limit - read, pause));
                 progress.clear();
+                uncompared.add(page.fields());
+                // A read that follows has no end, and the next program of a pipe can end this one.
+                if (!pause.isZero() || (read > 0 && !Terminal.showsOutput())) {
+                    hints.print(read > 0);
+                }
                 printer.print(records);
                 reportGaps(page.fields(), records);
                 if (!hasScannedLong && next.isPresent() && pause.isZero() && records.size() < PAGE_RECORDS) {
@@ -235,6 +245,8 @@ public final class ReadCommand implements Runnable {
                     progress.show(() -> "reading: " + read + " records");
                 }
             }
+        } finally {
+            uncompared.print();
         }
         if (isBackward() && limit == 1) {
             previous.flatMap(answer -> newerBefore(answer, pages, query)).ifPresent(this::warnIfTimeRises);

@@ -19,9 +19,10 @@ public final class SearchCases {
      * @param typed into the search box, or as the value of {@code --where}
      * @param answer the offsets, or a part of the reason why there are none
      * @param warning a part of it, or empty if there must be none
+     * @param hint a part of it, or empty if there must be none
      * @param options of the command, where they are not just {@code --where}
      */
-    public record Case(String topic, String typed, String answer, String warning, List<String> options) {
+    public record Case(String topic, String typed, String answer, String warning, String hint, List<String> options) {
         public boolean isEmpty() {
             return !Character.isDigit(answer.charAt(0));
         }
@@ -47,7 +48,7 @@ public final class SearchCases {
         shop    | paid=null                         | 2
         shop    | paid!=null                        | 0 1 4
         shop    | key=k1                            | 1 3
-        shop    | key!=k0                           | 1 3
+        shop    | key!=k0                           | 1 3 ~ write value.key!=k0
         shop    | value.key=1                       | 4
         shop    | value=city=Oslo                   | 3
         shop    | 'sum': 5                          | 0         | --grep='sum': 5 | --grep-in=all
@@ -86,11 +87,11 @@ public final class SearchCases {
         films   | title=Dead or Alive and state=OR  | 0
         films   | title=Dead or Alive or title=Dead | 0 1
         films   | state = OR or state = WA          | 0 1
-        films   | state = OR or absent = 1          | 0
+        films   | state = OR or absent = 1          | 0 ~ No recent record has the field absent.
         films   | state = OR and month<2022-05      | 0
         films   | month>=2022-05                    | 1
         odd     | speed= or speed=90                | 1 2
-        games   | n=1 or Home Town=Old Trafford     | 0 1
+        games   | n=1 or Home Town=Old Trafford     | 0 1 ~ No recent record has the field Home Town.
         rows    | zip=1234 or Origin State=Texas    | 0 1 3
         rows    | at>=2026 and at<2026-06           | 0 1 2
         rows    | at<2026                           | -
@@ -144,7 +145,7 @@ public final class SearchCases {
         rows    | b=1 and Origin State=Texas        | 0
         rows    | Origin State=New Mexico           | -
         rows    | Cost ($)>=7                       | 2 3
-        rows    | at>2026-05-20 and at<2026-05-21   | 0 1
+        rows    | at>2026-05-20 and at<2026-05-21   | 0 1 ~ To begin after that day, write at>=2026-05-21
         rows    | at>=2026-05-20 12:00+02:00        | 1 2
         rows    | at=2026-05-20T08:15:00.000Z       | 0
         rows    | 'order paid'                      | 0         | --grep=order paid
@@ -158,6 +159,26 @@ public final class SearchCases {
         proto   | cents!=250                        | 1 2
         proto   | note=x                            | -
         proto   | cent>100                          | Did you mean cents?
+        paid    | amount>750                        | 0
+        paid    | amount<=2022                      | 0
+        paid    | amount=1200                       | 0
+        paid    | city=Paris or ctiy=Oslo           | 2 ~ No recent record has the field ctiy. Did you mean city?
+        paid    | a=1 or city=Paris or ctiy=Oslo    | 2 ~ field ctiy
+        paid    | value>80                          | write value.value>80
+        paid    | value!=90                         | 0 1 2 3 4 ~ write value.value!=90
+        paid    | value.value>80                    | 0
+        paid    | city=Oslo or Bergen               | write city=Oslo or city=Bergen
+        paid    | city='Oslo or Bergen'             | -
+        paid    | ctiy=Oslo or Bergen               | Did you mean city?
+        paid    | city=Paris or city=Oslo OR Bergen | 2 ~ or city=Bergen
+        paid    | city!=Oslo or Bergen              | 0 1 2 3 4 ~ write city!=Oslo and city!=Bergen
+        paid    | sent<=2022                        | 0 ~ means sent<=2022-01-01. To include the whole year, write sent<2023
+        paid    | sent>2022-12                      | 2 3 ~ write sent>=2023-01
+        paid    | sent=2022                         | Write sent>=2022 and sent<2023
+        paid    | sent!=2022-06                     | 0 1 2 3 4 ~ Write sent<2022-06 or sent>=2022-07
+        paid    | sent<=2022-06-15                  | 0 1
+        paid    | sent<2023                         | 0 1 2
+        paid    | city=Oslo and in or out=out       | 3         | --where=city=Oslo and 'in or out'=out
         lines   | level=error                       | Their values are not JSON objects.
         longs   | key=42                            | base64:AAAAAAAAACo=
         longs   | key=-2                            | base64://////////4=
@@ -167,7 +188,7 @@ public final class SearchCases {
 
     private SearchCases() {}
 
-    /** An answer of {@code -} means that nothing is found, and that no reason is true. A warning follows a "!". */
+    /** An answer of {@code -} means that nothing is found, and that no reason is true. A warning follows a "!", and the hint beside offsets a "~". */
     public static Stream<Case> all() {
         return CASES.replace('\'', '"')
                 .replace('`', '\'')
@@ -176,8 +197,9 @@ public final class SearchCases {
                 .map(cells -> new Case(
                         cells.get(0),
                         cells.get(1),
-                        cells.get(2).replaceFirst(" ! .*", ""),
+                        cells.get(2).replaceFirst(" [!~] .*", ""),
                         cells.get(2).replaceFirst(".*?( ! |$)", ""),
+                        cells.get(2).replaceFirst("^[-\\d].*?( ~ |$)", ""),
                         cells.size() > 3 ? cells.subList(3, cells.size()) : List.of("--where=" + cells.get(1))));
     }
 
@@ -244,6 +266,16 @@ public final class SearchCases {
                 "films",
                 json("{'title':'Dead or Alive','state':'OR','month':'2022-04'}"),
                 json("{'title':'Dead','state':'WA','month':'2022-05'}"));
+        String paid =
+                json("{'remark':'','office':'A','amount':'%s','city':'%s','sent':'%s','value':'%s','in or out':'%s'}");
+        create(
+                post,
+                "paid",
+                paid.formatted("1,200.00", "Oslo", "2021-03-01", 90, "in"),
+                paid.formatted("1,200", "Bergen", "2022-06-15", 1, "out"),
+                paid.formatted("800,50", "Paris", "2022-12-31", 2, "in"),
+                paid.formatted("n/a", "Oslo", "2023-01-01", 3, "out"),
+                paid.formatted("", "Rome", "", 4, "in"));
         create(post, "lines", text("12:00 level=error"));
         create(post, "nothing");
         create(post, "longs");

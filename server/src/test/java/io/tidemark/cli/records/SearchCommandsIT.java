@@ -59,7 +59,11 @@ class SearchCommandsIT {
         if (search.isEmpty()) {
             assertThat(result.err()).contains(search.answer().equals("-") ? "No records match." : search.answer());
         }
-        assertThat(result.err()).contains(search.warning());
+        assertThat(result.err()).contains(search.warning(), search.hint());
+        if (search.hint().isEmpty()) {
+            assertThat(result.err().lines())
+                    .allMatch(line -> line.matches("No records match.|.*(the value is|left out).*"));
+        }
         assertThat(result.err().contains("the value is"))
                 .isEqualTo(!search.warning().isEmpty());
     }
@@ -100,14 +104,67 @@ class SearchCommandsIT {
     }
 
     @Test
-    void emptyAnswerInAPipeCostsNoFurtherRequest() throws IOException {
+    void answerThatMeetsEachConditionCostsNoFurtherRequest() throws IOException {
         try (UnreliableProxy proxy = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
-            CommandResult.of("read", "rows", "--where=price>1", "--url=" + proxy.url());
+            CommandResult.of("read", "rows", "--url=" + proxy.url());
             int requests = proxy.requests();
 
-            assertThat(CommandResult.of("read", "rows", "--where=prize>1", "--url=" + proxy.url()))
+            CommandResult.of("read", "rows", "--where=price>1 and b=1", "--url=" + proxy.url());
+            assertThat(CommandResult.of("read", "rows", "--key=none", "--url=" + proxy.url()))
                     .isEqualTo(new CommandResult(0, "", ""));
-            assertThat(proxy.requests()).isEqualTo(2 * requests);
+            assertThat(proxy.requests()).isEqualTo(3 * requests);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        amount>750                  | 3 records were left out, because a value could not be compared, such as "1,200" in amount. For numbers
+        amount>750 and city=Oslo    | 1 record was left out
+        city=Paris or ctiy=Oslo     | Did you mean city?
+        city=Oslo or Bergen         | or city=Bergen
+        sent<=2022                  | sent<2023
+        city=Oslo and in or out=out | city=Oslo and "in or out"=out
+        city=Oslo or in or out=out  | city=Oslo or "in or out"=out
+        """)
+    void pipeGetsOneLineOnStandardErrorAndStatusZero(String where, String line) {
+        for (String command : List.of("read", "histogram")) {
+            CommandResult result = run(command, "paid", "--where=" + where);
+
+            assertThat(result.status()).isZero();
+            assertThat(result.err()).hasLineCount(1).contains(line);
+        }
+    }
+
+    @Test
+    void decimalMarkReadsFurtherAmountsAndIsNotOfferedAgain() {
+        CommandResult result = run("read", "paid", "--where=amount>750", "--decimal-mark=comma");
+
+        assertThat(offsets(result)).isEqualTo("2");
+        assertThat(result.err()).contains("2 records", "1,200.00").doesNotContain("--decimal-mark");
+        assertThat(run("read", "paid", "--where=amount>1.200", "--decimal-mark=comma")
+                        .err())
+                .contains("a point is always the decimal mark");
+    }
+
+    @Test
+    void nameWithOrBehindABoundIsRefusedWithAdvice() {
+        assertThat(run("read", "paid", "--where=amount>5 and in or out=out").err())
+                .contains("needs double quotes");
+    }
+
+    @Test
+    void decimalMarkFailsOnAnOlderApi() throws IOException {
+        try (UnreliableProxy old = new UnreliableProxy(SERVER.url().toString(), request -> Fate.FORWARD)) {
+            old.refuse(
+                    400,
+                    "The body has the unknown field \\\"decimal_mark\\\"",
+                    request -> request.contains("decimal_mark"));
+
+            CommandResult result = CommandResult.of(
+                    "read", "paid", "--where=amount>1", "--grep=A", "--decimal-mark=point", "--url=" + old.url());
+
+            assertThat(result.status()).isOne();
+            assertThat(result.err()).hasLineCount(1).contains("needs an API of release 0.9.0");
         }
     }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests how a user finds records on the page. In JSON, ' stands for ". */
 class FindPageIT extends PageWithLogins {
     private static final String STATUS = "#panel-0 [role=status]";
+    private static final String HINTS = ".hints";
     private static final String CAPTION = ".timeline [role=status]";
     private static final Instant DAY = Instant.parse("2026-05-20T00:00:00Z");
 
@@ -44,11 +45,14 @@ class FindPageIT extends PageWithLogins {
             user.sees(STATUS, matches + " matching record");
             seesOffsets(search.answer());
             user.sees(CAPTION, matches + " matching record");
-        } else if (search.answer().equals("-")) {
-            user.sees(STATUS, "No records here.");
+        } else {
+            ConditionWaiter.until(
+                    () -> browser.text(STATUS), status -> status.matches("No records here.|0 matching records \\(.*"));
+        }
+        if (search.hint().isEmpty()) {
             assertThat(reasonFor(search)).isEmpty();
         } else {
-            user.sees(STATUS, search.answer());
+            user.sees(HINTS, search.hint());
         }
         String reading = String.join(" ", user.texts(".conditions"));
         assertThat(reading).contains(search.warning());
@@ -84,11 +88,12 @@ class FindPageIT extends PageWithLogins {
     /** The page shows a reason later than the empty table, so a test cannot wait for none. */
     private String reasonFor(SearchCases.Case search) {
         return browser.run("""
-            (async (topic, typed) => {
-              const [{ whyEmpty }, { readSearch }, { sample }] =
-                await Promise.all(['empty', 'conditions', 'sample'].map((name) => import(`/ui/${name}.js`)));
-              return await whyEmpty(topic, {}, readSearch(typed, (await sample(topic, {})).fields).conditions) ?? '';
-            })(%s, %s)""".formatted(TextNode.valueOf(search.topic()), TextNode.valueOf(search.typed())))
+            (async (topic, typed, hasRecords) => {
+              const [{ hintsFor }, { readSearch }, { sample }] =
+                await Promise.all(['hints', 'conditions', 'sample'].map((name) => import(`/ui/${name}.js`)));
+              return (await hintsFor(topic, {}, readSearch(typed, (await sample(topic, {})).fields).conditions, hasRecords)).join();
+            })(%s, %s, %s)""".formatted(
+                                TextNode.valueOf(search.topic()), TextNode.valueOf(search.typed()), !search.isEmpty()))
                 .asText();
     }
 
@@ -213,11 +218,11 @@ class FindPageIT extends PageWithLogins {
     @Nightly
     void emptyAnswerNamesTheFieldBeforeTheRange() throws IOException {
         open(ADMIN, "topics/rows?from=2027-01-01T00:00:00Z&to=2027-01-02T00:00:00Z&search=prize%3E1");
-        user.sees(STATUS, "Did you mean price?");
+        user.sees(HINTS, "Did you mean price?");
         user.looksAt("no-such-field");
 
         user.fill("Search", "price>1");
-        user.sees(STATUS, "The range has no records.");
+        user.sees(HINTS, "The range has no records.");
     }
 
     @Test
@@ -228,7 +233,7 @@ class FindPageIT extends PageWithLogins {
         assertThat(browser.text(".records")).doesNotContain("schema");
 
         user.fill("Search", "key=42");
-        user.sees(STATUS, "use key=base64:AAAAAAAAACo=");
+        user.sees(HINTS, "use key=base64:AAAAAAAAACo=");
         user.looksAt("long-key");
     }
 
@@ -344,6 +349,63 @@ class FindPageIT extends PageWithLogins {
         ConditionWaiter.until(() -> user.texts(".bars .certain").size(), bars -> bars == 30);
         assertThat(user.texts(".bars .possible, .legend")).isEmpty();
         deleteAfterwards("topics/" + topic);
+    }
+
+    @Test
+    void uncomparedRecordsStandBesideTheCountUntilTheMarkIsNamed() throws IOException {
+        open(ADMIN, "topics/paid?search=amount%3E750");
+        user.sees(CAPTION, "1 matching record (3 more could not be compared)");
+        user.sees(STATUS, "1 matching record (3 more could not be compared)");
+        user.sees(".uncompared", "such as \"n/a\" in amount");
+        user.looksAt("uncompared");
+
+        browser.run(
+                "(e => { e.value = 'point'; e.dispatchEvent(new Event('change')); })(document.querySelector('.uncompared select'))");
+
+        user.sees(CAPTION, "2 matching records (2 more");
+        open(ADMIN, browser.run("location.hash.slice(2)").textValue());
+        user.sees(STATUS, "2 matching records (2 more");
+    }
+
+    @Test
+    @Nightly
+    void liveViewCountsUncomparedRecords() {
+        String topic = newTopic("live", 1);
+        open(ADMIN, "topics/" + topic + "?search=sum%3E1");
+        user.click("Follow live");
+        user.sees(STATUS, "Waiting for new records");
+
+        for (int i = 1; i <= 3; i++) {
+            write(topic, 0, i, text("k"), "{'sum':'<u>1</u>'}");
+            user.sees(STATUS, "0 new records (" + i + " more");
+        }
+        user.sees(".uncompared", "<u>1</u>");
+    }
+
+    @Test
+    void equalAndEmptyColumnsGoLast() {
+        open(ADMIN, "topics/paid");
+
+        assertThat(user.texts(".records th"))
+                .endsWith("Key", "amount", "city", "sent", "value.value", "in or out", "office", "remark");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1366, paid", "700, paid?search=amount%3E750", "375, paid?search=amount%3E750", "375, nothing"})
+    void tabsStayInPlaceWhileThePageLoads(int width, String view) {
+        open(ADMIN, "schemas");
+        browser.resize(width, 860);
+
+        browser.run("""
+            window.places = new Set();
+            new MutationObserver(() => document.querySelectorAll('#tab-5').forEach((tab) => places.add(JSON.stringify(tab.getBoundingClientRect()))))
+              .observe(document.body, { subtree: true, childList: true, attributes: true });
+            location.hash = '#/topics/%s'""".formatted(view));
+
+        browser.await("document.querySelector('" + CAPTION + "')?.textContent");
+        user.sees(".subtitle", "partition");
+        user.sees(STATUS, "record");
+        assertThat(browser.run("[...places]")).hasSize(1);
     }
 
     private void seesOffsets(String offsets) {

@@ -30,17 +30,7 @@ record PageUser(HeadlessBrowser browser) {
 
     /** Clicks the first control whose text or label for screen readers begins like this. */
     void click(String label) {
-        String control = control(label);
-        boolean isTab = browser.run("(" + control + ")?.role === 'tab'").asBoolean();
-        // The time line above the tabs grows when its counts arrive, so a tab can move away under the pointer.
-        ConditionWaiter.until(
-                () -> {
-                    browser.pointAt(control, "mouseMoved", "mousePressed", "mouseReleased");
-                    return !isTab
-                            || browser.run("(" + control + ")?.ariaSelected !== 'false'")
-                                    .asBoolean();
-                },
-                isDone -> isDone);
+        browser.pointAt(control(label), "mouseMoved", "mousePressed", "mouseReleased");
     }
 
     /** Clicks a control, and waits until the view has been drawn anew. The old view may have the same text. */

@@ -1,0 +1,295 @@
+package io.tidemark.cli.records;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.tidemark.api.delivery.Comparison;
+import io.tidemark.cli.client.ApiClient;
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.client.Terminal;
+import io.tidemark.topic.NearestName;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Says which conditions of a search probably mean something else than the user thinks, and why an answer is empty. The
+ * web page does the same, in hints.js. Used for one search.
+ */
+final class SearchHints {
+    private static final int MAX_SHOWN_CHARS = 40;
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    private final NewestRecords newest;
+    private final String topic;
+    private final ConditionOptions conditions;
+    private final Set<String> hints = new LinkedHashSet<>();
+    private boolean hasPrinted;
+
+    /**
+     * A list of allowed values in a pattern, with a path such as {@code value.user.id}.
+     *
+     * @param isMet whether the answer shows that a record meets it
+     */
+    private record Wanted(String path, JsonNode allowed, boolean isMet) {
+        String name() {
+            return Condition.nameOf(path);
+        }
+    }
+
+    SearchHints(ApiClient api, SourceOptions source, Map<String, String> range, ConditionOptions conditions) {
+        this.newest = new NewestRecords(api, source, range, conditions);
+        this.topic = source.topic;
+        this.conditions = conditions;
+    }
+
+    /** Prints the hints for the conditions on standard error, at the first call. */
+    void print(boolean hasRecords) {
+        if (hasPrinted) {
+            return;
+        }
+        hasPrinted = true;
+        try {
+            findHints(hasRecords);
+        } catch (CommandFailure e) {
+            hints.add("The conditions could not be checked for mistakes. " + e.getMessage());
+        }
+        hints.forEach(hint -> conditions.spec.commandLine().getErr().println("tidemark: " + Terminal.safe(hint)));
+    }
+
+    /** Returns a reason for an empty answer, unless a condition has got a hint. */
+    Optional<String> whyEmpty(TextFilter filter) {
+        if (!hints.isEmpty()) {
+            return Optional.empty();
+        }
+        String otherwise =
+                filter.advice().filter(any -> conditions.parameters().isEmpty()).orElse("No records match.");
+        try {
+            RecordSample sample = newest.sample();
+            return conditions
+                    .key()
+                    .flatMap(key -> missingField(new Wanted("key", NODES.arrayNode(), false))
+                            .or(() -> numberKey(key, sample)))
+                    .or(() -> Optional.of(
+                            newest.isRangeEmpty()
+                                    ? "The range has no records. \"tidemark histogram " + topic
+                                            + "\" shows when there are some."
+                                    : otherwise))
+                    .map(Terminal::safe);
+        } catch (CommandFailure hintsNeverFailACommand) {
+            return Optional.of(otherwise);
+        }
+    }
+
+    private void findHints(boolean hasRecords) {
+        Set<String> explained = new HashSet<>();
+        for (Condition.AnyOf option : conditions.where) {
+            List<Condition> all =
+                    option.alternatives().stream().flatMap(List::stream).toList();
+            for (Condition condition : all) {
+                boolean isFound = hasRecords
+                        && option.alternatives().size() == 1
+                        && condition.operator().equals("=");
+                Optional<String> hint = (isFound
+                                ? Optional.<String>empty()
+                                : cutName(condition, option.typed(), all)
+                                        .or(() -> hiddenField(condition))
+                                        .or(() -> severalValues(condition, all)))
+                        .or(() -> wholePeriod(condition));
+                if (hint.isPresent()) {
+                    hints.add(hint.get());
+                    explained.add(Condition.fullPath(condition.path()));
+                }
+            }
+        }
+        wantedBy("", conditions.patterns(), hasRecords)
+                .filter(field -> !field.isMet() && !explained.contains(field.path()))
+                .distinct()
+                .forEach(field -> missingField(field).or(() -> textField(field)).ifPresent(hints::add));
+    }
+
+    /** A name such as "in or out" ends the value of one condition, and begins the next. Both get this hint. */
+    private Optional<String> cutName(Condition condition, String typed, List<Condition> all) {
+        if (all.stream().noneMatch(each -> Condition.needsQuotes(each.typed()))) {
+            return Optional.empty();
+        }
+        return newest.sample().paths().stream()
+                .map(Condition::nameOf)
+                .filter(name -> Condition.needsQuotes(name) && (" " + typed).contains(" " + name))
+                .filter(name -> all.stream().map(Condition::path).noneMatch(name::equals))
+                .filter(name -> name.contains(condition.path())
+                        || name.contains(condition.typed().replaceFirst("(?s).*\\s", "") + " "))
+                .max(Comparator.comparingInt(String::length))
+                .map(name -> "The name of a field needs double quotes here:"
+                        + (" " + typed).replace(" " + name, " " + NODES.textNode(name)));
+    }
+
+    private Optional<String> hiddenField(Condition condition) {
+        String part = condition.path();
+        return Optional.of(
+                        part + " means the whole " + part + " of a record. For the field with that name, write value."
+                                + condition.with(condition.operator(), condition.typed()))
+                .filter(any ->
+                        part.matches("key|value") && newest.sample().paths().contains("value." + part));
+    }
+
+    private Optional<String> severalValues(Condition condition, List<Condition> all) {
+        String[] values = condition.typed().split("(?i)\\s+or\\s+", -1);
+        if (values.length == 1 || condition.isKey() || !condition.text().equals(condition.typed())) {
+            return Optional.empty();
+        }
+        RecordPage whole = newest.find(condition.path(), NODES.arrayNode().add(condition.text()));
+        if (!whole.records().isEmpty()) {
+            return Optional.empty();
+        }
+        String each = Stream.of(values)
+                .map(value -> condition.with(condition.operator(), value))
+                .collect(Collectors.joining(condition.operator().equals("=") ? " or " : " and "));
+        return missingField(new Wanted(Condition.fullPath(condition.path()), NODES.arrayNode(), false))
+                .or(() -> Optional.of("No " + (whole.fields().has("next_page_token") ? "recent " : "")
+                        + "record has the whole value " + condition.typed() + ". For several values, write " + each
+                        + (all.size() > 1 ? " (\"and\" binds tighter than \"or\")" : "")));
+    }
+
+    /** A year, a month or a day is its first moment. With some operators, people mean all of it. */
+    private Optional<String> wholePeriod(Condition condition) {
+        String period = condition.text();
+        if (!period.matches("[1-8]\\d{3}(-\\d\\d){0,2}") || condition.operator().matches("<|>=") || condition.isKey()) {
+            return Optional.empty();
+        }
+        int parts = period.split("-", -1).length;
+        String first = period + "-01".repeat(3 - parts);
+        if (!Comparison.isTime(first)) {
+            return Optional.empty();
+        }
+        String end = LocalDate.parse(first)
+                .plus(
+                        1,
+                        List.of(ChronoUnit.YEARS, ChronoUnit.MONTHS, ChronoUnit.DAYS)
+                                .get(parts - 1))
+                .toString();
+        List<String> values = newest.sample().valuesAt(Condition.fullPath(condition.path())).stream()
+                .map(value -> value.asText(""))
+                .filter(value -> !value.isEmpty())
+                .toList();
+        ArrayNode inside = NODES.arrayNode();
+        inside.addObject()
+                .putArray(Comparison.NAME)
+                .add(">")
+                .add(first)
+                .add("<")
+                .add(end);
+        boolean hasFinerTimes = values.isEmpty()
+                ? !newest.find(condition.path(), inside).records().isEmpty()
+                : values.stream()
+                        .anyMatch(value ->
+                                value.length() > period.length() && value.matches("\\d{4}-\\d\\d(-\\d\\d.*)?"));
+        String next = end.substring(0, period.length());
+        String meaning = " means " + condition.with(condition.operator(), parts == 3 ? first + "T00:00Z" : first);
+        String unit = List.of("year", "month", "day").get(parts - 1);
+        return Optional.of(condition.with(condition.operator(), period)
+                        + switch (condition.operator()) {
+                            case "<=" ->
+                                meaning + ". To include the whole " + unit + ", write " + condition.with("<", next);
+                            case ">" ->
+                                meaning + ". To begin after that " + unit + ", write " + condition.with(">=", next);
+                            case "=" ->
+                                " does not find the whole " + unit + ". Write " + condition.with(">=", period) + " and "
+                                        + condition.with("<", next);
+                            default ->
+                                " does not leave out the whole " + unit + ". Write " + condition.with("<", period)
+                                        + " or " + condition.with(">=", next);
+                        })
+                .filter(any -> hasFinerTimes);
+    }
+
+    /** @param isOneMet whether a record is known to match one of the patterns */
+    private static Stream<Wanted> wantedBy(String prefix, JsonNode patterns, boolean isOneMet) {
+        boolean isMet = isOneMet && patterns.size() == 1;
+        return patterns.valueStream().flatMap(JsonNode::propertyStream).flatMap(field -> {
+            if (field.getKey().equals("$or")) {
+                return wantedBy(prefix, field.getValue(), isMet);
+            }
+            return field.getValue().isArray()
+                    ? Stream.of(new Wanted(prefix + field.getKey(), field.getValue(), isMet))
+                    : wantedBy(prefix + field.getKey() + ".", NODES.arrayNode().add(field.getValue()), isMet);
+        });
+    }
+
+    private Optional<String> missingField(Wanted field) {
+        RecordSample sample = newest.sample();
+        ArrayNode present = NODES.arrayNode().add(NODES.objectNode().put("exists", true));
+        if (sample.records().isEmpty()
+                || !sample.valuesAt(field.path()).isEmpty()
+                || newest.sampleHas(field.path(), present)) {
+            return Optional.empty();
+        }
+        String missing = "No recent record has the field " + field.name() + ".";
+        if (field.path().startsWith("value.")
+                && sample.valuesAt("value").stream().noneMatch(JsonNode::isObject)) {
+            return Optional.of(missing + " Their values are not JSON objects. --grep finds any text.");
+        }
+        if (sample.paths().contains("value." + field.path())) {
+            return Optional.of(missing + " Did you mean value." + field.path() + "?");
+        }
+        List<String> names = sample.paths().stream().map(Condition::nameOf).toList();
+        return Optional.of(missing + NearestName.hint(field.name(), names));
+    }
+
+    private Optional<String> textField(Wanted field) {
+        List<JsonNode> values = newest.sample().valuesAt(field.path()).stream()
+                .filter(value -> !value.isNull() && !"".equals(value.textValue()))
+                .toList();
+        JsonNode entry = field.allowed().path(0);
+        String operator = entry.has(Comparison.NAME) ? Comparison.NAME : "numeric";
+        JsonNode bound = entry.isNumber() ? entry : entry.path(operator).path(1);
+        boolean needsOrder = field.allowed().size() == 1
+                && !bound.isMissingNode()
+                && !entry.path(operator).path(0).asText().equals("!=");
+        if (!needsOrder || values.isEmpty() || !values.stream().allMatch(JsonNode::isTextual)) {
+            return Optional.empty();
+        }
+        ArrayNode comparable = NODES.arrayNode();
+        Stream.of("<", ">=")
+                .forEach(side ->
+                        comparable.addObject().putArray(operator).add(side).add(bound));
+        String example = values.get(0).asText().replaceFirst("(?s)^(.{" + MAX_SHOWN_CHARS + "}).+", "$1…");
+        return Optional.of("The field " + field.name() + " is a text, such as \"" + example
+                        + "\". The search cannot compare that with " + bound.asText() + ".")
+                .filter(any -> !newest.sampleHas(field.path(), comparable));
+    }
+
+    /** Java's serializers write a long, an int or a short as its bytes, the highest first. */
+    private static Optional<String> numberKey(String typed, RecordSample sample) {
+        if (!typed.matches("-?\\d{1,19}")) {
+            return Optional.empty();
+        }
+        BigInteger number = new BigInteger(typed);
+        byte[] asLong =
+                ByteBuffer.allocate(Long.BYTES).putLong(number.longValue()).array();
+        return sample.records().stream()
+                .map(ReadRecord::key)
+                .filter(key -> key.decoded().isEmpty()
+                        && key.text().filter(text -> text.matches("\\P{Cc}*")).isEmpty())
+                .map(key -> key.bytes().size())
+                .filter(size -> List.of(Long.BYTES, Integer.BYTES, Short.BYTES).contains(size)
+                        && number.bitLength() < size * Byte.SIZE)
+                .findFirst()
+                .map(size -> "Recent keys are no texts, but have " + size + " bytes. For the number " + typed
+                        + ", use --key base64:"
+                        + Base64.getEncoder()
+                                .encodeToString(Arrays.copyOfRange(asLong, Long.BYTES - size, Long.BYTES)));
+    }
+}

@@ -1,0 +1,125 @@
+/** Says which conditions probably mean something else than the user thinks, and why an answer is empty. The commands do the same, in SearchHints.java. */
+
+import { field, isOrdering, nameOf, operand, quoted, textOf } from './conditions.js';
+import { iso } from './format.js';
+import { nearestName } from './nearest.js';
+import { isObject, newest, sample } from './sample.js';
+import { bytesOf } from './text.js';
+
+const MAX_SHOWN = 40;
+const PERIOD = /^[1-8]\d{3}(-\d\d){0,2}$/;
+
+/**
+ * Returns at most one hint for each condition, from a look at the newest records.
+ *
+ * @param range the parameters `from`, `to`, `partition` and `decimal_mark`
+ * @param conditions as `readSearch` returns them
+ * @param hasRecords whether the answer has any; undefined for the live view
+ */
+export async function hintsFor(topic, range, conditions, hasRecords, signal) {
+  const areMet = hasRecords && !conditions.some((condition) => condition.beginsAlternative);
+  const doubtful = conditions.filter(({ operator, value }) => !areMet || operator !== '=' || PERIOD.test(textOf(value)));
+  if (hasRecords !== false && !doubtful.length) {
+    return [];
+  }
+  const inRange = await sample(topic, range, signal);
+  const sampled = inRange.isEmpty ? { ...range, from: undefined, to: undefined } : range;
+  const { records, fields } = inRange.isEmpty ? await sample(topic, sampled, signal) : inRange;
+
+  /** Looks for one record, as far back as one request gets. */
+  const find = (path, allowed, from) => newest(topic, { ...sampled, from: from || sampled.from, filters: `[{${field(path, allowed)}}]` }, 1, signal);
+
+  /** Asks the API about the times of the sample. It knows what a schema leaves out of the JSON, or shows as a text. */
+  const finds = async (path, allowed) => (await find(path, allowed, iso(Math.min(...records.map((record) => record.timestamp))))).data.length > 0;
+
+  const rules = areMet ? [hiddenField, severalValues, wholePeriod] : [hiddenField, missingField, severalValues, wholePeriod, textField, numberKey];
+  const hints = new Set();
+  for (const condition of records.length ? doubtful : []) {
+    for (const rule of rules) {
+      const hint = await rule(condition, { records, fields, conditions, find, finds });
+      if (hint) {
+        hints.add(hint);
+        break;
+      }
+    }
+  }
+  return !hints.size && inRange.isEmpty && hasRecords === false ? ['The range has no records.'] : [...hints];
+}
+
+/** Returns what to type for a condition. */
+const written = (path, operator, value) => (/\s(and|or)\s|[=!<>]/i.test(path) ? quoted(nameOf(path)) : nameOf(path)) + operator + value;
+
+const hiddenField = ({ path, operator, value }, { fields }) => !path.includes('.') && fields.has(`value.${path}`)
+  && `${path} means the whole ${path} of a record. For the field with that name, write value.${path}${operator}${value}`;
+
+async function severalValues({ path, operator, value }, { conditions, find }) {
+  const values = value.split(/\s+or\s+/i);
+  if (values.length === 1 || (path === 'key' && operator === '=') || textOf(value) !== value) {
+    return undefined;
+  }
+  const whole = await find(path, JSON.stringify([value]));
+  return !whole.data.length && `No ${whole.next_page_token ? 'recent ' : ''}record has the whole value ${value}. For several values, write `
+    + values.map((each) => written(path, operator, each)).join(operator === '=' ? ' or ' : ' and ')
+    + (conditions.length > 1 ? ' ("and" binds tighter than "or")' : '');
+}
+
+/** A year, a month or a day is its first moment. With some operators, people mean all of it. */
+async function wholePeriod({ path, operator, value }, { fields, find }) {
+  const period = textOf(value);
+  if (!PERIOD.test(period) || Number.isNaN(Date.parse(period)) || ['<', '>='].includes(operator) || (path === 'key' && operator === '=')) {
+    return undefined;
+  }
+  const parts = period.split('-').map(Number);
+  const first = period + '-01'.repeat(3 - parts.length);
+  const [year, month = 1, day = 1] = [...parts.slice(0, -1), parts.at(-1) + 1];
+  const end = new Date(Date.UTC(year, month - 1, day)).toISOString().slice(0, 10);
+  const values = (fields.get(path) ?? []).filter((each) => each !== null && each !== '' && !isObject(each));
+  const hasFinerTimes = values.length
+    ? values.some((each) => each.length > period.length && /^\d{4}-\d\d(-\d\d.*)?$/.test(each))
+    : (await find(path, `[{"compare":[">","${first}","<","${end}"]}]`)).data.length > 0;
+  const next = end.slice(0, period.length);
+  const unit = ['year', 'month', 'day'][parts.length - 1];
+  const meaning = ` means ${written(path, operator, unit === 'day' ? `${first}T00:00Z` : first)}`;
+  return hasFinerTimes && written(path, operator, period) + {
+    '<=': `${meaning}. To include the whole ${unit}, write ${written(path, '<', next)}`,
+    '>': `${meaning}. To begin after that ${unit}, write ${written(path, '>=', next)}`,
+    '=': ` does not find the whole ${unit}. Write ${written(path, '>=', period)} and ${written(path, '<', next)}`,
+    '!=': ` does not leave out the whole ${unit}. Write ${written(path, '<', period)} or ${written(path, '>=', next)}`,
+  }[operator];
+}
+
+async function missingField({ path }, { fields, finds }) {
+  if (fields.has(path) || await finds(path, '[{"exists":true}]')) {
+    return undefined;
+  }
+  const missing = `No recent record has the field ${nameOf(path)}.`;
+  if (path.startsWith('value.') && !fields.get('value')?.some(isObject)) {
+    return `${missing} Their values are not JSON objects. Choose "Search for this as text".`;
+  }
+  const nearest = fields.has(`value.${path}`) ? `value.${path}` : nearestName(nameOf(path), [...fields.keys()].map(nameOf));
+  return nearest ? `${missing} Did you mean ${nearest}?` : missing;
+}
+
+async function textField({ path, operator, value }, { fields, finds }) {
+  const values = fields.get(path)?.filter((each) => each !== null && each !== '') ?? [];
+  if (!isOrdering(operator) || !values.length || values.some((each) => typeof each !== 'string')
+    || await finds(path, `[{"compare":["<",${operand(value)}]},{"compare":[">=",${operand(value)}]}]`)) {
+    return undefined;
+  }
+  const example = values[0].replace(new RegExp(`^(.{${MAX_SHOWN}}).+`, 'su'), '$1…');
+  return `The field ${nameOf(path)} is a text, such as "${example}". The search cannot compare that with ${textOf(value)}.`;
+}
+
+/** Java's serializers write a long, an int or a short as its bytes, the highest first. */
+function numberKey({ path, operator, value }, { records }) {
+  const typed = textOf(value);
+  if (path !== 'key' || operator !== '=' || !/^-?\d{1,19}$/.test(typed)) {
+    return undefined;
+  }
+  const number = BigInt(typed);
+  const size = records.filter(({ key, decoded_key: decoded }) => !decoded && (key.type === 'BINARY' || /\p{Cc}/u.test(key.data)))
+    .map(({ key }) => (key.type === 'BINARY' ? atob(key.data ?? '') : bytesOf(key.data)).length)
+    .find((length) => [8, 4, 2].includes(length) && BigInt.asIntN(8 * length, number) === number);
+  const bytes = Array.from({ length: size }, (_, i) => Number(BigInt.asUintN(8, number >> BigInt(8 * (size - 1 - i)))));
+  return size && `Recent keys are no texts, but have ${size} bytes. For the number ${typed}, use key=base64:${btoa(String.fromCharCode(...bytes))}`;
+}
