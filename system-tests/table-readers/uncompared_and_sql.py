@@ -54,7 +54,9 @@ def amount() -> tuple[str, dict[str, float]]:
 
 
 def tidemark(*words: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(["./tidemark", *words, "--url", URL], capture_output=True, text=True, check=True)
+    result = subprocess.run(["./tidemark", *words, "--url", URL], capture_output=True, text=True, check=False)
+    assert result.returncode == 0, result.stderr
+    return result
 
 
 def pages(route: str, **query: object) -> Iterator[Any]:
@@ -90,7 +92,7 @@ with tempfile.NamedTemporaryFile("w", suffix=".csv", encoding="utf-8", newline="
             database.execute("INSERT INTO clean VALUES (?, ?, ?, ?, ?, ?, ?)", cleaned)
     file.flush()
     tidemark("topics", "create", TOPIC, "--partitions=5", "retention.ms=-1")
-    tidemark("load", TOPIC, file.name, "--key=n")
+    tidemark("load", TOPIC, file.name, "--key=n", "--time=time")
 
 for (pattern, sql), mark in itertools.product(SEARCHES, ["", "point", "comma"]):
     wanted, unknown = select(mark, sql), len(select(mark, f"({sql}) IS NULL"))

@@ -554,7 +554,7 @@ public final class EventFilter implements RecordFilter {
         return next;
     }
 
-    /** @param compared the value as the operator {@code compare} sees it */
+    /** @param compared the value as a {@link Comparison} sees it */
     private void compare(
             Field condition, String value, String compared, ValueType type, boolean isShown, Findings found)
             throws StreamConstraintsException {
