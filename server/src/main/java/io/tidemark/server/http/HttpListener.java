@@ -192,6 +192,8 @@ public final class HttpListener {
         CompletableFuture.allOf(open.stream().map(HttpExchange::ended).toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, grace.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
+        // The end of a request can wake this thread before the request leaves the set.
+        open.removeIf(exchange -> exchange.ended().isDone());
         if (!open.isEmpty()) {
             LOG.warn("stopping with unfinished requests, waited={} requests={}", grace, open.size());
         }
