@@ -24,6 +24,7 @@
     <module>clients/java</module>
     <module>cli</module>
     <module>server</module>
+    <module>testing</module>
     <module>benchmarks</module>
   </modules>
 
@@ -453,6 +454,11 @@
         <version>${version.slf4j}</version>
       </dependency>
       <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-simple</artifactId>
+        <version>${version.slf4j}</version>
+      </dependency>
+      <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
         <version>${version.snappy}</version>
@@ -655,6 +661,22 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
           <version>2.7.0</version>
+          <executions>
+            <execution>
+              <id>third-party</id>
+              <goals>
+                <goal>add-third-party</goal>
+              </goals>
+              <phase>prepare-package</phase>
+              <configuration>
+                <excludedGroups>io\.tidemark</excludedGroups>
+                <excludedScopes>test,provided</excludedScopes>
+                <failOnMissing>true</failOnMissing>
+                <fileTemplate>${project.basedir}/../server/src/assembly/third-party.ftl</fileTemplate>
+                <outputDirectory>${project.build.directory}</outputDirectory>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>

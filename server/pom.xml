@@ -178,22 +178,6 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>third-party</id>
-            <goals>
-              <goal>add-third-party</goal>
-            </goals>
-            <phase>prepare-package</phase>
-            <configuration>
-              <excludedGroups>io\.tidemark</excludedGroups>
-              <excludedScopes>test,provided</excludedScopes>
-              <failOnMissing>true</failOnMissing>
-              <fileTemplate>${project.basedir}/src/assembly/third-party.ftl</fileTemplate>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <!-- The archive has no sources to build, so its README lacks the lines about them. -->
       <plugin>

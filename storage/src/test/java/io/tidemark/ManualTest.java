@@ -30,7 +30,7 @@ final class ManualTest {
 
     @ParameterizedTest
     @CsvSource({
-        "java.md, <version>(.*)</version>",
+        "java.md, (?:test-|<version>)(\\d+\\.\\d+\\.\\d+)",
         "openapi.yaml, (?m)^  version: (.*)",
         "clients.md, tidemark-(?:client-)?(\\d+\\.\\d+\\.\\d+)",
         "../clients/java/README.md, (?:client-|<version>)(\\d+\\.\\d+\\.\\d+)",

@@ -8,6 +8,8 @@ public record DaemonThreadFactory(String name) implements ThreadFactory {
     public Thread newThread(Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
+        // A thread of the JDK can make a pool grow. Under tidemark-test, its loader has the user's version of Kafka.
+        thread.setContextClassLoader(DaemonThreadFactory.class.getClassLoader());
         return thread;
     }
 }

@@ -1,0 +1,5 @@
+/** A server for the tests of other projects. This package may use only the JDK. */
+@NullMarked
+package io.tidemark.test;
+
+import org.jspecify.annotations.NullMarked;
