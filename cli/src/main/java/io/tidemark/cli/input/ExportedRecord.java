@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Reads a record as {@code tidemark read} and the HTTP API write it, with its key, headers and timestamp. */
 final class ExportedRecord {
@@ -27,6 +28,7 @@ final class ExportedRecord {
 
     static InputRecord read(long line, String json) throws IOException {
         long timestampMs = -1;
+        OptionalInt partition = OptionalInt.empty();
         Optional<Bytes> key = Optional.empty();
         Optional<Bytes> value = Optional.empty();
         List<RecordHeader> headers = new ArrayList<>();
@@ -36,6 +38,7 @@ final class ExportedRecord {
                 parser.nextToken();
                 switch (parser.currentName()) {
                     case "timestamp" -> timestampMs = parser.getLongValue();
+                    case "partition_id" -> partition = partition(parser);
                     case "key" -> key = payload(json, parser);
                     case "value" -> value = payload(json, parser);
                     case "headers" -> {
@@ -53,7 +56,14 @@ final class ExportedRecord {
         } catch (IllegalArgumentException e) {
             throw new BadRow(line, "a header, or data of the type BINARY, is not valid base64.");
         }
-        return new InputRecord(line, new NewRecord(timestampMs, key, value, headers), true);
+        return new InputRecord(line, new NewRecord(timestampMs, key, value, headers), true, partition);
+    }
+
+    /** Only --keep-partitions needs this field, so another value makes no bad row. */
+    private static OptionalInt partition(JsonParser parser) throws IOException {
+        boolean isInt = parser.skipChildren().hasToken(JsonToken.VALUE_NUMBER_INT)
+                && parser.getNumberType() == JsonParser.NumberType.INT;
+        return isInt && parser.getIntValue() >= 0 ? OptionalInt.of(parser.getIntValue()) : OptionalInt.empty();
     }
 
     private static Optional<Bytes> payload(String json, JsonParser parser) throws IOException {

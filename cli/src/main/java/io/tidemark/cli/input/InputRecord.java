@@ -3,15 +3,21 @@ package io.tidemark.cli.input;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A record of a file, and the line on which it begins.
  *
  * @param hasOwnTime false if the timestamp is the time of the load, and so differs in each pass
+ * @param exportedPartition where the record was, if the file is an export of {@code tidemark read}
  */
-public record InputRecord(long line, NewRecord record, boolean hasOwnTime) {
+public record InputRecord(long line, NewRecord record, boolean hasOwnTime, OptionalInt exportedPartition) {
     /** What a record or header needs in memory, besides its content. It needs less in a batch. */
     private static final int OBJECT_BYTES = 150;
+
+    public InputRecord(long line, NewRecord record, boolean hasOwnTime) {
+        this(line, record, hasOwnTime, OptionalInt.empty());
+    }
 
     public long memoryBytes() {
         return record.payloadBytes() + OBJECT_BYTES * (1L + record.headers().size());
@@ -30,6 +36,7 @@ public record InputRecord(long line, NewRecord record, boolean hasOwnTime) {
         return new InputRecord(
                 line,
                 new NewRecord(record.timestampMs(), record.key(), Optional.of(value), record.headers()),
-                hasOwnTime);
+                hasOwnTime,
+                exportedPartition);
     }
 }

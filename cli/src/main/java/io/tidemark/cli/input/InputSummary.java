@@ -3,6 +3,7 @@ package io.tidemark.cli.input;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -15,6 +16,8 @@ import java.util.function.Consumer;
  * @param bytes the size of all keys, values and headers
  * @param largestRecordLine the line of the record with the most bytes
  * @param largestRecordBytes the size of its key, value and headers
+ * @param highestPartition the highest exported partition; -1 if no record has one
+ * @param lineWithoutPartition the first record that has none
  */
 public record InputSummary(
         InputFormat format,
@@ -27,6 +30,8 @@ public record InputSummary(
         long bytes,
         long largestRecordLine,
         long largestRecordBytes,
+        int highestPartition,
+        OptionalLong lineWithoutPartition,
         RecordHashes hashes) {
     public InputSummary {
         notes = List.copyOf(notes);
@@ -48,6 +53,8 @@ public record InputSummary(
         private long previousMs;
         private long rises;
         private long falls;
+        private int highestPartition = -1;
+        private OptionalLong lineWithoutPartition = OptionalLong.empty();
 
         @Override
         public void accept(InputRecord input) {
@@ -63,6 +70,11 @@ public record InputSummary(
             if (recordBytes > largestBytes) {
                 largestBytes = recordBytes;
                 largestLine = input.line();
+            }
+            highestPartition =
+                    Math.max(highestPartition, input.exportedPartition().orElse(-1));
+            if (lineWithoutPartition.isEmpty() && input.exportedPartition().isEmpty()) {
+                lineWithoutPartition = OptionalLong.of(input.line());
             }
             unhashed.add(input);
             unhashedBytes += input.memoryBytes();
@@ -93,6 +105,8 @@ public record InputSummary(
                     bytes,
                     largestLine,
                     largestBytes,
+                    highestPartition,
+                    lineWithoutPartition,
                     hashes);
         }
     }

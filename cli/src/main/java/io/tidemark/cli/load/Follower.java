@@ -294,7 +294,7 @@ final class Follower {
         lastWarning = "";
         if (isFirst || written > 0) {
             file.summary().badRows().forEach(row -> report.warn(file.source().path(), row.strip()));
-            report.written(file, true, loader.topicName(), written);
+            loader.reportWritten(file, true, written);
         }
     }
 

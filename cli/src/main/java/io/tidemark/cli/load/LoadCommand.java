@@ -72,6 +72,11 @@ public final class LoadCommand implements Callable<Integer> {
     Optional<Integer> partitions = Optional.empty();
 
     @Option(
+            names = "--keep-partitions",
+            description = "write each record of an export of read to the partition that it had")
+    boolean keepsPartitions;
+
+    @Option(
             names = {"-f", "--follow"},
             description = "go on with new lines, also after a rotation, until Ctrl-C")
     boolean follow;
@@ -119,7 +124,7 @@ public final class LoadCommand implements Callable<Integer> {
         List<SourceFile> opened = new ArrayList<>();
         try {
             if (dryRun) {
-                checkAll(opened, firstPass);
+                requireFit(checkAll(opened, firstPass), Integer.MAX_VALUE);
             } else if (follow) {
                 follow(connection.connect(), opened, firstPass);
             } else {
@@ -146,15 +151,11 @@ public final class LoadCommand implements Callable<Integer> {
             CheckedFile file = checked.get(i);
             Optional<Comparison> plan = plans.get(i);
             Path path = file.source().path();
-            long written = Report.about(path, () -> {
-                if (file.hashes().first().hasOwnTime()) {
-                    return write(loader, file, plan, firstPass);
-                }
-                // A file of this command may have had the same rows.
-                CheckedFile own = loader.identify(file);
-                return write(loader, own, loader.plan(own), firstPass);
-            });
-            report.written(file, files.size() > 1, topicName, written);
+            // Without times, an earlier file of this command may have had the same rows.
+            boolean hasTimes = file.hashes().first().hasOwnTime();
+            CheckedFile own = hasTimes ? file : Report.about(path, () -> loader.identify(file));
+            long written = Report.about(path, () -> write(loader, own, hasTimes ? plan : loader.plan(own), firstPass));
+            loader.reportWritten(own, files.size() > 1, written);
         }
     }
 
@@ -175,7 +176,7 @@ public final class LoadCommand implements Callable<Integer> {
                 throw e;
             }
             return write(loader, longer, loader.plan(longer), firstPass);
-        } catch (Loader.EqualRowsException | TargetTopic.DeletedException e) {
+        } catch (Loader.EqualRowsException | Partitioning.MixedException | TargetTopic.DeletedException e) {
             throw e;
         } catch (CommandFailure | FileBytes.ChangedException e) {
             throw new CommandFailure(
@@ -306,10 +307,27 @@ public final class LoadCommand implements Callable<Integer> {
     }
 
     private Loader loader(ApiClient api, TargetTopic topic, Report report) {
-        return new Loader(api, topic, again || hasSnapshots(), equalRows, pace, report);
+        return new Loader(api, topic, again || hasSnapshots(), equalRows, partitioning(), pace, report);
+    }
+
+    private Partitioning partitioning() {
+        return keepsPartitions ? Partitioning.AS_EXPORTED : Partitioning.BY_KEY;
+    }
+
+    private void requireFit(List<CheckedFile> checked, int partitionCount) {
+        checked.forEach(file -> Report.about(file.source().path(), () -> {
+            partitioning().requireFits(file.summary(), partitionCount);
+            return file;
+        }));
     }
 
     private TargetTopic create(ApiClient api, List<CheckedFile> checked, Report report) {
+        requireFit(checked, partitions.orElse(Integer.MAX_VALUE));
+        if (keepsPartitions && partitions.isEmpty()) {
+            // An export does not show empty partitions, and their number decides where producers send a key.
+            throw new CommandFailure("The topic " + topicName
+                    + " is new, so --keep-partitions needs --partitions. Give as many as the exported topic had.");
+        }
         List<InputSummary> summaries =
                 checked.stream().map(CheckedFile::summary).toList();
         String hint = api.hints().newTopic(topicName);

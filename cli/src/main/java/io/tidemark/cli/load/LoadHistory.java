@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.input.Decision;
+import io.tidemark.cli.input.RecordHashes;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -365,6 +366,25 @@ final class LoadHistory {
 
     Optional<Part> part(String hash) {
         return Optional.ofNullable(parts.get(hash));
+    }
+
+    /** Returns who has written the first part of a loaded file. Returns empty if a summary has left the file out. */
+    Optional<Part.Producer> firstProducerOf(RecordHashes file) {
+        String hash = file.all();
+        while (part(hash).flatMap(Part::from).isPresent()) {
+            hash = hashOf(part(hash).flatMap(Part::from));
+        }
+        if (isKnown(hash)) {
+            return Optional.ofNullable(part(hash).map(Part::producer).orElse(wholeFiles.get(hash)));
+        }
+        // A summary lacks the middle parts, and an older copy has no part of its own.
+        String firstRecord = file.milestones().stream().findFirst().orElse(file.all());
+        return childrenOf(Optional.empty()).stream()
+                .filter(part -> firstRecord.equals(
+                                part.milestones().getOrDefault(0, part.to().hash()))
+                        && !part.differsFrom(file))
+                .map(Part::producer)
+                .findFirst();
     }
 
     /** Returns the loads of release 0.3.0 by their hash. Their notes do not say how many records they have. */

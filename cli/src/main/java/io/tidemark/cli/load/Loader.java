@@ -8,6 +8,7 @@ import io.tidemark.cli.client.ApiClient;
 import io.tidemark.cli.client.CommandFailure;
 import io.tidemark.cli.client.Progress;
 import io.tidemark.cli.input.InputFormat;
+import io.tidemark.cli.input.InputRecord;
 import io.tidemark.cli.input.InputSummary;
 import io.tidemark.cli.input.RecordHashes;
 import java.nio.file.Files;
@@ -26,12 +27,15 @@ final class Loader {
     private final LoadNotes notes;
     private final LoadHistory history;
     private final boolean again;
+    private final Partitioning partitioning;
+    private final DeletedRecords deleted;
     private final Pace pace;
     private final Report report;
 
     /** The producer of the last part that this run has begun. It is idle once all records of that part are stored. */
     private Optional<Part.Producer> ownProducer = Optional.empty();
 
+    private boolean hasMovedRecord;
     private boolean isOwnProducerIdle;
     private Optional<EqualRows> equalRows;
 
@@ -56,19 +60,24 @@ final class Loader {
     }
 
     /** With {@code again}, it also loads a file that may repeat stored records. */
-    Loader(ApiClient api, TargetTopic topic, boolean again, Optional<EqualRows> equalRows, Pace pace, Report report) {
+    Loader(
+            ApiClient api,
+            TargetTopic topic,
+            boolean again,
+            Optional<EqualRows> equalRows,
+            Partitioning partitioning,
+            Pace pace,
+            Report report) {
         this.equalRows = equalRows;
         this.api = api;
         this.topic = topic;
         this.notes = new LoadNotes(api, topic);
         this.history = notes.history();
         this.again = again;
+        this.partitioning = partitioning;
+        this.deleted = new DeletedRecords(api, topic);
         this.pace = pace;
         this.report = report;
-    }
-
-    String topicName() {
-        return topic.name();
     }
 
     LoadNotes notes() {
@@ -77,10 +86,13 @@ final class Loader {
 
     /** Throws if the file must not be loaded. Returns empty if the notes show at once that all its records are stored. */
     Optional<Comparison> plan(CheckedFile file) {
+        partitioning.requireFits(file.summary(), topic.partitions());
         if (history.isFinished(file.hashes().all())) {
+            requireSamePartitioning(file);
             return Optional.empty();
         }
         Comparison comparison = Comparison.of(file, history);
+        comparison.loaded().map(Part::producer).ifPresent(partitioning::requireSameAs);
         if (!again && comparison.repeatsNamesake() && !isOlderCopy(file, comparison)) {
             String cause = comparison.isNamesakeOfOlderRelease()
                     ? " by an older release. That file had other content or options, or that release has misread its"
@@ -94,6 +106,21 @@ final class Loader {
         }
         requireKept(comparison.newRecords());
         return Optional.of(comparison);
+    }
+
+    private void requireSamePartitioning(CheckedFile loaded) {
+        if (partitioning == Partitioning.AS_EXPORTED) {
+            history.recall(OldFiles.keysOf(loaded.hashes()));
+        }
+        history.firstProducerOf(loaded.hashes()).ifPresent(partitioning::requireSameAs);
+    }
+
+    /** Prints the result of {@link #load}. */
+    void reportWritten(CheckedFile file, boolean namesFile, long written) {
+        report.written(file, namesFile, topic.name(), written);
+        if (written < file.hashes().count()) {
+            deleted.noteFor(file.asKnownTo(history).hashes(), history).ifPresent(report::print);
+        }
     }
 
     /** The later files of a feed are its own, whatever other directories have. */
@@ -175,6 +202,7 @@ final class Loader {
 
     void requireKept(InputSummary records) {
         if (records.records() > 0) {
+            partitioning.requireFits(records, topic.partitions());
             topic.requireKeeps(records, pace.now());
         }
     }
@@ -202,6 +230,7 @@ final class Loader {
             } else if (comparison.newRecords().records() == 0) {
                 return written;
             } else if (isOlderCopy(file, comparison)) {
+                requireSamePartitioning(file);
                 finish(file.hashes().all());
             } else {
                 Optional<Part> begun = begin(file, file.bytes(), loaded.map(Part::to), file.hashes(), file.growth());
@@ -256,7 +285,8 @@ final class Loader {
                 .toList();
         Part.Producer next = ownProducer
                 .filter(producer -> isOwnProducerIdle && producer.epoch() < Short.MAX_VALUE - 1)
-                .map(producer -> new Part.Producer(producer.id(), (short) (producer.epoch() + 1), ends))
+                .map(producer -> new Part.Producer(
+                        producer.id(), (short) (producer.epoch() + 1), ends, producer.keepsPartitions()))
                 .orElseGet(() -> newProducer(ends));
         ownProducer = Optional.of(next);
         isOwnProducerIdle = false;
@@ -269,7 +299,8 @@ final class Loader {
         return new Part.Producer(
                 producer.path("producer_id").asLong(),
                 producer.path("producer_epoch").shortValue(),
-                ends);
+                ends,
+                partitioning == Partitioning.AS_EXPORTED);
     }
 
     private long complete(CheckedFile file, Part part) {
@@ -300,11 +331,28 @@ final class Loader {
                         .filter(from -> from.records() == number)
                         .ifPresent(from -> report.grown(
                                 file.source().path(), share.line(), from.last().growth()));
+                warnIfMoved(file, part.producer(), number, share);
                 sender.add(number, share);
             }));
             long written = sender.finish();
             isOwnProducerIdle |= ownProducer.equals(Optional.of(part.producer()));
             return written;
+        }
+    }
+
+    private void warnIfMoved(CheckedFile file, Part.Producer producer, long number, InputRecord record) {
+        if (hasMovedRecord || record.exportedPartition().isEmpty()) {
+            return;
+        }
+        int from = record.exportedPartition().getAsInt();
+        int to = producer.partitionOf(number, record);
+        if (from != to) {
+            hasMovedRecord = true;
+            report.warn(
+                    file.source().path(),
+                    "records change their partition, first on line " + record.line() + " from " + from + " to " + to
+                            + ". They can change their order, so a key can end on an old value. To avoid that, load into"
+                            + " a new topic with --keep-partitions.");
         }
     }
 

@@ -23,11 +23,17 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
      * Who writes a part.
      *
      * @param startOffsets where each partition ended before the first record. Partitions that were added later get none.
+     * @param keepsPartitions whether the part was begun with --keep-partitions
      */
-    record Producer(long id, short epoch, List<Long> startOffsets) {
-        /** Each run must choose the same partition, so only the key and the number of the record decide. */
+    record Producer(long id, short epoch, List<Long> startOffsets, boolean keepsPartitions) {
+        /** Each run must choose the same partition, so only the record and its number decide. */
         int partitionOf(long number, InputRecord input) {
             int partitions = startOffsets.size();
+            // A file that is only compared with this part can have any partitions.
+            int exported = input.exportedPartition().orElse(partitions);
+            if (keepsPartitions && exported < partitions) {
+                return exported;
+            }
             return input.record().partitionByKey(partitions).orElse((int) ((number - 1) % partitions));
         }
 
@@ -38,7 +44,8 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
                     note.path("start_offsets")
                             .valueStream()
                             .map(JsonNode::asLong)
-                            .toList());
+                            .toList(),
+                    note.path("keeps_partitions").asBoolean());
         }
     }
 
@@ -92,6 +99,9 @@ record Part(Optional<Prefix> from, Prefix to, SortedMap<Integer, String> milesto
         milestones.forEach((position, hash) -> hashes.put(position.toString(), hash));
         note.put("producer_id", producer.id()).put("producer_epoch", producer.epoch());
         producer.startOffsets().forEach(note.putArray("start_offsets")::add);
+        if (producer.keepsPartitions()) {
+            note.put("keeps_partitions", true);
+        }
         return note;
     }
 

@@ -74,6 +74,10 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         return ApiCall.topicPath(name) + "/partitions/" + partition;
     }
 
+    boolean isCompacted() {
+        return configs.getOrDefault("cleanup.policy", "").contains("compact");
+    }
+
     long number(String config) {
         return Long.parseLong(configs.getOrDefault(config, "-1"));
     }
@@ -85,10 +89,7 @@ record TargetTopic(String name, String id, int partitions, Map<String, String> c
         long retentionBytes = number("retention.bytes");
         long batchBytes = file.largestRecordBytes() + OVERHEAD_BYTES;
         String any = "=" + Long.MAX_VALUE;
-        refuseIf(
-                configs.getOrDefault("cleanup.policy", "").contains("compact"),
-                "keep only the newest record of each key",
-                "cleanup.policy=delete");
+        refuseIf(isCompacted(), "keep only the newest record of each key", "cleanup.policy=delete");
         refuseIf(
                 "LogAppendTime".equals(configs.get("message.timestamp.type")),
                 "replace the times of the records",

@@ -34,6 +34,8 @@ class LoadCommandIT {
     /** With this limit, the test files need several batches in each partition. */
     private static final Map<String, String> SMALL_BATCHES = Map.of("retention.ms", "-1", "max.message.bytes", "2500");
 
+    private static final String KEEP = "--keep-partitions";
+
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();
 
@@ -221,6 +223,113 @@ class LoadCommandIT {
 
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.err()).contains("tidemark local");
+    }
+
+    @Test
+    void loadOfDeletedRecordsSaysSoAndItsAdviceWorks() throws IOException {
+        load("trimmed", lines(3));
+        Path file = lines(6);
+        assertThat(load("trimmed", file).out()).contains("Already loaded").doesNotContain("deleted");
+        topics("trim trimmed --before-offset=2");
+
+        for (CommandResult result : List.of(load("trimmed", file), load("trimmed", file, "--again"))) {
+            assertThat(result.out()).contains("Wrote 0", "are deleted from trimmed", "delete this topic first");
+            assertThat(result.status()).isZero();
+        }
+        topics("delete trimmed --yes");
+        load("trimmed", file);
+        assertThat(values("trimmed", 0)).isEqualTo(Files.readAllLines(file));
+    }
+
+    @Test
+    void onlyDeletionsBehindTheStartOfAFileAreNamed() throws IOException {
+        load("later", export(4, 2), "--partitions=2", KEEP);
+        Path file = lines(4);
+        load("later", file);
+
+        topics("trim later --before-offset=2 --partition=0");
+        topics("trim later --before-offset=2 --partition=1");
+        assertThat(load("later", file).out()).contains("Already loaded").doesNotContain("deleted");
+        topics("trim later --before-offset=3 --partition=1");
+        assertThat(load("later", file).out()).contains("may be deleted from later");
+    }
+
+    @Test
+    void exportKeepsItsPartitionsAlsoWhenItGrows() throws IOException {
+        api.createTopic("kept", Optional.of(4), SMALL_BATCHES);
+
+        assertThat(load("kept", export(90, 3), KEEP).err()).isEmpty();
+        assertThat(load("kept", export(120, 3)).err()).contains("began with --keep-partitions");
+        assertThat(load("kept", export(120, 3), KEEP).out()).contains("Wrote 30 records");
+
+        assertKept("kept", 120, 3);
+    }
+
+    @Test
+    void exportWithoutTheSwitchWarnsOnceIfRecordsMove() throws IOException {
+        assertThat(load("unmoved", export(9, 1)).err()).isEmpty();
+        Path file = export(9, 3);
+
+        CommandResult moved = load("moved", file, "--partitions=3");
+
+        assertThat(moved.status()).isZero();
+        assertThat(moved.err()).containsOnlyOnce("change their partition").contains(KEEP);
+        assertThat(load("moved", file, KEEP).err()).contains("began without --keep-partitions");
+    }
+
+    @Test
+    void partitionsThatCannotBeKeptAreRefusedBeforeAnyChange() throws IOException {
+        Path file = export(9, 3);
+
+        assertThat(load("few", file, KEEP).err()).contains("needs --partitions");
+        assertThat(load("few", file, KEEP, "--partitions=2").err()).contains("partition 2, but");
+        assertThat(load("few", lines(2), KEEP, "--dry-run").err()).contains("line 1", "partition_id");
+        assertThat(TargetTopic.find(api, "few")).isEmpty();
+
+        api.createTopic("few", Optional.of(2), SMALL_BATCHES);
+        assertThat(load("few", file, KEEP).err()).contains("last partition is 1");
+        assertThat(values("few", 0)).isEmpty();
+    }
+
+    @Test
+    void interruptedExportContinuesOnlyInItsOwnWay() throws IOException {
+        Path file = export(120, 3);
+        api.createTopic("halted", Optional.of(3), SMALL_BATCHES);
+        try (UnreliableProxy proxy = new UnreliableProxy(
+                SERVER.url().toString(), n -> values("halted", 0).isEmpty() ? Fate.FORWARD : Fate.FAIL_BEFORE)) {
+            CommandResult.of("load", "halted", file.toString(), KEEP, "--url", proxy.url());
+        }
+        assertThat(values("halted", 0)).hasSizeBetween(1, 39);
+
+        assertThat(load("halted", file, "--again").err()).contains("began with --keep-partitions");
+        assertThat(load("halted", file, KEEP).status()).isZero();
+
+        assertKept("halted", 120, 3);
+    }
+
+    /** Each key is in all partitions, as in a topic that has grown. */
+    private Path export(int records, int partitions) throws IOException {
+        String line = "{'partition_id':%d,'offset':0,'timestamp':1709972100000,'timestamp_type':'CreateTime',"
+                + "'key':{'type':'STRING','data':'k%d'},'value':{'type':'STRING','data':'v%d'}}";
+        return Files.write(
+                directory.resolve("export.jsonl"),
+                IntStream.range(0, records)
+                        .mapToObj(i -> line.replace('\'', '"').formatted(i % partitions, i % 5, i))
+                        .toList());
+    }
+
+    private void assertKept(String topic, int records, int partitions) {
+        for (int partition = 0; partition < partitions; partition++) {
+            assertThat(values(topic, partition))
+                    .isEqualTo(IntStream.iterate(partition, i -> i < records, i -> i + partitions)
+                            .mapToObj(i -> "v" + i)
+                            .toList());
+        }
+    }
+
+    private static void topics(String line) {
+        CommandResult result = CommandResult.of("topics", (line + " --url " + SERVER.url()).split(" "));
+        assertThat(result.status()).as(result.err()).isZero();
     }
 
     private void assertLoadedOnce(String topic, Path file) throws IOException {

@@ -1,0 +1,45 @@
+package io.tidemark.cli.load;
+
+import io.tidemark.cli.client.CommandFailure;
+import io.tidemark.cli.input.InputSummary;
+
+/** How a run chooses the partition of a record, and what it must refuse for that. */
+enum Partitioning {
+    BY_KEY,
+    AS_EXPORTED;
+
+    /** Thrown if another run has chosen the other way for a file. */
+    static final class MixedException extends CommandFailure {
+        private static final long serialVersionUID = 1L;
+
+        MixedException(Part.Producer earlier) {
+            super("The load of this file began " + (earlier.keepsPartitions() ? "with" : "without")
+                    + " --keep-partitions. Run it in the same way, or load into a new topic.");
+        }
+    }
+
+    /** Throws unless each record has a place in a topic with so many partitions. */
+    void requireFits(InputSummary records, int partitions) {
+        if (this == BY_KEY) {
+            return;
+        }
+        if (records.lineWithoutPartition().isPresent()) {
+            throw new CommandFailure("line " + records.lineWithoutPartition().getAsLong()
+                    + ": --keep-partitions needs a record as tidemark read exports it, with its partition_id."
+                    + " Load such a file without --time and --key.");
+        }
+        if (records.highestPartition() >= partitions) {
+            throw new CommandFailure("It has records of partition " + records.highestPartition()
+                    + ", but the topic's last partition is " + (partitions - 1)
+                    + ". Give the topic as many as the exported one had, with --partitions of load for a new topic,"
+                    + " or else of topics configure.");
+        }
+    }
+
+    /** With both ways in one file, a key would be in two partitions, and its records would have no order. */
+    void requireSameAs(Part.Producer earlier) {
+        if (earlier.keepsPartitions() != (this == AS_EXPORTED)) {
+            throw new MixedException(earlier);
+        }
+    }
+}
