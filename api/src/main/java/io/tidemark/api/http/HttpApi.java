@@ -89,7 +89,8 @@ public final class HttpApi {
         String operation = found.route().operationId();
         RouteHandler handler = handlers.get(operation);
         if (handler == null) {
-            throw new HttpErrorException(HttpError.NOTHING_AT_PATH);
+            boolean isOfGroups = found.route().path().parts().contains("consumer-groups");
+            throw new HttpErrorException(isOfGroups ? HttpError.NO_GROUPS : HttpError.NOTHING_AT_PATH);
         }
         invocation.setSubject(new FunctionInvocation.Subject(
                 operation, shortened(found, "topic_name"), shortened(found, "partition_id")));

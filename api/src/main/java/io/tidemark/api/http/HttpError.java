@@ -25,6 +25,10 @@ public record HttpError(
         Map<String, String> fields) {
     public static final HttpError NOTHING_AT_PATH = new HttpError(40404, "There is nothing at this path.");
 
+    public static final HttpError NO_GROUPS = new HttpError(
+            40404,
+            "This server has no consumer groups. With --table, start it with --advertise HOST:PORT to enable them.");
+
     public static final HttpError BODY_TOO_LARGE = new HttpError(
             41300,
             "The body is too large: the limit is " + HttpLimits.MAX_CARRIED_BYTES + " bytes of text or "

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.cli.client.ApiCall;
+import io.tidemark.cli.client.Listing;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The configs that a command sets, and those that it gives their defaults. */
 record ConfigChanges(Map<String, String> values, List<String> resets) {
-    /** Takes the arguments of a command, which are null if the user has given none. */
-    static ConfigChanges of(@Nullable Map<String, String> values, @Nullable List<String> resets) {
-        return new ConfigChanges(
-                TypedConfigs.withNumbers(Objects.requireNonNullElse(values, Map.of())),
-                Objects.requireNonNullElse(resets, List.of()));
+    /** Takes the arguments of a command, which are null if the user has given none. Explains times without a unit. */
+    static ConfigChanges of(@Nullable Map<String, String> values, @Nullable List<String> resets, Listing listing) {
+        Map<String, String> typed = Objects.requireNonNullElse(values, Map.of());
+        TypedConfigs.meaningsOfBareTimes(typed).forEach(listing::warn);
+        return new ConfigChanges(TypedConfigs.withNumbers(typed), Objects.requireNonNullElse(resets, List.of()));
     }
 
     boolean isEmpty() {

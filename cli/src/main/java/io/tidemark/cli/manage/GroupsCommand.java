@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         subcommands = GroupSeekCommand.class,
         addMethodSubcommands = false,
         footer = {
-            "Only a server has consumer groups. On Lambda, only configure works.",
+            "Only a server has consumer groups. On Lambda, only configure works. A server with --table needs --advertise.",
             "",
             "  tidemark groups lag billing",
             "  tidemark groups configure billing consumer.session.timeout.ms=20000",
@@ -47,7 +47,8 @@ public final class GroupsCommand implements Runnable {
             listing.print(api.list(GROUPS), "consumer_group_id", "state", "consumer_count");
         } catch (ApiRefusal e) {
             throw e.status() == 404
-                    ? new CommandFailure("This API has no consumer groups. Give the URL of a server that serves them.")
+                    ? new CommandFailure(
+                            "This API has no consumer groups. Give the URL of a server. One with --table needs --advertise HOST:PORT.")
                     : e;
         }
     }
@@ -83,7 +84,7 @@ public final class GroupsCommand implements Runnable {
                     List<String> resets) {
         ApiClient api = connection.connect();
         String path = "/groups/" + ApiCall.encode(group);
-        ConfigChanges changes = ConfigChanges.of(configs, resets);
+        ConfigChanges changes = ConfigChanges.of(configs, resets, listing);
         if (changes.isEmpty()) {
             listing.print(api.list(path + "/configs"), "name", "value", "is_default");
         } else {

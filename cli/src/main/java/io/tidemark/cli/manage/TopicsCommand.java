@@ -95,9 +95,9 @@ public final class TopicsCommand implements Runnable {
                             description = "a config, as in rpk; may be repeated")
                     @Nullable
                     Map<String, String> options) {
-        Map<String, String> values =
-                new LinkedHashMap<>(ConfigChanges.of(options, List.of()).values());
-        values.putAll(ConfigChanges.of(configs, List.of()).values());
+        Map<String, String> values = new LinkedHashMap<>(
+                ConfigChanges.of(options, List.of(), listing).values());
+        values.putAll(ConfigChanges.of(configs, List.of(), listing).values());
         if (!connection.connect().createTopic(topic, partitions, values)) {
             throw new CommandFailure("The topic " + topic + " exists. Change it with tidemark topics configure.");
         }
@@ -116,7 +116,7 @@ public final class TopicsCommand implements Runnable {
                             paramLabel = "N",
                             description = "the new, higher number of partitions")
                     Optional<Integer> partitions) {
-        ConfigChanges changes = ConfigChanges.of(configs, resets);
+        ConfigChanges changes = ConfigChanges.of(configs, resets, listing);
         if (changes.isEmpty() && partitions.isEmpty()) {
             throw new CommandFailure("Give a config such as retention.ms=-1, --reset or --partitions.");
         }

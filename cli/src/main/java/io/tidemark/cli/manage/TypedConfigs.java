@@ -5,11 +5,14 @@ import io.tidemark.cli.input.DurationConverter;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.TypeConversionException;
 
 /** Turns the times and sizes in configs, such as {@code retention.ms=7d}, into the numbers that the API takes. */
@@ -23,6 +26,30 @@ final class TypedConfigs {
         Map<String, String> converted = new LinkedHashMap<>();
         configs.forEach((name, value) -> converted.put(name, convert(name, value)));
         return converted;
+    }
+
+    /** Returns what each time without a unit means. Who writes retention.ms=30 can mean days. */
+    static List<String> meaningsOfBareTimes(Map<String, String> configs) {
+        return configs.entrySet().stream()
+                .filter(config -> config.getKey().endsWith(".ms")
+                        && config.getValue().strip().matches("\\+?0*[1-9]\\d{0,17}"))
+                .map(config -> config.getKey() + "=" + config.getValue() + " means "
+                        + inWords(Duration.ofMillis(
+                                Long.parseLong(config.getValue().strip())))
+                        + ". A time can have a unit, as in 90s or 30d.")
+                .toList();
+    }
+
+    private static String inWords(Duration time) {
+        return Stream.of(
+                        time.toDays() + " day",
+                        time.toHoursPart() + " hour",
+                        time.toMinutesPart() + " minute",
+                        time.toSecondsPart() + " second",
+                        time.toMillisPart() + " millisecond")
+                .filter(part -> !part.startsWith("0 "))
+                .map(part -> part.startsWith("1 ") ? part : part + "s")
+                .collect(Collectors.joining(" "));
     }
 
     private static String convert(String name, String value) {

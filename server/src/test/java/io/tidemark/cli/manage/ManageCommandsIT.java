@@ -24,6 +24,21 @@ class ManageCommandsIT {
     private static final TidemarkServer SERVER = TidemarkServer.start();
 
     @Test
+    void timeWithoutUnitIsExplained() {
+        assertThat(result("topics create bare segment.ms=90000000").err()).contains("means 1 day 1 hour.");
+        assertThat(result("topics configure bare retention.ms=30"))
+                .isEqualTo(
+                        new CommandResult(
+                                0,
+                                "Changed the configs of bare.\n",
+                                "tidemark: retention.ms=30 means 30 milliseconds. A time can have a unit, as in 90s or 30d.\n"));
+        assertThat(result("topics configure bare retention.ms=-1 segment.ms=30d retention.bytes=30")
+                        .err())
+                .isEmpty();
+        run("topics delete bare --yes");
+    }
+
+    @Test
     void topicIsCreatedConfiguredAndDeleted() {
         run("topics create orders --partitions 2 retention.ms=-1 segment.ms=60000");
         assertThat(result("topics create orders").err()).contains("exists");

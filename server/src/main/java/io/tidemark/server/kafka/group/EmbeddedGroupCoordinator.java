@@ -33,6 +33,7 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.share.persister.NoOpStatePersister;
 import org.apache.kafka.server.util.timer.SystemTimer;
 import org.apache.kafka.server.util.timer.SystemTimerReaper;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs Kafka's group coordinator inside this server. Thread-safe.
@@ -66,6 +67,7 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
     private final CoordinatorLeaderElection leaderElection;
     private final CoordinatorLogReader log;
     private final CoordinatorLogWriter writer;
+    private final AtomicBoolean hasWarnedOfNoGroups = new AtomicBoolean();
     private volatile boolean hasTopic;
     private volatile boolean hasLooked;
 
@@ -267,6 +269,11 @@ public final class EmbeddedGroupCoordinator implements AutoCloseable {
      * three times for the offsets of a transaction, and then hangs.
      */
     public CompletableFuture<Optional<Broker>> coordinatorOf(String groupId) {
+        if (!settings.hasGroups() && !hasWarnedOfNoGroups.getAndSet(true)) {
+            // Clients try again for ever, and do not show the reason.
+            LoggerFactory.getLogger(EmbeddedGroupCoordinator.class)
+                    .warn("a client asks for a consumer group, but this server has none: start it with --advertise");
+        }
         return coordinatorOf(partition(groupId).partition(), environment.nanoTime() + MAX_LOAD_WAIT.toNanos());
     }
 
