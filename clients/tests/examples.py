@@ -327,6 +327,15 @@ def run_cloudwatch_logs(root):
     print("libraries: the function for CloudWatch Logs stores each line once, with its own time")
 
 
+def run_enqueue_job():
+    call("POST", "/topics", {"topic_name": "jobs"})
+    for job in ("remind-1", "remind-1", "remind-2"):
+        output(command("python", "enqueue_job", {"id": job}))
+    stored = call("GET", "/topics/jobs/partitions/0/records?offset=0")["data"]
+    assert [each["key"]["data"] for each in stored] == ["remind-1", "remind-2"]
+    print("libraries: the function for a schedule stores each job once")
+
+
 if __name__ == "__main__":
     if "--compile" in sys.argv:
         Path("examples").mkdir()
@@ -341,6 +350,7 @@ if __name__ == "__main__":
         run_claim_name()
         run_pipeline(Path(sys.argv[1]))
         run_cloudwatch_logs(Path(sys.argv[1]))
+        run_enqueue_job()
         environment = "from-git" if FULL else "venv"
         assert "tea" in output([f"{environment}/bin/python", "examples/readme.py"])
         print(f"libraries: the README's example works with the client from {'git' if FULL else 'its wheel'}")

@@ -5,7 +5,7 @@
 # The emulator has no HTTP API. Instead, the local server uses the table and the bucket of the stack, and a gateway in
 # front of it checks the signatures.
 : "${stack:?}" "${directory:?}"
-tools=$PWD/system-tests/shared
+tools=$PWD/system-tests/shared functions=$PWD/functions/target
 init=()
 # shellcheck source=/dev/null
 . infra/offline.sh
@@ -70,21 +70,19 @@ output "cluster_id" {
 END
 }
 
+# Lets Terraform call the packaged function admin, as the input "topics" needs. The emulator runs no functions.
+start_lambda() {
+    start lambda '/^http/p' "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -cp "$functions/test-classes:$functions/lib/*" \
+        io.tidemark.functions.shipped.PackagedLambda "$functions" "$TIDEMARK_TEST_ENDPOINT"
+    sed -i "/^ *lambda /s|var.endpoint|\"$found\"|" "$stack/provider_override.tf"
+}
+
 # Runs the commands of a page, and compares their answers. A sed script as the second argument changes the page first.
 run_page() {
-    sed -e "s|=infra/modules/tidemark/examples/complete|=$stack|$without_npm" -e "${2:-}" "$1" >"$directory/page.md"
+    sed -e "s|=infra/modules/tidemark/examples/complete|=$stack|" -e "${2:-}" "$1" >"$directory/page.md"
     docs/session.sh "$directory/page.md" >"$directory/session" || {
         cat "$directory/session" >&2
         fail "an answer differs from $1"
     }
     echo "guides: the answers are those in $1"
 }
-
-# npm alone may leave this machine, and only for its registry.
-npm_config_noproxy=$(npm config get registry | sed 's|.*://||; s|/.*||; s|.*@||; s|:.*||') || true
-export npm_config_noproxy
-without_npm=
-if ! npm view aws4fetch version >/dev/null 2>&1; then
-    echo "NOT TESTED: the Node.js example, because npm cannot load its package."
-    without_npm=';/npm install/d;/node -e/,+1d'
-fi

@@ -19,8 +19,9 @@ past_days() {
         system-tests/deployments/PastDays.java "$TIDEMARK_TEST_ENDPOINT" "$table" "$bucket" "$1"
 }
 
+# Prints the records of each partition in their order, without offsets.
 payments() {
-    ./tidemark read payments --url "$api" | sed 's/"partition_id":[0-9]*,"offset":[0-9]*,//' | sort
+    ./tidemark read payments --url "$api" | sed 's/\(.*\)"partition_id":\([0-9]*\),"offset":[0-9]*,/\2 \1/' | sort -s -n -k 1,1
 }
 
 # Writes records, and sets key and version to those of the last object.
@@ -94,4 +95,5 @@ AWS_ACCESS_KEY_ID=AKIAUSER AWS_SESSION_TOKEN='' docs/examples/request.py POST "$
     '{"partitions":[{"topic_name":"orders","partition_id":0,"timestamp":-1}]}' |
     grep '"offset":3,' >/dev/null || fail "request.py cannot sign a path with a colon"
 docs/examples/request.py DELETE "$(output api_url)/v3/clusters/local/topics/orders" >/dev/null
-run_page docs/first-day-on-aws.md
+start_lambda
+PYTHONPATH=$PWD/clients/python/src PYTHONDONTWRITEBYTECODE=1 run_page docs/first-day-on-aws.md

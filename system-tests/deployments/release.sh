@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Follows docs/first-day-on-aws.md on the emulator, from the files that .ci/package has built, and without Java on the
-# path. Start it with: system-tests/deployments/run release
+# path, except for its check. Start it with: system-tests/deployments/run release
 set -euo pipefail
 root=$PWD guide=docs/first-day-on-aws.md
 [ -f target/release/SHA256SUMS ] || { echo "release: there are no files of a release. Run .ci/package." >&2; exit 1; }
@@ -43,9 +43,13 @@ port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).g
 start_gateway
 
 # shellcheck disable=SC2016 # These are scripts of sed.
-deploy='/^## 4\./,$d' use='1,/^## 4\./d; /^\$ \.\/tidemark /,+1d'
+deploy='/^## 4\./,$d' use='/^## 4\./,/^## 6\./!d' check='/^## 6\./,/^## 7\./!d' remove='/^## 7\./,$!d'
 without_java run_page $guide "$deploy"
 # The server stands for Lambda, which has its own Java.
 serve
-without_java run_page $guide "$use"
+start_lambda
+python3 -m pip install --quiet --disable-pip-version-check --no-index --no-deps --target "$directory/client" ../tidemark-*.whl
+PYTHONPATH=$directory/client without_java run_page $guide "$use"
+TIDEMARK_URL=$(output api_url) run_page $guide "$check"
+without_java run_page $guide "$remove"
 echo "release: the first day on AWS works from the files of a release, without Java"
