@@ -42,3 +42,33 @@ def test_result_that_equals_the_value_neither_pauses_nor_warns(form, caplog):
 def test_other_status_of_an_error_warns_once(result, warnings, caplog):
     assert on_records(lambda _: result)(event(None)) == {"batchItemFailures": []}
     assert len(caplog.messages) == warnings
+
+
+class Incomparable:
+    __hash__ = None
+
+    def __eq__(self, other):
+        raise TypeError
+
+
+@pytest.mark.parametrize(
+    ("form", "value"), [("json", "oops"), ("text", b"\xff"), ("auto", {"statusCode": 400, "a": 1})]
+)
+def test_value_that_cannot_be_compared_is_no_echo(form, value, caplog):
+    result = {"statusCode": 400, "a": Incomparable()}
+
+    assert on_records(lambda _: result, form=form)(event(value)) == {"batchItemFailures": []}
+    assert len(caplog.messages) == 1
+    assert on_records(lambda _: PAUSE, form=form)(event(value))["statusCode"] == 503
+
+
+@pytest.mark.parametrize("schema", [{}, {"valueSchemaMetadata": {}}])
+def test_value_that_the_handler_has_changed_is_no_echo(schema):
+    def handler(record):
+        record.value.update(PAUSE)
+        return record.value
+
+    given = event({"a": 1})
+    next(iter(given["records"].values()))[0].update(schema)
+
+    assert [each["itemIdentifier"]["offset"] for each in on_records(handler)(given)["batchItemFailures"]] == [0]

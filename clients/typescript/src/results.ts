@@ -1,13 +1,15 @@
-/** Reads a handler's result that looks like an answer of HTTP. */
+/** Reads a handler's result that looks like an answer of HTTP. A result can be any object, and must not fail its record. */
 
-import { fromJson, isJson } from "./encoding.js";
+import { fromJson } from "./encoding.js";
 import { warnOnce } from "./errors.js";
 import type { TopicRecord } from "./records.js";
 
+type HeaderList = Record<string, unknown> | Iterable<[string, unknown]>;
+
 interface Result {
   statusCode: number;
-  headers?: Record<string, unknown>;
-  multiValueHeaders?: Record<string, unknown>;
+  headers?: HeaderList;
+  multiValueHeaders?: HeaderList;
 }
 
 /** Returns the status and the header with which a result asks for a pause, by the rules of the server. */
@@ -15,19 +17,25 @@ export function pauseIn(
   result: unknown,
   record: TopicRecord<unknown>,
 ): { statusCode: number; headers: Record<string, string> } | undefined {
-  if (!isError(result, record) || ![429, 503].includes(result.statusCode)) {
-    return undefined;
-  }
-  const wait = [result.headers, result.multiValueHeaders]
-    .flatMap((headers) => Object.entries(headers ?? {}))
-    .filter(([name]) => name.toLowerCase() === "retry-after")
-    .map(([, value]) => [value].flat().slice(0, 1).join())
-    .find((value) => value.trim());
-  return wait ? { statusCode: result.statusCode, headers: { "Retry-After": wait } } : undefined;
+  return unlessThrown(() => {
+    if (!isError(result, record) || ![429, 503].includes(result.statusCode)) {
+      return undefined;
+    }
+    const wait = [result.headers, result.multiValueHeaders]
+      .flatMap((headers) =>
+        Symbol.iterator in Object(headers)
+          ? [...(headers as Iterable<[string, unknown]>)]
+          : Object.entries(headers ?? {}),
+      )
+      .filter(([name]) => name.toLowerCase() === "retry-after")
+      .map(([, value]) => [value].flat().slice(0, 1).join())
+      .find((value) => value.trim());
+    return wait ? { statusCode: result.statusCode, headers: { "Retry-After": wait } } : undefined;
+  });
 }
 
 export function warnOfError(result: unknown, record: TopicRecord<unknown>): void {
-  if (isError(result, record)) {
+  if (unlessThrown(() => isError(result, record))) {
     warnOnce(
       "A handler has returned the statusCode of an error, but its record counts as handled. Throw an error." +
         " Only onRecords pauses, for 429 or 503 with the header Retry-After.",
@@ -35,14 +43,27 @@ export function warnOfError(result: unknown, record: TopicRecord<unknown>): void
   }
 }
 
-/** A handler that returns the value of its record reports nothing, whatever that value is. */
 function isError(result: unknown, record: TopicRecord<unknown>): result is Result {
   const status = (result as Result | undefined)?.statusCode;
-  if (typeof status !== "number" || !(status >= 400) || isSame(result, record.value)) {
-    return false;
+  return typeof status === "number" && status >= 400 && !isEcho(result, record);
+}
+
+/** A handler that returns the value of its record, as it came, reports nothing. */
+function isEcho(result: unknown, record: TopicRecord<unknown>): boolean {
+  return [
+    // The bytes of a value with a schema need not be JSON.
+    () => isSame(result, record.value) && !record.isChanged,
+    () => isSame(result, fromJson(record.text ?? "")),
+    () => isSame(result, JSON.parse(record.text ?? "")),
+  ].some(unlessThrown);
+}
+
+function unlessThrown<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
   }
-  const text = new TextDecoder().decode(record.bytes ?? undefined);
-  return !(isJson(text) && (isSame(result, fromJson(text)) || isSame(result, JSON.parse(text))));
 }
 
 function isSame(a: unknown, b: unknown): boolean {

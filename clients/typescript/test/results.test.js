@@ -30,3 +30,30 @@ test("another status of an error warns once, unless the result equals the value"
     assert.equal(warnings.callCount(), 1);
   }
 });
+
+test("the headers of a pause can be Headers or a Map", async () => {
+  for (const headers of [new globalThis.Headers(pause.headers), new Map([["Retry-After", 30]])]) {
+    assert.deepEqual((await onRecords(() => ({ statusCode: 429, headers }))(event(null))).headers, pause.headers);
+  }
+});
+
+test("a value that lacks its form is no echo", async () => {
+  for (const form of ["json", "text"]) {
+    const given = event(Uint8Array.of(255));
+
+    assert.deepEqual(await onRecords(() => ({ statusCode: 400 }), { form })(given), { batchItemFailures: [] });
+    assert.equal((await onRecords(() => pause, { form })(given)).statusCode, 503);
+  }
+});
+
+test("a value that the handler has changed is no echo", async () => {
+  assert.equal((await onRecords((record) => Object.assign(record.value, pause))(event({ a: 1 }))).statusCode, 503);
+});
+
+test("a result that cannot be read finishes its record", async () => {
+  for (const name of ["statusCode", "headers"]) {
+    const result = Object.defineProperty({ statusCode: 429 }, name, { get: () => assert.fail("unreadable") });
+
+    assert.deepEqual(await onRecords(() => result)(event(null)), { batchItemFailures: [] });
+  }
+});

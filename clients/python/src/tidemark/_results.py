@@ -1,4 +1,4 @@
-"""Reads a handler's result that looks like an answer of HTTP."""
+"""Reads a handler's result that looks like an answer of HTTP. A result can be any object, and must not fail its record."""
 
 from __future__ import annotations
 
@@ -12,7 +12,9 @@ from ._records import TopicRecord
 
 def pause_in(result: Any, record: TopicRecord) -> dict[str, Any] | None:
     """Returns the status and the header with which a result asks for a pause, by the rules of the server."""
-    if _is_error(result, record) and result["statusCode"] in (429, 503):
+    with suppress(Exception):
+        if not _is_error(result, record) or result["statusCode"] not in (429, 503):
+            return None
         for headers in result.get("headers"), result.get("multiValueHeaders"):
             for name, given in headers.items() if hasattr(headers, "items") else ():
                 value = next(iter(given), None) if isinstance(given, (list, tuple)) else given
@@ -30,10 +32,19 @@ def warn_of_error(result: object, record: TopicRecord) -> None:
 
 
 def _is_error(result: object, record: TopicRecord) -> bool:
-    """A handler that returns the value of its record reports nothing, whatever that value is."""
-    status = result.get("statusCode") if isinstance(result, dict) else None
-    if not isinstance(status, int) or status < 400:
+    try:
+        status = result.get("statusCode") if isinstance(result, dict) else None
+        return isinstance(status, int) and status >= 400 and not _is_echo(result, record)
+    except Exception:  # noqa: BLE001
         return False
-    with suppress(ValueError, RecursionError):
-        return bool(result != record.value and result != json.loads(record.bytes or b""))
-    return True
+
+
+def _is_echo(result: object, record: TopicRecord) -> bool:
+    """A handler that returns the value of its record, as it came, reports nothing."""
+    with suppress(Exception):
+        # The bytes of a value with a schema need not be JSON.
+        if result == record.value and not record._is_changed():
+            return True
+    with suppress(Exception):
+        return bool(result == json.loads(record.bytes or b""))
+    return False
