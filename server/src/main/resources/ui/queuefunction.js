@@ -56,13 +56,14 @@ function askToSet(queue, path, after) {
 }
 
 function askToRedrive(queue, path, after) {
+  const started = `The redrive has started. It sends only new letters from ${queue.topic_name}, if there are any.`;
   const stayOpen = `A redrive closes no letter. They stay open for the queue ${queue.group_id} of ${queue.dead_letter_topic}, whose workers would handle them again.`;
   ask({
     title: `Redrive the dead letters of ${queue.group_id}?`,
     content: [h('p', {}, 'The function gets each dead letter of this queue that no earlier redrive has sent. A record that fails again becomes a new dead letter.'),
       h('p', {}, stayOpen)],
     verb: 'Redrive',
-    change: () => post(`${path}:redrive`, {}).then(({ warning }) => `${warning ?? 'The redrive has started.'} ${stayOpen}`),
+    change: () => post(`${path}:redrive`, {}).then(({ warning }) => `${warning ?? started} ${stayOpen}`),
     after,
   });
 }

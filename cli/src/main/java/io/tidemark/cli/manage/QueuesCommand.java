@@ -335,9 +335,13 @@ public final class QueuesCommand implements Runnable {
     @Command(description = "send the dead letters of a queue to its function again")
     void redrive(@Mixin Name name) {
         JsonNode queue = control(name, "redrive");
-        listing.say(queue.path("warning")
-                .asText("Sending the dead letters of " + name.group
-                        + " that no earlier redrive has sent. tidemark queues describe shows the progress."));
+        listing.say(
+                queue.path("warning")
+                        .asText(
+                                "Checking " + queue.path("dead_letter_topic").asText()
+                                        + ". The function gets only the letters from "
+                                        + queue.path("topic_name").asText()
+                                        + " that no earlier redrive has sent, if there are any. tidemark queues describe shows the progress."));
         listing.say("A redrive closes no letter. They stay open for the queue " + name.group + " of "
                 + queue.path("dead_letter_topic").asText() + ", whose workers would handle them again.");
     }

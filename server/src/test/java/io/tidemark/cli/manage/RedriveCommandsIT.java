@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -50,13 +51,28 @@ final class RedriveCommandsIT {
         run("queues set-function jobs packers" + option);
 
         assertThat(run("queues redrive jobs packers"))
-                .startsWith("Sending")
+                .startsWith("Checking dlq.packers")
                 .contains("stay open for the queue packers of dlq.packers");
         await("queues describe jobs packers", "\"redrive_lag\":0");
         assertThat(run("queues redrive jobs packers"))
                 .startsWith("Nothing to send")
                 .contains("dlq.packers")
                 .doesNotContain("seek");
+    }
+
+    @Test
+    void redriveDoesNotPromiseTheLettersOfAnotherTopic() {
+        for (String topic : List.of("cups", "pots")) {
+            run("write " + topic + " tea");
+            run("queues create " + topic + " washers --start earliest");
+        }
+        run("queues receive pots washers --then reject");
+        await("queues describe pots washers", "\"dead_letters\":1");
+        run("queues set-function cups washers" + option);
+
+        assertThat(run("queues redrive cups washers"))
+                .contains("only the letters from cups", "if there are any")
+                .doesNotContain("Sending");
     }
 
     @Test

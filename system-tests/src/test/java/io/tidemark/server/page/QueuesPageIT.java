@@ -144,10 +144,11 @@ class QueuesPageIT extends PageWithLogins {
         ConditionWaiter.holds("a call has failed", () -> admin.get(path).body().contains("cannot connect"));
         user.click("Redrive");
         user.confirm("Redrive");
+        user.sees("body", "The redrive has started. It sends only new letters from ");
         user.sees(
                 "body",
-                "The redrive has started. A redrive closes no letter. They stay open for the queue " + group
-                        + " of dlq." + group);
+                ", if there are any. A redrive closes no letter. They stay open for the queue " + group + " of dlq."
+                        + group);
 
         assertThat(user.sees("main", "1 dead letter left"))
                 .contains("its last call was refused", "cannot connect to " + url);
