@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.Exhaustive;
+import io.tidemark.api.HandlerDependencies;
 import io.tidemark.cli.CommandResult;
+import io.tidemark.server.http.ServerApiHost;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.TestEnvironment;
 import io.tidemark.testing.TidemarkServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -20,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -34,6 +41,7 @@ final class EraseCommandIT {
     private static final TidemarkServer SERVER = TidemarkServer.start();
 
     private final String topic = "t" + UUID.randomUUID();
+    private URI url = SERVER.url();
 
     @Test
     void eachPartitionWithExactlyTheKeyGetsATombstone() {
@@ -61,6 +69,35 @@ final class EraseCommandIT {
                 .containsExactly(5L, 6L);
         assertThat(lastValues()).containsExactly("\n", "v\n", "\n");
         assertThat(run("", "erase TOPIC --key o'k -y").out()).contains("15002", "\"records\":2");
+    }
+
+    @Test
+    void peopleThatKcatHasPlacedStayErasedAfterTheirTombstonesExpire() {
+        TestEnvironment log = new TestEnvironment(1);
+        log.passes(Duration.between(log.now(), Instant.now()));
+        List<String> people = IntStream.range(0, 30).mapToObj(i -> "c-" + i).toList();
+        try (ServerApiHost host = new ServerApiHost()) {
+            host.start(new HandlerDependencies(log.process(), "test", log.clock()));
+            url = host.url();
+            create("max.compaction.lag.ms=1d");
+            run("", "write TOPIC stays -k other");
+            people.forEach(key -> run("", "write TOPIC " + key + " -k " + key + " -p " + partitionOfKcat(key)));
+
+            people.forEach(key -> run("", "erase TOPIC -y -k " + key));
+            assertThat(run("", "read TOPIC --format value").out()).hasLineCount(61);
+            for (int hour = 0; hour < 6 * 24; hour++) {
+                log.passes(Duration.ofHours(1));
+                log.runDue(new FaultInjector());
+            }
+
+            assertThat(run("", "read TOPIC --format value").out()).isEqualTo("stays\n");
+        }
+    }
+
+    private static long partitionOfKcat(String key) {
+        CRC32 hash = new CRC32();
+        hash.update(key.getBytes(UTF_8));
+        return hash.getValue() % 3;
     }
 
     @ParameterizedTest
@@ -189,7 +226,7 @@ final class EraseCommandIT {
     }
 
     private CommandResult result(String input, String line) {
-        String[] words = (line.replace("TOPIC", topic) + " --url " + SERVER.url()).split(" ", -1);
+        String[] words = (line.replace("TOPIC", topic) + " --url " + url).split(" ", -1);
         return CommandResult.withInput(
                 input.getBytes(UTF_8), () -> CommandResult.of(words[0], Arrays.copyOfRange(words, 1, words.length)));
     }

@@ -105,7 +105,7 @@ public final class ServerApiHost implements ApiHost {
         return Objects.requireNonNull(dispatcher);
     }
 
-    URI url() {
+    public URI url() {
         return Objects.requireNonNull(listener).url();
     }
 
