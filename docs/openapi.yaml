@@ -4399,6 +4399,10 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/QueueName"
+        unlisted_queues:
+          description: for each group that you may describe, how many queues this page omits because you may not describe their topics
+          type: object
+          additionalProperties: {type: integer}
       additionalProperties: false
     Acknowledgement:
       type: object

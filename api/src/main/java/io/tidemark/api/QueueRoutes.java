@@ -31,9 +31,11 @@ import io.tidemark.topic.TopicConfigChange;
 import io.tidemark.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -85,16 +87,24 @@ final class QueueRoutes {
 
     private ApiReply list(ApiRequest request) {
         PermissionChecker rights = request.permissions();
-        List<QueueName> names = queues.list(request.query().text("page_token").map(QueueJson::readPageToken))
-                .filter(name -> rights.maySeeTopic(name.topic().value())
-                        && rights.allows(
-                                AclOperation.DESCRIBE,
-                                ResourceType.GROUP,
-                                name.group().value()))
-                .limit(PAGE_SIZE + 1)
-                .toList();
-        return ApiReply.json(
-                200, resources.list(names.subList(0, Math.min(names.size(), PAGE_SIZE)), names.size() > PAGE_SIZE));
+        Iterator<QueueName> rest = queues.list(
+                        request.query().text("page_token").map(QueueJson::readPageToken))
+                .filter(name -> rights.allows(
+                        AclOperation.DESCRIBE, ResourceType.GROUP, name.group().value()))
+                .iterator();
+        List<QueueName> names = new ArrayList<>();
+        Map<String, Integer> unlisted = new TreeMap<>();
+        while (names.size() < PAGE_SIZE && rest.hasNext()) {
+            QueueName name = rest.next();
+            if (rights.maySeeTopic(name.topic().value())) {
+                names.add(name);
+            } else {
+                unlisted.merge(name.group().value(), 1, Integer::sum);
+            }
+        }
+        ObjectNode page = resources.list(names, rest.hasNext());
+        unlisted.forEach(page.putObject("unlisted_queues")::put);
+        return ApiReply.json(200, page);
     }
 
     private ApiReply get(ApiRequest request) {

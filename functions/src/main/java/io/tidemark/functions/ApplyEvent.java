@@ -37,8 +37,11 @@ record ApplyEvent(HttpApi api, HandlerDependencies service, RuntimeEnvironment.S
         ClusterApi cluster = (method, path, body) -> send(method, path, body, call);
         while (true) {
             try {
-                ApplyPlan.of(declaration, cluster, service.delivery().refusal(), THREADS)
-                        .run(changes::add);
+                ApplyPlan plan =
+                        ApplyPlan.of(declaration, cluster, service.delivery().refusal(), THREADS);
+                plan.run(changes::add);
+                // The search comes last, so that it takes no time from the changes.
+                plan.leftovers(THREADS).forEach(result.putArray("leftovers")::add);
                 return StrictJsonMapper.bytes(result);
             } catch (HttpErrorException e) {
                 boolean isTemporary = e.problem().status() == 503;

@@ -291,24 +291,10 @@ final class ApplyEventTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/groups/.*|/queues", ".*:alter"})
-    void deniedDefaultWarnsAndTheQueueStillGetsItsWait(String denied) {
+    @CsvSource({"/groups/.*, 10000", ".*:alter, 10000", "/queues, ''", "/groups/.*|/queues, ''"})
+    void denialWarnsAndOnlyAQueueThatIsKnownAsTheFirstGetsItsWait(String denied, String waitMs) {
         apply("'t':{}");
-        ClusterApi api = (method, path, body) -> {
-            JsonNode answer = path.matches(denied)
-                    ? StrictJsonMapper.object().put("error_code", 403)
-                    : send(method, path, body.toString());
-            if (answer.has("error_code")) {
-                throw new HttpErrorException(
-                        new HttpError(answer.path("error_code").asInt(), "No."));
-            }
-            return answer;
-        };
-        ApplyPlan plan = ApplyPlan.of(
-                StrictJsonMapper.read(json("{'topics':{'t':{'queues':{'q':{'start':'latest'}}}}}")),
-                api,
-                function -> Optional.empty(),
-                Runnable::run);
+        ApplyPlan plan = planOfNewQueue(denied, 403);
 
         assertThat(plan.leftovers(Runnable::run)).allMatch(line -> line.endsWith("may not see"));
         plan.run(line -> {});
@@ -317,7 +303,59 @@ final class ApplyEventTest {
                 .singleElement()
                 .asString()
                 .startsWith("topics.t.queues.q: it may also deliver aborted");
-        assertThat(isolationAndWait()).containsExactly("10000");
+        assertThat(String.join(",", isolationAndWait())).isEqualTo(waitMs);
+    }
+
+    @Test
+    void failedSearchForLeftoversGivesANote() {
+        apply("'t':{}");
+
+        assertThat(planOfNewQueue(".*/subscriptions", 500).leftovers(Runnable::run))
+                .containsExactly("The search for what stays undeclared is incomplete: No.");
+    }
+
+    private ApplyPlan planOfNewQueue(String failingPaths, int status) {
+        ClusterApi api = (method, path, body) -> {
+            JsonNode answer = path.matches(failingPaths)
+                    ? StrictJsonMapper.object().put("error_code", status)
+                    : send(method, path, body.toString());
+            if (answer.has("error_code")) {
+                throw new HttpErrorException(
+                        new HttpError(answer.path("error_code").asInt(), "No."));
+            }
+            return answer;
+        };
+        return ApplyPlan.of(
+                StrictJsonMapper.read(json("{'topics':{'t':{'queues':{'q':{'start':'latest'}}}}}")),
+                api,
+                function -> Optional.empty(),
+                Runnable::run);
+    }
+
+    @Test
+    void resultNamesAFilterThatIsNoLongerDeclared() {
+        apply("'t':{'subscriptions':{'s':{@,'filters':[{'key':['k']}]}}}");
+
+        assertThat(result(
+                        "leftovers",
+                        "'t':{'subscriptions':{'s':{@,'tries':2}},'queues':{'q':{'start':'latest'}}}",
+                        new FaultInjector()))
+                .containsExactly(json("topics.t.subscriptions.s: not declared, and stays: filters [{'key':['k']}]"));
+    }
+
+    @Test
+    void applyWithoutTimeForLeftoversSucceedsAndSaysSo() {
+        apply("'t':{}");
+        FaultInjector slow = new FaultInjector().afterEach(call -> {
+            if (call.isWrite() && get("t/configs/segment.ms").path("value").asInt() == 5) {
+                log.passes(Duration.ofSeconds(20));
+            }
+        });
+
+        assertThat(result("leftovers", "'t':{'configs':{'segment.ms':5}}", slow))
+                .singleElement()
+                .asString()
+                .contains("incomplete", "no time left");
     }
 
     @Test
@@ -406,10 +444,14 @@ final class ApplyEventTest {
     }
 
     private List<String> apply(String topics, FaultInjector store) {
+        return result("changes", topics, store);
+    }
+
+    private List<String> result(String field, String topics, FaultInjector store) {
         AdminHandler admin = new AdminHandler(service(log.process(store)), log::passes);
         JsonNode event = StrictJsonMapper.read(json("{'topics':{" + topics + "}}"));
         return LambdaApiHost.invoke(admin, event, Duration.ofSeconds(25))
-                .required("changes")
+                .required(field)
                 .valueStream()
                 .map(JsonNode::asText)
                 .toList();

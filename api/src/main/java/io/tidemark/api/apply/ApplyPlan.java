@@ -11,10 +11,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The requests that make a cluster match a declaration. Nothing of it is stored: after a failure, a new plan has the
@@ -101,7 +104,10 @@ public final class ApplyPlan {
         return view.find(topic.path()).path("partitions_count").asInt();
     }
 
-    /** Returns lines about what the declared topics have, and is neither declared nor a default. Call it before {@link #run}. */
+    /**
+     * Returns lines about what the declared topics have, and is neither declared nor a default. An error ends the search,
+     * and becomes the last line.
+     */
     public List<String> leftovers(Executor threads) {
         LeftoverFinder finder = new LeftoverFinder(view, GroupPlanner.declaredIn(topics));
         List<Entry> existing =
@@ -109,8 +115,18 @@ public final class ApplyPlan {
         List<Supplier<List<String>>> searches = existing.stream()
                 .flatMap(topic -> finder.searches(topic).stream())
                 .toList();
-        return ParallelTaskRunner.map(threads, REQUESTS_AT_ONCE, searches, Supplier::get).stream()
-                .flatMap(List::stream)
+        Queue<String> errors = new ConcurrentLinkedQueue<>();
+        List<List<String>> found = ParallelTaskRunner.map(threads, REQUESTS_AT_ONCE, searches, search -> {
+            try {
+                return errors.isEmpty() ? search.get() : List.of();
+            } catch (HttpErrorException e) {
+                errors.add("The search for what stays undeclared is incomplete: "
+                        + e.problem().message());
+                return List.of();
+            }
+        });
+        return Stream.concat(
+                        found.stream().flatMap(List::stream), errors.stream().limit(1))
                 .toList();
     }
 

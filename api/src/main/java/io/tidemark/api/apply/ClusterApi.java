@@ -31,13 +31,19 @@ public interface ClusterApi {
 
     /** Returns the entries of all pages. */
     default List<JsonNode> list(String path) {
-        List<JsonNode> entries = new ArrayList<>();
+        return pages(path).stream()
+                .flatMap(page -> page.path("data").valueStream())
+                .toList();
+    }
+
+    default List<JsonNode> pages(String path) {
+        List<JsonNode> pages = new ArrayList<>();
         for (Optional<String> query = Optional.of(""); query.isPresent(); ) {
             JsonNode page = get(path + query.get());
-            page.path("data").forEach(entries::add);
+            pages.add(page);
             query = Optional.ofNullable(page.at("/metadata/next").textValue())
                     .map(link -> link.substring(link.indexOf('?')));
         }
-        return entries;
+        return pages;
     }
 }

@@ -3,8 +3,10 @@ package io.tidemark.api.apply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tidemark.api.http.HttpErrorException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,6 +19,8 @@ import java.util.function.Supplier;
  * anything. Thread-safe.
  */
 final class ClusterView implements ClusterApi {
+    private static final String UNLISTED = "unlisted_queues";
+
     private final ClusterApi api;
     private final Map<List<String>, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
 
@@ -67,8 +71,23 @@ final class ClusterView implements ClusterApi {
         return queues("topic_name", topic, "group_id");
     }
 
-    List<String> topicsWithQueueOf(String group) {
-        return queues("group_id", group, "topic_name");
+    /**
+     * Returns the names of the topics, and then a text for those that ACLs hide. Returns empty if they are not known: the
+     * list is denied, or a server before 0.9.0 does not count what it hides.
+     */
+    Optional<List<String>> topicsWithQueueOf(String group) {
+        List<JsonNode> pages = unlessDenied(() -> pages("/queues"), denial -> List.of());
+        if (pages.isEmpty() || !pages.stream().allMatch(page -> page.has(UNLISTED))) {
+            return Optional.empty();
+        }
+        List<String> topics = new ArrayList<>(queues("group_id", group, "topic_name"));
+        int unlisted = pages.stream()
+                .mapToInt(page -> page.path(UNLISTED).path(group).asInt())
+                .sum();
+        if (unlisted > 0) {
+            topics.add(unlisted + (unlisted == 1 ? " topic" : " topics") + " that you may not see");
+        }
+        return Optional.of(topics);
     }
 
     /** The API lists only the queues of all topics together. */

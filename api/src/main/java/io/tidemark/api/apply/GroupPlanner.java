@@ -116,9 +116,17 @@ final class GroupPlanner {
         ObjectNode body = StrictJsonMapper.object();
         // The PUT of a function gives the same defaults.
         if (!groupsWithNewQueue.add(queue.name())
-                || queue.fields().text("function").isPresent()
-                || ClusterView.unlessDenied(
-                        () -> !api.topicsWithQueueOf(queue.name()).isEmpty(), denial -> false)) {
+                || queue.fields().text("function").isPresent()) {
+            return body;
+        }
+        Optional<Boolean> isFirst = api.topicsWithQueueOf(queue.name()).map(List::isEmpty);
+        if (isFirst.isEmpty() && (mayLack(queue, ISOLATION) || mayLack(queue, BACKOFF))) {
+            plan.warn(
+                    queue,
+                    "it may also deliver aborted records, and retry without a wait. Its group gets no defaults,"
+                            + " because the server does not tell you whether it has other queues. Declare isolation_level and retry_backoff_ms.");
+        }
+        if (!isFirst.orElse(false)) {
             return body;
         }
         addIsolation(queue)
@@ -157,8 +165,7 @@ final class GroupPlanner {
     }
 
     private String reach(Entry queue) {
-        List<String> topics =
-                ClusterView.unlessDenied(() -> api.topicsWithQueueOf(queue.name()), denial -> List.of("all topics"));
+        List<String> topics = api.topicsWithQueueOf(queue.name()).orElse(List.of("all topics"));
         return topics.isEmpty() ? "" : ", for its queues on " + String.join(", ", topics);
     }
 

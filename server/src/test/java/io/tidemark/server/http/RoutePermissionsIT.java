@@ -9,6 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.Exhaustive;
+import io.tidemark.api.apply.ApplyPlan;
+import io.tidemark.api.apply.ClusterApi;
+import io.tidemark.api.http.HttpError;
+import io.tidemark.api.http.HttpErrorException;
 import io.tidemark.api.http.RouteMatch;
 import io.tidemark.api.http.StrictJsonMapper;
 import io.tidemark.api.invocation.ChangeLog;
@@ -421,6 +425,32 @@ class RoutePermissionsIT {
                         .body())
                 .contains("http://***@" + host + "/hook?***", "cannot connect")
                 .doesNotContain("secret");
+    }
+
+    @Test
+    void applyCountsTheQueuesOfItsGroupOnTopicsThatTheUserMayNotSee() {
+        Data data = Data.prepare();
+        data.asAdmin("POST", "topics", "{'topic_name':'$other'}");
+        data.asAdmin("PUT", "topics/$topic/queues/$other", "{}");
+        SecureHttpClient user = data.userWith(List.of(
+                new Need(AclOperation.ALL, ResourceType.TOPIC, "$other"),
+                new Need(AclOperation.ALL, ResourceType.GROUP, "$other")));
+        ClusterApi api = (method, path, body) -> {
+            HttpResponse<String> answer = user.send(method, path.substring(1), body.toString());
+            if (answer.statusCode() >= 400) {
+                throw new HttpErrorException(new HttpError(answer.statusCode(), answer.body()));
+            }
+            return StrictJsonMapper.read(answer.body().isEmpty() ? "{}" : answer.body());
+        };
+        String file = data.fill("{'topics':{'$other':{'queues':{'$other':{'start':'latest','dead_letters':false}}}}}");
+
+        ApplyPlan plan = ApplyPlan.of(
+                StrictJsonMapper.read(file.replace('\'', '"')), api, url -> Optional.empty(), Runnable::run);
+
+        assertThat(plan.changes().toString())
+                .contains("for its queues on 1 topic that you may not see")
+                .doesNotContain("read_committed", "backoff");
+        assertThat(user.get("queues").body()).doesNotContain("hidden");
     }
 
     @Test
