@@ -67,8 +67,8 @@ expect 0 '"partitions_count":6' get ''
 sed -i 's/= 6$/= 7/' main.tf
 expect 1 'topics.orders:.*more_partitions' apply
 expect 1 'topics.orders:.*more_partitions' apply
-sed -i 's/= 7$/&\nallow = ["more_partitions"]/' main.tf
-expect 0 'Apply complete' apply
+sed -i 's/= 7$/&\nallow = ["more_partitions"]/; /retention.ms/d' main.tf
+expect 0 'Apply complete.*topics_leftovers.*stays: config retention.ms=-1' apply
 expect 0 '"partitions_count":7' get ''
 
 calls=$(grep -c ^invoked "$copy/lambda")

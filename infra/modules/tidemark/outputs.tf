@@ -97,3 +97,8 @@ output "tables_database" {
   description = "Glue database with the tables of topics, or null without the input tables."
   value       = one(values(aws_glue_catalog_database.tables)[*].name)
 }
+
+output "topics_leftovers" {
+  description = "What the declared topics had at the last call of admin, and is neither declared nor a default."
+  value       = try(jsondecode(aws_lambda_invocation.topics[0].result).leftovers, [])
+}
