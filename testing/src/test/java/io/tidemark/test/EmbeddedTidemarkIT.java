@@ -36,13 +36,14 @@ class EmbeddedTidemarkIT {
 
     @Test
     @Nightly
-    void hundredStartsLeakNeitherThreadsNorClasses() throws Exception {
+    void hundredStartsLeakNoThreadsClassesOrMemory() throws Exception {
         Set<Thread> threads = Thread.getAllStackTraces().keySet();
         // Java 17 generates a class for a method at its 16th call by reflection.
         for (int i = 0; i < 20; i++) {
             startUseAndClose();
         }
         int classes = loadedClasses();
+        long heap = heapBytes();
 
         for (int i = 0; i < 100; i++) {
             startUseAndClose();
@@ -50,6 +51,13 @@ class EmbeddedTidemarkIT {
 
         ConditionWaiter.until(() -> threadsBeside(threads), List::isEmpty);
         assertThat(loadedClasses() - classes).isLessThan(100);
+        // A server without records has about 700 kB.
+        ConditionWaiter.until(() -> heapBytes() - heap, growth -> growth < 20 << 20);
+    }
+
+    private static long heapBytes() {
+        System.gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
     private static int loadedClasses() {

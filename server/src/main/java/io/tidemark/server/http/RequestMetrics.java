@@ -4,6 +4,7 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
+import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.tidemark.api.http.ApiReply;
 import io.tidemark.api.route.Route;
@@ -16,6 +17,9 @@ import java.util.Optional;
 
 /** Counts requests, and writes the metrics of the process for Prometheus. Thread-safe. */
 final class RequestMetrics {
+    /** JvmMetrics joins a registry once, and keeps it for ever. That of a server would keep the closed server in memory. */
+    private static final PrometheusRegistry OF_JVM = new PrometheusRegistry();
+
     private static final String OTHER = "other";
     private static final double NANOS = 1e9;
 
@@ -30,7 +34,8 @@ final class RequestMetrics {
             .register(registry);
 
     RequestMetrics() {
-        JvmMetrics.builder().register(registry);
+        JvmMetrics.builder().register(OF_JVM);
+        registry.register((MultiCollector) OF_JVM::scrape);
         Info.builder()
                 .name("tidemark_build_info")
                 .help("The release that runs")
