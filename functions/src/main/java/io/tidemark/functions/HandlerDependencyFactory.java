@@ -6,7 +6,6 @@ import io.tidemark.TidemarkSettings;
 import io.tidemark.api.HandlerDependencies;
 import io.tidemark.api.LayoutCheck;
 import io.tidemark.api.ProductionRuntimeEnvironment;
-import io.tidemark.api.background.MaintenanceJob;
 import io.tidemark.api.delivery.EventFilter;
 import io.tidemark.api.delivery.SubscriberInvocationConfig;
 import io.tidemark.api.invocation.InvocationRunner;
@@ -26,7 +25,6 @@ import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -146,18 +144,7 @@ final class HandlerDependencyFactory {
                 Optional.ofNullable(Integer.getInteger("tidemark.warmup.rounds")),
                 (otherObjects, otherItems, otherEnvironment) -> connect(
                         otherObjects, otherItems, otherEnvironment, settings, SnapStartWarmup.CLUSTER, line -> {}));
-        List<Runnable> priming = new ArrayList<>();
-        if (!objects.isLocal()) {
-            priming.add(warmup::connections);
-        }
-        priming.add(() -> warmup.handler(settings.handler()));
-        // Maintenance would take the empty event for one of its schedule, and start to work.
-        if (!settings.handler().equals(MaintenanceJob.NAME)) {
-            priming.add(() -> warmup.entryPoint(settings.handler()));
-        }
-
-        priming.addAll(SnapStartWarmup.storeCalls(settings.handler(), objects, items));
-        return priming;
+        return warmup.steps(settings.handler(), objects, items);
     }
 
     private static SubscriberInvocationConfig delivery(FunctionSettings settings) {

@@ -2,6 +2,7 @@ package io.tidemark.functions;
 
 import static io.tidemark.functions.WarmupRequests.send;
 
+import com.amazonaws.services.lambda.runtime.Context;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quarkus.amazon.lambda.runtime.QuarkusStreamHandler;
 import io.tidemark.api.HandlerDependencies;
@@ -22,6 +23,8 @@ import io.tidemark.store.aws.AwsSettings;
 import io.tidemark.store.aws.ConnectionRehearsal;
 import io.tidemark.store.embedded.EmbeddedStore;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,6 +84,27 @@ public final class SnapStartWarmup {
         this.wiring = wiring;
     }
 
+    /** Returns the whole warm-up. The real stores come first, because each new class can undo compiled code. */
+    List<Runnable> steps(String name, ObjectStore objects, ItemStore items) {
+        List<Runnable> steps = new ArrayList<>(storeCalls(name, objects, items));
+        steps.add(SnapStartWarmup::loadClassesOfTheRuntime);
+        aws.ifPresent(any -> steps.add(this::connections));
+        steps.add(() -> handler(name));
+        steps.add(() -> entryPoint(name));
+        return steps;
+    }
+
+    private static void loadClassesOfTheRuntime() {
+        try {
+            for (String name : List.of("api.client.api.LambdaContext", "LambdaRuntimeInternal")) {
+                Class.forName(
+                        "com.amazonaws.services.lambda.runtime." + name, false, ClassLoader.getSystemClassLoader());
+            }
+        } catch (ClassNotFoundException expected) {
+            // Another runtime has other names.
+        }
+    }
+
     /** Runs the code of one handler, and that of the AWS clients that it uses. The log is in memory. */
     void handler(String name) {
         EmbeddedStore store = EmbeddedStore.inMemory();
@@ -126,12 +150,25 @@ public final class SnapStartWarmup {
     }
 
     /** Sends an event that asks for nothing, on the way of a real event: through Quarkus. */
-    void entryPoint(String name) {
-        ObjectNode event = StrictJsonMapper.object();
+    private void entryPoint(String name) {
+        // Maintenance would take an empty event for one of its schedule. A helper that comes too late does nothing.
+        ObjectNode event = (ObjectNode) StrictJsonMapper.read(
+                name.equals(MaintenanceJob.NAME) ? MaintenanceJob.helperEvent(Instant.EPOCH) : "{}");
         if (name.equals(DeliveryTriggerJob.NAME)) {
             event.putArray("Records");
         }
-        repeat(round -> send(new QuarkusStreamHandler(), event));
+        repeat(round -> send(SnapStartWarmup::callAsTheRuntimeDoes, event));
+    }
+
+    /** The first call of a method by reflection generates classes. */
+    private static void callAsTheRuntimeDoes(InputStream event, OutputStream response, Context context) {
+        try {
+            QuarkusStreamHandler.class
+                    .getMethod("handleRequest", InputStream.class, OutputStream.class, Context.class)
+                    .invoke(new QuarkusStreamHandler(), event, response, context);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private void repeat(IntConsumer work) {

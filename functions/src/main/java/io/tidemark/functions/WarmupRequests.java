@@ -25,6 +25,15 @@ final class WarmupRequests {
     private static final int REMAINING_TIME_MS = 900_000;
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
+    /** Has each field that API Gateway sends, because Jackson sets each one by reflection. */
+    private static final ObjectNode GATEWAY_EVENT = (ObjectNode) StrictJsonMapper.read("""
+            {"version":"2.0","routeKey":"$default","headers":{"host":"primed"},"queryStringParameters":{},"pathParameters":{},
+             "isBase64Encoded":false,"requestContext":{"accountId":"0","apiId":"a","domainName":"d","domainPrefix":"d",
+              "requestId":"primed","routeKey":"$default","stage":"$default","time":"t","timeEpoch":1767225600000,
+              "http":{"path":"/","protocol":"HTTP/1.1","sourceIp":"192.0.2.1","userAgent":"u"},
+              "authorizer":{"iam":{"accessKey":"k","accountId":"0","callerId":"c","cognitoIdentity":null,
+               "principalOrgId":null,"userArn":"primed","userId":"u"}}}}""");
+
     private WarmupRequests() {}
 
     /** @param target the path and query of the URL */
@@ -102,14 +111,11 @@ final class WarmupRequests {
 
     private static ObjectNode event(String method, String target) {
         String[] parts = target.split("\\?", 2);
-        ObjectNode event = StrictJsonMapper.object()
-                .put("version", "2.0")
+        ObjectNode event = GATEWAY_EVENT
+                .deepCopy()
                 .put("rawPath", parts[0])
                 .put("rawQueryString", parts.length > 1 ? parts[1] : "");
-        ObjectNode context =
-                event.putObject("requestContext").put("requestId", "primed").put("timeEpoch", 0);
-        context.putObject("http").put("method", method).put("sourceIp", "192.0.2.1");
-        context.putObject("authorizer").putObject("iam").put("userArn", "primed");
+        event.withObject("/requestContext/http").put("method", method);
         return event;
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.layout.LogSegment.Block;
 import io.tidemark.layout.ObjectId;
 import io.tidemark.layout.RecordSummary;
 import io.tidemark.partition.BatchByteRange;
+import io.tidemark.record.Bytes;
 import io.tidemark.record.StoredBatch;
 import io.tidemark.store.ObjectStore;
 import io.tidemark.store.ObjectWriter;
@@ -54,12 +55,17 @@ public final class SegmentWriter implements AutoCloseable {
             while (ranges.get(index).lastOffset() < batch.baseOffset()) {
                 index++;
             }
-            add(batch, ranges.get(index).minTimestampMs());
+            // A merge keeps all batches of a buffer, so it needs no copy.
+            add(batch, batch.sharedBytesWithOffset(), ranges.get(index).minTimestampMs());
         }
     }
 
     /** @param minTimestampMs no record of the batch has a smaller timestamp; -1 if that is not known */
     void add(StoredBatch batch, long minTimestampMs) {
+        add(batch, batch.bytesWithOffset(), minTimestampMs);
+    }
+
+    private void add(StoredBatch batch, Bytes withOffset, long minTimestampMs) {
         RecordSummary records = batch.isControl() || batch.recordCount() == 0
                 ? RecordSummary.NONE
                 : new RecordSummary(batch.recordCount(), minTimestampMs, batch.maxTimestampMs());
@@ -78,7 +84,7 @@ public final class SegmentWriter implements AutoCloseable {
                             maxTimestampMs,
                             block.records().map(records::plus)));
         }
-        writer.append(batch.bytesWithOffset());
+        writer.append(withOffset);
         sizeBytes += batch.sizeBytes();
         blockSizeBytes += batch.sizeBytes();
     }

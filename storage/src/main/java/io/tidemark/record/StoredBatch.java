@@ -396,6 +396,13 @@ public final class StoredBatch {
         return copy.bytes();
     }
 
+    /** Works like {@link #bytesWithOffset}, without a copy if the header is right. The result can hold a larger buffer. */
+    public Bytes sharedBytesWithOffset() {
+        return batch.kafka().baseOffset() == baseOffset && batch.kafka().partitionLeaderEpoch() == 0
+                ? batch.bytes()
+                : bytesWithOffset();
+    }
+
     private void writeOffset(SerializedBatch target) {
         target.kafka().setLastOffset(lastOffset());
         target.kafka().setPartitionLeaderEpoch(0);

@@ -128,6 +128,8 @@ public final class FunctionBenchmark {
             String path = TOPICS + newTopic(1, 1).name().value() + "/records";
             JsonNode event = post(path, "{\"value\":{\"type\":\"JSON\",\"data\":" + SampleDeployment.order(1) + "}}");
             firstAndLater("small write", () -> expect(event, "\"error_code\":200"));
+            JsonNode large = post(path, event.path("body").asText().repeat(60));
+            later("write of 16 KB", () -> expect(large, "\"error_code\":200"));
         }
 
         void lookUp() {
@@ -141,6 +143,14 @@ public final class FunctionBenchmark {
         void readByKey() {
             String topic = merged(LARGE_MB);
             firstAndLater("read by key", () -> readAll(topic, "{\"key\":\"order-20000\"}", JSON, 2));
+            String fetch = topic + "/partitions/0/records?offset=2000";
+            later("fetch of one record", () -> expect(get(fetch + "&limit=1", JSON), "order-1000"));
+            later(
+                    "fetch of 1 MiB",
+                    () -> assertThat(call(function, get(fetch, "application/octet-stream"))
+                                    .path("body")
+                                    .asText())
+                            .hasSizeGreaterThan(1 << 20));
         }
 
         void wake() {
@@ -182,6 +192,10 @@ public final class FunctionBenchmark {
             runStep("key index", topic, "index-keys");
             sample.configure(topic, "cleanup.policy", "compact");
             runStep("compaction", topic, "compact");
+            runStep(
+                    "later merge",
+                    newTopic(LARGE_MB * BATCHES_OF_MB, BATCH_RECORDS).name().value(),
+                    "merge");
         }
 
         private void runStep(String row, String topic, String step) {
@@ -197,6 +211,10 @@ public final class FunctionBenchmark {
 
         private void firstAndLater(String row, Runnable request) {
             measure("first " + row, 1, request);
+            later(row, request);
+        }
+
+        private void later(String row, Runnable request) {
             measure(
                     "later " + row,
                     SMALL_REQUESTS,

@@ -2,7 +2,10 @@ package io.tidemark.store.aws;
 
 import io.tidemark.record.Bytes;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import software.amazon.awssdk.core.sync.RequestBody;
 
@@ -20,6 +23,15 @@ final class BytesRequestBody extends InputStream {
     static RequestBody of(Bytes bytes) {
         return RequestBody.fromContentProvider(
                 () -> new BytesRequestBody(bytes), bytes.size(), "application/octet-stream");
+    }
+
+    /** Sends the pieces one after the other. */
+    static RequestBody of(List<Bytes> pieces) {
+        return RequestBody.fromContentProvider(
+                () -> new SequenceInputStream(Collections.enumeration(
+                        pieces.stream().map(BytesRequestBody::new).toList())),
+                pieces.stream().mapToLong(Bytes::size).sum(),
+                "application/octet-stream");
     }
 
     @Override

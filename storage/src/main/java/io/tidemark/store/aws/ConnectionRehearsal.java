@@ -8,17 +8,26 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
+import java.security.PublicKey;
+import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
+import java.security.spec.RSAKeyGenParameterSpec;
+import java.security.spec.RSAPublicKeySpec;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.Executor;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -96,6 +105,7 @@ public final class ConnectionRehearsal implements Runnable, Closeable {
     /** Opens a connection, and sends two requests through it. */
     @Override
     public void run() {
+        checkRsaSignatures();
         executor.execute(this::serve);
         HttpExecuteRequest request = HttpExecuteRequest.builder()
                 .request(SdkHttpRequest.builder()
@@ -116,6 +126,24 @@ public final class ConnectionRehearsal implements Runnable, Closeable {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+        }
+    }
+
+    /** AWS has RSA keys. Signing with one is too slow for our socket, but a wrong signature takes the same arithmetic. */
+    private static void checkRsaSignatures() {
+        BigInteger modulus = BigInteger.valueOf(3).pow(1_292); // has 2,048 bits
+        try {
+            PublicKey key = KeyFactory.getInstance("RSA")
+                    .generatePublic(new RSAPublicKeySpec(modulus, RSAKeyGenParameterSpec.F4));
+            Signature ofHandshake = Signature.getInstance("RSASSA-PSS");
+            ofHandshake.setParameter(new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, 1));
+            for (Signature signature : List.of(ofHandshake, Signature.getInstance("SHA256withRSA"))) {
+                signature.initVerify(key);
+                signature.update(key.getEncoded());
+                signature.verify(modulus.shiftRight(2).toByteArray());
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -63,7 +63,7 @@ final class S3ObjectWriter implements ObjectWriter {
     @Override
     public boolean commitIfAbsent() {
         if (uploadId.isEmpty()) {
-            return creation.put(takeBuffer());
+            return creation.put(Bytes.concat(takeBuffer()));
         }
         if (bufferBytes > 0) {
             uploadBuffer();
@@ -93,7 +93,7 @@ final class S3ObjectWriter implements ObjectWriter {
         String id = uploadId.orElseGet(this::startUpload);
         uploadId = Optional.of(id);
         int number = parts.size() + 1;
-        Bytes content = takeBuffer();
+        List<Bytes> content = takeBuffer();
         UploadPartRequest.Builder request = UploadPartRequest.builder()
                 .bucket(bucket.name())
                 .key(key)
@@ -143,16 +143,16 @@ final class S3ObjectWriter implements ObjectWriter {
     }
 
     /** Returns the CRC-32 checksum of the content in the format that S3 expects: 4 bytes, big-endian, as Base64. */
-    private static String crc32(Bytes content) {
+    private static String crc32(List<Bytes> content) {
         CRC32 crc = new CRC32();
-        crc.update(content.asByteBuffer());
+        content.forEach(piece -> crc.update(piece.asByteBuffer()));
         byte[] bigEndian =
                 ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array();
         return Base64.getEncoder().encodeToString(bigEndian);
     }
 
-    private Bytes takeBuffer() {
-        Bytes content = Bytes.concat(buffer);
+    private List<Bytes> takeBuffer() {
+        List<Bytes> content = List.copyOf(buffer);
         buffer.clear();
         bufferBytes = 0;
         return content;
