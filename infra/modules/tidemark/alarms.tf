@@ -42,7 +42,11 @@ locals {
 }
 
 resource "aws_cloudwatch_metric_alarm" "this" {
-  for_each = { for key, alarm in local.alarms : key => alarm if length(var.alarm_topic_arns) > 0 }
+  # A log that needs helpers has long runs although they keep up. Then only maintenance_lag shows a backlog.
+  for_each = {
+    for key, alarm in local.alarms : key => alarm
+    if length(var.alarm_topic_arns) > 0 && !(key == "maintenance-duration" && var.maintenance_helpers > 0 && var.metrics_namespace != "")
+  }
 
   alarm_name          = "${var.name}-${each.key}"
   alarm_description   = each.value.description

@@ -183,6 +183,15 @@ run "helpers_can_only_invoke_maintenance" {
   variables {
     maintenance_helpers              = 12
     maintenance_reserved_concurrency = 120
+    alarm_topic_arns                 = ["arn:aws:sns:eu-central-1:111122223333:alarms"]
+  }
+
+  assert {
+    condition = (
+      !contains(keys(aws_cloudwatch_metric_alarm.this), "maintenance-duration")
+      && strcontains(aws_cloudwatch_metric_alarm.maintenance_lag[0].alarm_description, "maintenance_helpers")
+    )
+    error_message = "With helpers, the lag must be the only alarm for a backlog, and name its cure."
   }
 
   assert {

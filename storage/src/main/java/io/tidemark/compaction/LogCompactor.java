@@ -87,6 +87,15 @@ public final class LogCompactor {
         if (!task.config().isCompacted()) {
             return Optional.empty();
         }
+        try {
+            return readNextPassDueSince(task);
+        } catch (StalePartitionHeadException | StoreUnavailableException e) {
+            // The next run reports it.
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Instant> readNextPassDueSince(CompactionInput task) {
         long from = SwapItem.read(items, task.partition())
                 .passes()
                 .unfinished()
@@ -96,14 +105,8 @@ public final class LogCompactor {
                 .compactionEnd(task.head())
                 .orElse(task.compactableTo());
         List<SegmentStatistics> segments = new ArrayList<>();
-        try {
-            LogIterator.ofSegments(
-                            items, task.partition(), task.head().offsets().low(), end)
-                    .forEachRemaining(segment -> segments.add(SegmentStatistics.of(segment)));
-        } catch (StalePartitionHeadException e) {
-            // Another run is at work, and reports it.
-            return Optional.empty();
-        }
+        LogIterator.ofSegments(items, task.partition(), task.head().offsets().low(), end)
+                .forEachRemaining(segment -> segments.add(SegmentStatistics.of(segment)));
         return UncompactedRange.of(segments, from, end, task.config(), task.now())
                 .dueSince(segments, task.config())
                 .filter(task.now()::isAfter);

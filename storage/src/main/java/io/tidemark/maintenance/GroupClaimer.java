@@ -3,13 +3,15 @@ package io.tidemark.maintenance;
 import io.tidemark.layout.PartitionMaintenanceTask;
 import io.tidemark.topic.PartitionId;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides which partitions of a group one run visits, while other runs go through the same queue.
@@ -17,11 +19,14 @@ import java.util.function.BiConsumer;
  * <p>Neighbours share objects, so a group should stay with one run. The run that claims its first partition claims the
  * others too. All other runs pass on to the next group.
  *
- * <p>A claim only saves work. A run by hand, or one of release 0.8.0, bypasses it. Then the head decides.
+ * <p>A claim only saves work. A run with selected topics or steps, or one of release 0.8.0, bypasses it. Then the head decides.
  */
 final class GroupClaimer {
     /** A claim ends at a random time within this many milliseconds, so that each run has its own queue entry. */
     static final int SPREAD_MS = 60_000;
+
+    private static final int CALLS_AT_ONCE = 8;
+    private static final Logger LOG = LoggerFactory.getLogger(GroupClaimer.class);
 
     private final Lanes lanes;
     private final MaintenanceTimeLimits time;
@@ -30,8 +35,8 @@ final class GroupClaimer {
     /** A refused claim costs three writes. So after the first one, the run reads an entry before it claims a group. */
     private boolean hasRivals;
 
-    GroupClaimer(Lanes lanes, MaintenanceTimeLimits time, BiConsumer<QueuedPartition, RuntimeException> fail) {
-        this.lanes = lanes;
+    GroupClaimer(Executor executor, MaintenanceTimeLimits time, BiConsumer<QueuedPartition, RuntimeException> fail) {
+        this.lanes = new Lanes(executor, CALLS_AT_ONCE);
         this.time = time;
         this.fail = fail;
     }
@@ -43,14 +48,17 @@ final class GroupClaimer {
     static List<PartitionMaintenanceTask> unclaimed(
             List<PartitionMaintenanceTask> due,
             MaintenanceQueue queue,
+            Executor executor,
             MaintenanceTimeLimits time,
             MaintenanceFailureLog failures) {
         Instant latestEnd = time.start()
                 .plus(time.elapsed())
                 .plus(MaintenanceRunner.MAX_RUN_TIME)
                 .plusMillis(2L * SPREAD_MS);
-        Set<PartitionId> claimed = new HashSet<>();
-        due.stream().map(entry -> entry.key().partitionKey()).distinct().forEach(shard -> {
+        Set<PartitionId> claimed = ConcurrentHashMap.newKeySet();
+        List<String> shards =
+                due.stream().map(entry -> entry.key().partitionKey()).distinct().toList();
+        new Lanes(executor, CALLS_AT_ONCE).forEach(shards, shard -> {
             try {
                 if (!time.isOverForPartitions()) {
                     claimed.addAll(queue.claimed(shard, time.start(), latestEnd));
@@ -59,6 +67,9 @@ final class GroupClaimer {
                 failures.failed(Optional.empty(), "claims of " + shard, e);
             }
         });
+        if (!claimed.isEmpty()) {
+            LOG.info("other runs have claimed partitions, for up to 16 minutes, partitions={}", claimed.size());
+        }
         return due.stream()
                 .filter(entry -> !claimed.contains(entry.partition()))
                 .toList();

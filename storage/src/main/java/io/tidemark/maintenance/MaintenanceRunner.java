@@ -196,7 +196,9 @@ public final class MaintenanceRunner {
             MaintenanceTimeLimits time,
             MaintenanceReportBuilder report) {
         List<PartitionMaintenanceTask> due = DueEntries.only(PartitionMaintenanceTask.class, portion);
-        return usesClaims(request) ? GroupClaimer.unclaimed(due, queue, time, report.failures()) : due;
+        return usesClaims(request)
+                ? GroupClaimer.unclaimed(due, queue, environment.executor(), time, report.failures())
+                : due;
     }
 
     private boolean usesClaims(MaintenanceRequest request) {

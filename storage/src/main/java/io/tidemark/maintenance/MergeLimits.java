@@ -11,7 +11,7 @@ import io.tidemark.layout.LogSegment;
  * @param segmentBytes the largest segment
  */
 record MergeLimits(long memoryBytes, int parallel, long bytesBetweenSweeps, int segmentBytes) {
-    /** An upload to S3 keeps one part of this size in memory, and a second copy of it while it is sent. */
+    /** An upload to S3 keeps one part of this size in memory, and a second copy while it sends an object of one part. */
     private static final int UPLOAD_PART_BYTES = 8 << 20;
 
     private static final int MAX_WINDOW_BYTES = 16 << 20;

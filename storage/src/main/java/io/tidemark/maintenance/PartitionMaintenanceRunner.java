@@ -68,7 +68,7 @@ final class PartitionMaintenanceRunner {
         this.steps = steps;
         this.lanes = lanes;
         this.rules = rules;
-        this.claimer = new GroupClaimer(lanes, time, this::fail);
+        this.claimer = new GroupClaimer(lanes.executor(), time, this::fail);
         this.time = time;
         this.report = report;
     }

@@ -120,6 +120,10 @@ final class QueuedPartition {
      */
     void postpone(Instant now) {
         PartitionMaintenanceTask later = PartitionMaintenanceTask.notAfter(topic(), id(), now);
+        if (isClaimed && entries.contains(oldest)) {
+            // The claim has failed, and its deletion of the oldest entry may still arrive. So that key is of no use.
+            later = PartitionMaintenanceTask.exactly(topic(), id(), oldest.at().plusMillis(1));
+        }
         if (isClaimed || later.at().isAfter(oldest.at())) {
             replace(Optional.of(later));
         }

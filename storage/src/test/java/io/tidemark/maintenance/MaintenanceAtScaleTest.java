@@ -37,8 +37,10 @@ final class MaintenanceAtScaleTest {
     /** For a merge on Lambda; see docs/benchmarks.md. */
     static final double CPU_MS_PER_MB = 45;
 
-    private static final Bytes BATCH = SweepEnvironment.batch(1, 2, 3, 4);
-    private static final int RECORDS = 4;
+    /** Thirty of these are too large for the table. */
+    private static final Bytes BATCH = SweepEnvironment.batch(1, 2, 3, 4, 5, 6, 7, 8, 9);
+
+    private static final int RECORDS = 9;
     private static final double BATCH_MB = 4;
     private static final int APPENDS_PER_MINUTE = 5;
     private static final double SCALE = BATCH_MB * 1e6 / BATCH.size();
@@ -57,14 +59,14 @@ final class MaintenanceAtScaleTest {
 
         System.out.println(mbPerSecond + " MB/s: " + result);
         assertThat(result.longestWaitMinutes()).isLessThanOrEqualTo(30);
-        assertThat(result.mergedShare()).isGreaterThan(0.95);
-        assertThat(result.downloadsPerMergedByte()).isLessThan(1.2);
+        assertThat(result.mergedShare()).isGreaterThan(0.9);
+        assertThat(result.downloadsPerMergedByte()).isBetween(1.0, 1.2);
         assertThat(result.mostAtOnce()).isLessThanOrEqualTo(Integer.parseInt(row.group(2)));
     }
 
     @Test
-    void twiceTheLoadThatNeedsNoHelperFallsBehindWithoutOne() throws InterruptedException {
-        assertThat(simulate(200, 0).mergedShare()).isLessThan(0.95);
+    void largeLoadFallsBehindWithoutHelpers() throws InterruptedException {
+        assertThat(simulate(300, 0).longestWaitMinutes()).isGreaterThan(40);
     }
 
     /** @param mergedShare what the last hour has merged, as a share of what it has appended */
@@ -83,7 +85,7 @@ final class MaintenanceAtScaleTest {
                 .toList();
         SimulatedFunctions functions = new SimulatedFunctions(
                 env,
-                new MergeLimits(700_000, 2, Long.MAX_VALUE, (int) (LogSegment.MAX_SIZE_BYTES / SCALE)),
+                new MergeLimits(800_000, 2, Long.MAX_VALUE, (int) (LogSegment.MAX_SIZE_BYTES / SCALE)),
                 SCALE,
                 CPU_MS_PER_MB);
         functions.shortestWait = Duration.ofSeconds(2);

@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,12 +152,12 @@ final class SharedWorkTest {
                 new FaultInjector().beforeFirst(afterClaim(random), () -> functions.time.sleep(freeze)),
                 due);
         if (seed % 2 == 0) {
-            MaintenanceRequest unclaimed = new MaintenanceRequest(
-                    OLD,
-                    EnumSet.of(MaintenanceStepName.SEAL, MaintenanceStepName.MERGE, MaintenanceStepName.COMPACT),
-                    Set.of());
+            // A lone process claims nothing, and updates the queue. Its quick sweep would not be safe here.
             functions.start(
-                    Duration.ofMillis(random.nextInt(200)), StoreInterceptor.NONE, runner -> runner.run(unclaimed));
+                    Duration.ofMillis(random.nextInt(200)),
+                    new FaultInjector().fail(call -> call.key().startsWith("N sweep")),
+                    MaintenanceSettings.ONLY_PROCESS,
+                    due);
         }
         functions.start(Duration.ofMillis(random.nextInt(2_000)), 2);
         functions.start(CLAIM, 2);
@@ -181,6 +181,21 @@ final class SharedWorkTest {
         AtomicInteger seen = new AtomicInteger();
         return call -> (seen.get() > 0 || (call.isWrite() && call.key().contains(" due#")))
                 && seen.incrementAndGet() > skipped;
+    }
+
+    @Test
+    void claimThatArrivesAfterItsRunLeavesThePartitionQueued() {
+        env.append(env.create("orders", 1), 0, 1);
+        env.passes(Duration.ofMinutes(15));
+        env.swept();
+        List<Supplier<?>> late = new ArrayList<>();
+
+        env.runDue(new FaultInjector()
+                .delayWith(late::add)
+                .lose(call -> call.kind() == StoreCall.CallType.DELETE, 1, FaultInjector.Loss.LATE));
+        assertThat(late).map(Supplier::get).hasSize(1);
+
+        assertThat(env.runDue(StoreInterceptor.NONE).done()).containsKey(MaintenanceStepName.SEAL);
     }
 
     @Test

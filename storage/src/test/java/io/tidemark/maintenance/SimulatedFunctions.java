@@ -72,6 +72,14 @@ final class SimulatedFunctions {
     }
 
     void start(Duration delay, StoreInterceptor faults, Function<MaintenanceRunner, MaintenanceReport> run) {
+        start(delay, faults, MaintenanceSettings.USUAL, run);
+    }
+
+    void start(
+            Duration delay,
+            StoreInterceptor faults,
+            MaintenanceSettings settings,
+            Function<MaintenanceRunner, MaintenanceReport> run) {
         time.schedule(delay, () -> {
             mostAtOnce = Math.max(mostAtOnce, ++running);
             Delays delays = new Delays();
@@ -79,7 +87,7 @@ final class SimulatedFunctions {
                     meter.metered(new SlowBucket(SizeRoutingObjectStore.bucketOf(env.objects(faults)), delays)),
                     meter.metered(env.items(delays.before(faults))),
                     new RuntimeEnvironment(env.clock(), env.environment().random(), time, Runnable::run),
-                    MaintenanceSettings.USUAL,
+                    settings,
                     limits)));
             running--;
         });
