@@ -38,7 +38,7 @@ final class SnapStartHooks implements Resource {
         for (Runnable step : priming) {
             try {
                 step.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | LinkageError e) {
                 isComplete = false;
                 LOG.warn("a warm-up call before the snapshot failed, reason={}", e.toString());
             }

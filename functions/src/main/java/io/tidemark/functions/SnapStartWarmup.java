@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import software.amazon.awssdk.services.lambda.LambdaClient;
@@ -43,13 +44,16 @@ import software.amazon.awssdk.services.lambda.LambdaClient;
 public final class SnapStartWarmup {
     static final String CLUSTER = "primed";
 
-    /** Java compiles a method after about 256 calls. */
-    private static final int ROUNDS = 280;
+    /** Java compiles a method after 256 calls, but puts that off by 128 calls at a time while its compiler is busy. */
+    private static final int ROUNDS = 660;
 
     private static final int ROUNDS_PER_RARE_REQUEST = 40;
 
-    /** For each of the three loops. Lambda allows 130 seconds in all, and a small function has a part of a core. */
-    private static final Duration MAX_LOOP_TIME = Duration.ofSeconds(20);
+    /** Lambda allows 130 seconds in all, and a small function has a part of a core. */
+    private static final Duration MAX_TIME = Duration.ofSeconds(60);
+
+    private static final Set<String> WITH_LARGE_READS =
+            Set.of(HttpLambdaFunction.FETCH.handlerName(), MaintenanceJob.NAME);
 
     /** Handlers whose IAM role does not allow any call to the S3 bucket. */
     private static final Set<String> WITHOUT_OBJECTS =
@@ -88,9 +92,10 @@ public final class SnapStartWarmup {
     List<Runnable> steps(String name, ObjectStore objects, ItemStore items) {
         List<Runnable> steps = new ArrayList<>(storeCalls(name, objects, items));
         steps.add(SnapStartWarmup::loadClassesOfTheRuntime);
-        aws.ifPresent(any -> steps.add(this::connections));
-        steps.add(() -> handler(name));
-        steps.add(() -> entryPoint(name));
+        steps.add(() -> withConnections(connect -> handler(name, () -> {
+            connect.run();
+            callEntryPoint(name);
+        })));
         return steps;
     }
 
@@ -105,11 +110,16 @@ public final class SnapStartWarmup {
         }
     }
 
-    /** Runs the code of one handler, and that of the AWS clients that it uses. The log is in memory. */
-    void handler(String name) {
+    /**
+     * Runs the code of one handler, and that of the AWS clients that it uses. The log is in memory.
+     *
+     * @param inEachRound all other code to compile. Java 21 drops compiled code that has not run for a few full collections,
+     *     so a loop of its own would be in vain.
+     */
+    void handler(String name, Runnable inEachRound) {
         EmbeddedStore store = EmbeddedStore.inMemory();
         if (aws.isEmpty()) {
-            use(name, store, own -> wiring.connect(store.objects(), store.items(), own));
+            use(name, store, inEachRound, own -> wiring.connect(store.objects(), store.items(), own));
             return;
         }
         try (AwsRehearsal rehearsal = new AwsRehearsal(aws.get(), environment.random())) {
@@ -123,41 +133,68 @@ public final class SnapStartWarmup {
             use(
                     name,
                     store,
+                    inEachRound,
                     own -> wiring.connect(rehearsal.objects(store.objects()), rehearsal.items(store.items()), own)
                             .with(delivery));
         }
     }
 
-    private void use(String name, EmbeddedStore store, Function<RuntimeEnvironment, HandlerDependencies> rehearsed) {
+    private void use(
+            String name,
+            EmbeddedStore store,
+            Runnable inEachRound,
+            Function<RuntimeEnvironment, HandlerDependencies> rehearsed) {
+        Instant end = exactRounds.isPresent()
+                ? Instant.MAX
+                : environment.clock().instant().plus(MAX_TIME);
         WarmupWork work = WarmupWork.of(
                 name,
                 new WarmupLog(environment, own -> wiring.connect(store.objects(), store.items(), own), rehearsed));
-        repeat(round -> {
+        IntConsumer runRound = round -> {
             if (round % ROUNDS_PER_RARE_REQUEST == 0) {
                 work.rare().run();
             }
             work.usual().run();
-        });
+            inEachRound.run();
+        };
+        for (int round = 0;
+                round < exactRounds.orElse(ROUNDS)
+                        && environment.clock().instant().isBefore(end);
+                round++) {
+            runRound.accept(round);
+        }
+        if (WITH_LARGE_READS.contains(name)) {
+            HeapGrowth.run();
+        }
+        // The runtime collects once more before the snapshot.
+        runRound.accept(0);
     }
 
-    /** A restored function has no open connection. */
-    void connections() {
+    /** Gives the work a task that opens a connection, because a restored function has none. The work also runs if that fails. */
+    void withConnections(Consumer<Runnable> work) {
+        boolean hasBegun = false;
         try (ConnectionRehearsal connections = new ConnectionRehearsal(environment.executor())) {
-            repeat(round -> connections.run());
+            connections.run();
+            hasBegun = true;
+            work.accept(connections);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException(e);
+        } finally {
+            if (!hasBegun) {
+                work.accept(() -> {});
+            }
         }
     }
 
     /** Sends an event that asks for nothing, on the way of a real event: through Quarkus. */
-    private void entryPoint(String name) {
+    private static void callEntryPoint(String name) {
         // Maintenance would take an empty event for one of its schedule. A helper that comes too late does nothing.
         ObjectNode event = (ObjectNode) StrictJsonMapper.read(
                 name.equals(MaintenanceJob.NAME) ? MaintenanceJob.helperEvent(Instant.EPOCH) : "{}");
         if (name.equals(DeliveryTriggerJob.NAME)) {
             event.putArray("Records");
         }
-        repeat(round -> send(SnapStartWarmup::callAsTheRuntimeDoes, event));
+        send(SnapStartWarmup::callAsTheRuntimeDoes, event);
     }
 
     /** The first call of a method by reflection generates classes. */
@@ -168,18 +205,6 @@ public final class SnapStartWarmup {
                     .invoke(new QuarkusStreamHandler(), event, response, context);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    private void repeat(IntConsumer work) {
-        Instant end = exactRounds.isPresent()
-                ? Instant.MAX
-                : environment.clock().instant().plus(MAX_LOOP_TIME);
-        for (int round = 0;
-                round < exactRounds.orElse(ROUNDS)
-                        && environment.clock().instant().isBefore(end);
-                round++) {
-            work.accept(round);
         }
     }
 

@@ -85,8 +85,8 @@ class SnapStartHooksTest {
                             SnapStartWarmup.CLUSTER,
                             own.clock()));
 
-            Stream.of("lookup", "admin", "transactions", "schemas").forEach(warmup::handler);
-            warmup.connections();
+            warmup.withConnections(connect -> Stream.of("lookup", "admin", "transactions", "schemas")
+                    .forEach(name -> warmup.handler(name, connect)));
 
             assertThat(endpoint.accept()).isNull();
         }
