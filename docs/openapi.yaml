@@ -4400,7 +4400,7 @@ components:
           items:
             $ref: "#/components/schemas/QueueName"
         unlisted_queues:
-          description: for each group that you may describe, how many queues this page omits because you may not describe their topics
+          description: for each group that you may describe, how many queues this page omits because you may not describe their topics. So the last page can be empty.
           type: object
           additionalProperties: {type: integer}
       additionalProperties: false

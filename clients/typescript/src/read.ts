@@ -174,11 +174,11 @@ function warnOfUncompared({ topic, query }: Cursor, { uncompared }: Page): void 
   if (!uncompared) return;
   const { count, example } = uncompared;
   const mark = query.decimal_mark as string | undefined;
-  const search = toJson(query.filters) + (mark ? ` with a decimal ${mark}` : "");
+  const search = `on ${example.field}` + (mark ? ` with a decimal ${mark}` : "");
   const offer = ' For numbers such as 1,200 add decimalMark: "point", and for 800,50 "comma".';
   warnOnce(
     `In ${topic}, the filters ${search} leave out records whose value could not be compared`,
-    `: ${count} so far, such as ${toJson(example.value)} in ${example.field}.` +
+    `: ${count} so far, such as ${toJson(example.value)}.` +
       (example.expected === "number" && !mark ? offer : ""),
   );
 }

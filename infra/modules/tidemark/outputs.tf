@@ -99,6 +99,6 @@ output "tables_database" {
 }
 
 output "topics_leftovers" {
-  description = "What the declared topics had at the last call of admin, and is neither declared nor a default."
-  value       = try(jsondecode(aws_lambda_invocation.topics[0].result).leftovers, [])
+  description = "What the declared topics had at the last call of admin, and is neither declared nor a default. Null if it is not known."
+  value       = try(jsondecode(aws_lambda_invocation.topics[0].result).leftovers, null)
 }

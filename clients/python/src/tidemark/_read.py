@@ -176,10 +176,10 @@ class Records(Iterator[TopicRecord]):
 
 def _warn_of_uncompared(start: Cursor, uncompared: dict[str, Any]) -> None:
     example, mark = uncompared["example"], start.query.get("decimal_mark")
-    search = f"{start.query.get('filters')}" + (f" with a decimal {mark}" if mark else "")
+    search = f"on {example['field']}" + (f" with a decimal {mark}" if mark else "")
     offer = ' For numbers such as 1,200 add decimal_mark="point", and for 800,50 "comma".'
     warn_once(
         f"In {start.topic}, the filters {search} leave out records whose value could not be compared",
-        f": {uncompared['count']} so far, such as {example['value']!r} in {example['field']}."
+        f": {uncompared['count']} so far, such as {example['value']!r}."
         + (offer if example["expected"] == "number" and not mark else ""),
     )

@@ -117,10 +117,14 @@ final class Loader {
 
     /** Prints the result of {@link #load}. */
     void reportWritten(CheckedFile file, boolean namesFile, long written) {
-        report.written(file, namesFile, topic.name(), written);
-        if (written < file.hashes().count()) {
-            deleted.noteFor(file.asKnownTo(history).hashes(), history).ifPresent(report::print);
+        if (written == 0 && file.hashes().count() > 0) {
+            try {
+                deleted.noteFor(file.asKnownTo(history).hashes(), history).ifPresent(report::print);
+            } catch (CommandFailure e) {
+                report.print("  Whether the topic still has the loaded records is unknown. " + e.getMessage());
+            }
         }
+        report.written(file, namesFile, topic.name(), written);
     }
 
     /** The later files of a feed are its own, whatever other directories have. */

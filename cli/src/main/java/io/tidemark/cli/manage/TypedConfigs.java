@@ -28,11 +28,11 @@ final class TypedConfigs {
         return converted;
     }
 
-    /** Returns what each time without a unit means. Who writes retention.ms=30 can mean days. */
+    /** Returns what each time below a day means that has no unit. Who writes retention.ms=30 can mean days. */
     static List<String> meaningsOfBareTimes(Map<String, String> configs) {
         return configs.entrySet().stream()
                 .filter(config -> config.getKey().endsWith(".ms")
-                        && config.getValue().strip().matches("\\+?0*[1-9]\\d{0,17}"))
+                        && config.getValue().strip().matches("\\+?0*[1-9]\\d{0,17}") && Long.parseLong(config.getValue().strip()) < Duration.ofDays(1).toMillis())
                 .map(config -> config.getKey() + "=" + config.getValue() + " means "
                         + inWords(Duration.ofMillis(
                                 Long.parseLong(config.getValue().strip())))
@@ -42,7 +42,7 @@ final class TypedConfigs {
 
     private static String inWords(Duration time) {
         return Stream.of(
-                        time.toDays() + " day",
+                        
                         time.toHoursPart() + " hour",
                         time.toMinutesPart() + " minute",
                         time.toSecondsPart() + " second",

@@ -65,6 +65,7 @@ class DeploymentPackageIT {
             Map<String, String> environment = new TreeMap<>(environment(handler));
             if (handler.equals(FROM_SNAPSHOT)) {
                 environment.put("AWS_LAMBDA_INITIALIZATION_TYPE", "snap-start");
+environment.merge("JAVA_TOOL_OPTIONS", " -Dtidemark.warmup.rounds=10", String::concat);
             }
             FUNCTIONS.put(handler, PackagedFunction.start(shipped, PackagedFunction.HANDLER, environment));
         }
@@ -401,7 +402,7 @@ class DeploymentPackageIT {
         return function(handler)
                 .lines(line -> line.contains("\"_aws\"") && line.contains("\"topic\":\"" + topic + "\""), calls)
                 .stream()
-                .filter(line -> !line.startsWith("WARNING: ")) // the JVM prints warnings, which are not JSON
+                .filter(line -> !line.matches("(WARNING:|Picked up) .*")) // these lines of the JVM are not JSON
                 .map(StrictJsonMapper::read)
                 .filter(line -> line.path("topic").asText().equals(topic))
                 .toList();

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files that only resemble each other are loaded in full, or refused. */
 @Exhaustive
-@Nightly
 class DifferentFilesIT {
     private static final String NOW = "--time=now";
     private static final String NEW = "--equal-rows=new";
@@ -47,6 +46,7 @@ class DifferentFilesIT {
 
     @ParameterizedTest
     @CsvSource({"web, web-2, 1", "web, web_2.gz, 1", "web, web.2, 2", "web, web-20240309, 2", "web.log, web.log-2, 2"})
+    @Nightly
     void followerTakesOnlyARotationForAPartOfItsLog(String log, String neighbour, int records) {
         rig.append(log, "2024-03-09 08:15:00 a\n");
         rig.append(neighbour, "2024-03-09 08:15:01 b\n");
@@ -57,6 +57,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void filesWithOneNameAndEqualTimesInTwoDirectoriesAreBothLoaded() throws IOException {
         for (String city : List.of("oslo", "lisbon")) {
             Files.createDirectory(rig.path(city));
@@ -72,6 +73,7 @@ class DifferentFilesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"stock.csv", "stock-2024-03-1%d.csv", "stock-2024-03-1%d.log"})
+    @Nightly
     void snapshotThatBeginsLikeAnotherIsRefusedUntilItsRowsAreCalledNew(String names) {
         rig.overwrite(names.replace("%d", "0"), TWO_ROWS);
         rig.load(names.replace("%d", "0"), NOW, "--format=csv");
@@ -103,6 +105,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void snapshotThatStopsAtAnyRequestIsCompleted() {
         for (int moment = 5, status = 1; status != 0; moment += 2) {
             createTopic();
@@ -120,6 +123,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void equalSnapshotsFromAPipeAreNotTheSameFile() {
         pipe(NOW);
 
@@ -130,6 +134,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void tableWithoutTimesThatWasContinuedOnceGoesOnAlsoInItsNextFile() {
         rig.append("a.csv", TWO_ROWS);
         rig.load("a.csv", NOW);
@@ -145,6 +150,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void logWithoutTimesIsContinuedAfterItsRotation() {
         rig.append("app.log", "a\n");
         rig.load("app.log", NOW);
@@ -157,6 +163,7 @@ class DifferentFilesIT {
 
     @ParameterizedTest
     @CsvSource({"a.jsonl, jsonl", "a.json, jsonl", "a.txt, log"})
+    @Nightly
     void longerSnapshotOfLinesIsRefusedUntilItsRowsAreCalledNew(String name, String format) {
         rig.append(name, "{\"id\":1}\n");
         rig.load(name, NOW, "--format=" + format);
@@ -174,6 +181,7 @@ class DifferentFilesIT {
         "'', --date=2024-03-09, 3",
         "'', --time=now, 3"
     })
+    @Nightly
     void logOfAnotherDirectoryThatBeginsAlikeNeedsTheOptionOnce(String date, String option, int lines) {
         appendIn("oslo/rain.log", hours(date, 0, 2));
         rig.load("oslo/rain.log", option);
@@ -192,6 +200,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void equalFilesOfTwoDirectoriesInOneCommandAreEachWrittenOnce() {
         appendIn("oslo/day.csv", "t,v\n2024-03-09 08:00,0\n");
         appendIn("lisbon/day.csv", "t,v\n2024-03-09 08:00,0\n");
@@ -207,6 +216,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void rivalOfAnotherDirectoryAtAnyRequestTakesNoRows() {
         for (int moment = 1; moment < 12; moment++) {
             createTopic();
@@ -229,6 +239,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void movedLogNeedsTheOptionOnce() {
         appendIn("a/app.log", hours(DAY, 0, 2));
         rig.load("a/app.log");
@@ -240,6 +251,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void logThatIsRotatedIntoAnotherDirectoryIsContinued() {
         rig.append("app.log", hours(DAY, 0, 2));
         rig.load("app.log");
@@ -249,6 +261,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void runningFeedKeepsTheLinesThatAnotherDirectoryHasToo() {
         appendIn("a/app.log", hours(DAY, 1, 2));
         rig.load("a/app.log");
@@ -270,6 +283,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void growthOfATableSaysNothingAboutItsNamesakeInAnotherDirectory() {
         appendIn("a/stock.csv", "item,count\nx,1\n");
         appendIn("b/stock.csv", TWO_ROWS);
@@ -282,6 +296,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void jsonLinesWithoutTimesMayGrowButNotShrink() {
         rig.append("a.jsonl", "{\"id\":1}\n");
         rig.load("a.jsonl", NOW);
@@ -296,6 +311,7 @@ class DifferentFilesIT {
 
     @ParameterizedTest
     @CsvSource({"app.log, false", "app.log.1, false", "app.log.1, true"})
+    @Nightly
     void logWhoseObjectsAnEarlierReleaseHasJoinedIsNotWrittenAgain(String laterName, boolean follows) {
         String joined = "starting\n" + withTime(1) + withLateTime(2);
         rig.append("app.log", "starting\n" + withTime(1));
@@ -313,6 +329,7 @@ class DifferentFilesIT {
     }
 
     @Test
+    @Nightly
     void logOfAnEarlierReleaseWithoutAJoinedObjectGoesOnWithARecordForEach() {
         rig.append("app.log", "starting\n" + withTime(1));
         rig.loadAsEarlierReleases("app.log");
@@ -326,6 +343,7 @@ class DifferentFilesIT {
 
     @ParameterizedTest
     @CsvSource({"--time=sent", "--other-times=split"})
+    @Nightly
     void optionThatSettlesADoubtDoesNotRepeatWhatAnEarlierReleaseHasJoined(String option) {
         String joined = "2024-03-09T08:15:00Z a\n{\"sent\":\"2024-03-09T08:30:00Z\"}";
         rig.append("app.log", joined + "\n");

@@ -25,14 +25,14 @@ class ManageCommandsIT {
 
     @Test
     void timeWithoutUnitIsExplained() {
-        assertThat(result("topics create bare segment.ms=90000000").err()).contains("means 1 day 1 hour.");
+        assertThat(result("topics create bare segment.ms=3660000").err()).contains("means 1 hour 1 minute.");
         assertThat(result("topics configure bare retention.ms=30"))
                 .isEqualTo(
                         new CommandResult(
                                 0,
                                 "Changed the configs of bare.\n",
                                 "tidemark: retention.ms=30 means 30 milliseconds. A time can have a unit, as in 90s or 30d.\n"));
-        assertThat(result("topics configure bare retention.ms=-1 segment.ms=30d retention.bytes=30")
+        assertThat(result("topics configure bare retention.ms=-1 segment.ms=30d retention.bytes=30 delete.retention.ms=604800000")
                         .err())
                 .isEmpty();
         run("topics delete bare --yes");

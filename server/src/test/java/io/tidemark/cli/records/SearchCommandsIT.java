@@ -36,7 +36,6 @@ import picocli.CommandLine;
 
 /** Tests that the commands find what is there, or say why not. */
 @Exhaustive
-@Nightly
 class SearchCommandsIT {
     @AutoClose
     private static final TidemarkServer SERVER = TidemarkServer.start();
@@ -51,6 +50,7 @@ class SearchCommandsIT {
 
     @ParameterizedTest
     @MethodSource("io.tidemark.cli.records.SearchCases#all")
+    @Nightly
     void readGivesTheAnswerOfThePage(SearchCases.Case search) {
         CommandResult result = onTerminal(Stream.concat(Stream.of("read", search.topic()), search.options().stream())
                 .toArray(String[]::new));
