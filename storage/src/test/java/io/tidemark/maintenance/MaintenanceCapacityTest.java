@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.Nightly;
 import io.tidemark.Tidemark;
 import io.tidemark.partition.SizeRoutingObjectStore;
+import io.tidemark.simulation.FaultInjector;
+import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.Waits;
 import io.tidemark.store.RuntimeEnvironment;
 import java.io.IOException;
@@ -25,26 +27,26 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class MaintenanceCapacityTest {
     private static final int PARTITIONS = PartitionMaintenanceRunner.GROUP_SIZE;
     private static final int APPENDS = 63 * SharedObjectEnvironment.PAGE;
-    private static final int LARGE_BYTES = 250_000;
-    private static final int LARGE_APPENDS = 8 * SharedObjectEnvironment.PAGE;
+
+    /** A later write, lookup or fetch in docs/benchmarks.md takes about this for each call. */
+    private static final double CPU_SECONDS_PER_CALL = 0.003;
+
     private static final double SECONDS_FOR_PARTITIONS = 672;
 
     @Test
     void manualPromisesNoMoreThanARunCanDo() throws IOException {
         double visit = secondsOfRun(PARTITIONS, 1_000, 10, Duration.ofMinutes(20)) / PARTITIONS;
         double append = secondsOfRun(PARTITIONS, 1_000, APPENDS, Duration.ofDays(2)) / PARTITIONS / APPENDS;
-        // Waits does not count the bytes of uploads. Two partitions upload at once, with 80 MB/s each.
-        double megabyte =
-                secondsOfRun(2, LARGE_BYTES, LARGE_APPENDS, Duration.ofDays(2)) / (2e-6 * LARGE_BYTES * LARGE_APPENDS)
-                        + 1.0 / 160;
+        double megabyte = SimulatedFunctions.mergeMsPerMb(MaintenanceAtScaleTest.CPU_MS_PER_MB) / 1e3;
         String manual = Files.readString(Path.of("../docs/limits.md")).replace(",", "");
 
-        for (int minutes : List.of(10, 15, 30, 60)) {
-            double share = Math.min(1, SECONDS_FOR_PARTITIONS / (60 * minutes));
+        for (int minutes : List.of(1, 10, 15, 30, 60)) {
+            // Runs that overlap share the work.
+            double share = Math.min(10.0 / Math.min(10, minutes), SECONDS_FOR_PARTITIONS / (60 * minutes));
             // Each ten minutes add a queue entry. Two deletes of them take 6 ms.
-            double visits = visit / (60 * minutes) + 0.003 / 600;
+            double visits = visit / (60 * Math.max(10, minutes)) + (0.003 + CPU_SECONDS_PER_CALL) / 600;
             List<Double> limits = List.of(share / (visits + append / 60), share / (visits + append), share / megabyte);
-            Matcher row = Pattern.compile(minutes + " minutes . (\\d+) . (\\d+) . (\\d+)")
+            Matcher row = Pattern.compile(" " + minutes + " minute[a-z ]* . (\\d+) . (\\d+) . (\\d+)")
                     .matcher(manual);
             assertThat(row.find()).isTrue();
             for (int i = 0; i < limits.size(); i++) {
@@ -62,15 +64,17 @@ final class MaintenanceCapacityTest {
         env.swept();
         Waits waits = new Waits();
         InstantSource time = () -> env.now().plus(waits.elapsed());
+        FaultInjector calls = new FaultInjector();
+        StoreInterceptor counted = calls.before(waits);
         Tidemark process = new Tidemark(
-                SizeRoutingObjectStore.through(env.objects(waits), env.items(waits), waits),
-                env.items(waits),
+                SizeRoutingObjectStore.through(env.objects(counted), env.items(counted), waits),
+                env.items(counted),
                 new RuntimeEnvironment(
                         time.withZone(ZoneOffset.UTC), env.environment().random(), waits::pass, waits));
         Waits.Count count = waits.count(
                 () -> assertThat(process.maintain(SharedObjectEnvironment.DUE).partitionsVisited())
                         .isEqualTo(partitions));
         assertThat(env.merged()).containsOnly(later.toDays() > 0 ? appends : 0);
-        return count.time().toMillis() / 1e3;
+        return count.time().toMillis() / 1e3 + calls.count() * CPU_SECONDS_PER_CALL;
     }
 }

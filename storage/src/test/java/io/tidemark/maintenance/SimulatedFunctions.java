@@ -58,6 +58,10 @@ final class SimulatedFunctions {
         this.time = new VirtualTime(env::passes);
     }
 
+    static double mergeMsPerMb(double cpuMsPerMb) {
+        return 2 * (NETWORK_MS_PER_MB + BUCKET_MS_PER_MB) + cpuMsPerMb;
+    }
+
     void start(Duration delay, int helpers) {
         start(
                 delay,

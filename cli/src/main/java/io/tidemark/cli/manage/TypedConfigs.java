@@ -32,7 +32,9 @@ final class TypedConfigs {
     static List<String> meaningsOfBareTimes(Map<String, String> configs) {
         return configs.entrySet().stream()
                 .filter(config -> config.getKey().endsWith(".ms")
-                        && config.getValue().strip().matches("\\+?0*[1-9]\\d{0,17}") && Long.parseLong(config.getValue().strip()) < Duration.ofDays(1).toMillis())
+                        && config.getValue().strip().matches("\\+?0*[1-9]\\d{0,17}")
+                        && Long.parseLong(config.getValue().strip())
+                                < Duration.ofDays(1).toMillis())
                 .map(config -> config.getKey() + "=" + config.getValue() + " means "
                         + inWords(Duration.ofMillis(
                                 Long.parseLong(config.getValue().strip())))
@@ -42,7 +44,6 @@ final class TypedConfigs {
 
     private static String inWords(Duration time) {
         return Stream.of(
-                        
                         time.toHoursPart() + " hour",
                         time.toMinutesPart() + " minute",
                         time.toSecondsPart() + " second",

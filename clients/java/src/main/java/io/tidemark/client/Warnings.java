@@ -48,8 +48,8 @@ final class Warnings {
         }
         JsonNode example = uncompared.path("example");
         String mark = start.query().path("decimal_mark").asText("");
-        String search = "In " + start.topic() + ", the filters on " + example.path("field").asText()
-                + (mark.isEmpty() ? "" : " with a decimal " + mark);
+        String search = "In " + start.topic() + ", the filters on "
+                + example.path("field").asText() + (mark.isEmpty() ? "" : " with a decimal " + mark);
         String offer = " For numbers such as 1,200 add decimalMark(\"point\"), and for 800,50 \"comma\".";
         once(
                 search,

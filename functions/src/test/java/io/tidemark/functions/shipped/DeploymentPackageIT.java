@@ -65,7 +65,7 @@ class DeploymentPackageIT {
             Map<String, String> environment = new TreeMap<>(environment(handler));
             if (handler.equals(FROM_SNAPSHOT)) {
                 environment.put("AWS_LAMBDA_INITIALIZATION_TYPE", "snap-start");
-environment.merge("JAVA_TOOL_OPTIONS", " -Dtidemark.warmup.rounds=10", String::concat);
+                environment.merge("JAVA_TOOL_OPTIONS", " -Dtidemark.warmup.rounds=10", String::concat);
             }
             FUNCTIONS.put(handler, PackagedFunction.start(shipped, PackagedFunction.HANDLER, environment));
         }

@@ -32,7 +32,8 @@ class ManageCommandsIT {
                                 0,
                                 "Changed the configs of bare.\n",
                                 "tidemark: retention.ms=30 means 30 milliseconds. A time can have a unit, as in 90s or 30d.\n"));
-        assertThat(result("topics configure bare retention.ms=-1 segment.ms=30d retention.bytes=30 delete.retention.ms=604800000")
+        assertThat(result(
+                                "topics configure bare retention.ms=-1 segment.ms=30d retention.bytes=30 delete.retention.ms=604800000")
                         .err())
                 .isEmpty();
         run("topics delete bare --yes");
