@@ -61,7 +61,7 @@ public final class MaintenanceJob implements Job {
 
     /** Returns the event that starts a helper. */
     public static String helperEvent(Instant deadline) {
-        return StrictJsonMapper.text(Map.of(HELPER, true, DEADLINE, deadline.toEpochMilli()));
+        return StrictJsonMapper.text(Map.<String, Object>of(HELPER, true, DEADLINE, deadline.toEpochMilli()));
     }
 
     @Override
