@@ -13,6 +13,7 @@ import io.tidemark.record.BatchWriter;
 import io.tidemark.record.Bytes;
 import io.tidemark.record.NewRecord;
 import io.tidemark.record.RequestDeadline;
+import io.tidemark.record.StoredRecord;
 import io.tidemark.simulation.RemoteProcess;
 import io.tidemark.simulation.StoreInterceptor;
 import io.tidemark.simulation.TestEnvironment;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
@@ -58,7 +58,17 @@ final class KeyedLog extends TestEnvironment {
 
     /** Returns the same test for records, without the index. */
     static RecordFilter scanning(RecordFilter filter) {
-        return new CountedFilter(filter.id(), filter::matches, new AtomicInteger(Integer.MAX_VALUE));
+        return new RecordFilter() {
+            @Override
+            public String id() {
+                return filter.id();
+            }
+
+            @Override
+            public boolean matches(StoredRecord record) {
+                return filter.matches(record);
+            }
+        };
     }
 
     static RecordFilter key(String key) {
