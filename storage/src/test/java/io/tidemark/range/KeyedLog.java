@@ -68,6 +68,11 @@ final class KeyedLog extends TestEnvironment {
             public boolean matches(StoredRecord record) {
                 return filter.matches(record);
             }
+
+            @Override
+            public boolean isSpent() {
+                return false;
+            }
         };
     }
 
