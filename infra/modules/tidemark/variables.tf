@@ -677,7 +677,7 @@ variable "maintenance_reserved_concurrency" {
   default     = -1
 
   validation {
-    condition     = can(regex("^(-1|[1-9][0-9]*)$", var.maintenance_reserved_concurrency))
+    condition     = contains([-1, 1, 2, 3, 4], var.maintenance_reserved_concurrency) || can(regex("^([5-9]|[1-9][0-9]+)$", var.maintenance_reserved_concurrency))
     error_message = "maintenance_reserved_concurrency must be a whole number above 0, or -1. With 0, maintenance would never run."
   }
 }
