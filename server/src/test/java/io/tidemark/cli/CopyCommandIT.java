@@ -175,6 +175,7 @@ class CopyCommandIT {
             Map<String, ItemValue> attributes = new HashMap<>(item.attributes());
             if (key.partitionKey().matches("[VFT]") || key.sortKey().startsWith("V#")) {
                 attributes.keySet().removeAll(PAUSING);
+                attributes.remove("stoppedByCopy");
             }
             boolean isDeleted =
                     key.partitionKey().startsWith("P#") && !all.containsKey(new ItemKey(key.partitionKey(), "H"));
