@@ -178,7 +178,6 @@ function warnOfUncompared({ topic, query }: Cursor, { uncompared }: Page): void 
   const offer = ' For numbers such as 1,200 add decimalMark: "point", and for 800,50 "comma".';
   warnOnce(
     `In ${topic}, the filters ${search} leave out records whose value could not be compared`,
-    `: ${count} so far, such as ${toJson(example.value)}.` +
-      (example.expected === "number" && !mark ? offer : ""),
+    `: ${count} so far, such as ${toJson(example.value)}.` + (example.expected === "number" && !mark ? offer : ""),
   );
 }
