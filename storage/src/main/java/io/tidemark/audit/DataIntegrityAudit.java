@@ -21,6 +21,7 @@ import io.tidemark.layout.TransactionItem;
 import io.tidemark.layout.UnfinishedCopy;
 import io.tidemark.layout.UserItem;
 import io.tidemark.partition.EarlyDownloads;
+import io.tidemark.partition.ParallelTaskRunner;
 import io.tidemark.partition.SizeRoutingObjectStore;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.store.Item;
@@ -42,13 +43,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Checks all stored data for errors, such as lost objects, damaged items, and gaps in a log. {@link AuditRule} lists
  * what is checked. Thread-safe.
  *
- * <p>Checks one partition after the other, so that it needs little memory.
+ * <p>By default, checks one partition after the other, so that it needs little memory.
  */
 public final class DataIntegrityAudit {
     /**
@@ -63,6 +65,8 @@ public final class DataIntegrityAudit {
     private final ObjectStore objects;
     private final ItemStore items;
     private final Clock clock;
+    private final Executor executor;
+    private final int partitionsAtOnce;
 
     public DataIntegrityAudit(ObjectStore objects, ItemStore items, Clock clock) {
         this(objects, items, clock, Runnable::run);
@@ -70,6 +74,14 @@ public final class DataIntegrityAudit {
 
     /** @param executor runs the downloads of one partition side by side */
     public DataIntegrityAudit(ObjectStore objects, ItemStore items, Clock clock, Executor executor) {
+        this(objects, items, clock, executor, 1);
+    }
+
+    /** @param partitionsAtOnce how many partitions of a topic are checked side by side */
+    public DataIntegrityAudit(
+            ObjectStore objects, ItemStore items, Clock clock, Executor executor, int partitionsAtOnce) {
+        this.executor = executor;
+        this.partitionsAtOnce = partitionsAtOnce;
         this.objects = SizeRoutingObjectStore.of(objects, items, executor);
         this.items = items;
         this.clock = clock;
@@ -167,9 +179,16 @@ public final class DataIntegrityAudit {
     }
 
     private void checkPartitions(Topic topic, boolean deep, AuditReportBuilder findings) {
-        for (int i = 0; i < topic.partitionCount(); i++) {
-            findings.countPartition();
-            checkPartition(topic, topic.partition(i), deep, findings);
+        for (int from = 0; from < topic.partitionCount(); from += partitionsAtOnce) {
+            List<PartitionId> some = IntStream.range(from, topic.partitionCount())
+                    .limit(partitionsAtOnce)
+                    .mapToObj(topic::partition)
+                    .toList();
+            for (AuditReportBuilder found :
+                    ParallelTaskRunner.map(executor, some, id -> checkPartition(topic, id, deep))) {
+                findings.countPartition();
+                findings.addAll(found);
+            }
         }
         checkReadable(QueueBoard.range(topic.id(), ITEMS_PER_QUERY), QueueBoard::decode, findings);
         checkReadable(
@@ -180,7 +199,7 @@ public final class DataIntegrityAudit {
      * Checks a partition, up to {@link #MAX_TRIES} times. Retries if the problems found may be false alarms, because
      * data was moved or deleted during the check.
      */
-    private void checkPartition(Topic topic, PartitionId partition, boolean deep, AuditReportBuilder findings) {
+    private AuditReportBuilder checkPartition(Topic topic, PartitionId partition, boolean deep) {
         for (int tries = 1; ; tries++) {
             AuditReportBuilder found = new AuditReportBuilder();
             Optional<Item> head = items.get(PartitionHead.key(partition));
@@ -201,8 +220,7 @@ public final class DataIntegrityAudit {
             if (found.isEmpty()
                     || tries == MAX_TRIES
                     || !(hasChanged(partition, head) || mayHaveSwapped(partition, swaps))) {
-                findings.addAll(found);
-                return;
+                return found;
             }
         }
     }

@@ -50,6 +50,9 @@ import java.util.stream.Collectors;
  * <p>One instance for each run.
  */
 public final class LogCopy {
+    /** A deep audit holds records in memory, so it takes only one. */
+    private static final int PARTITIONS_AUDITED_AT_ONCE = 4;
+
     private final Stores to;
     private final BucketOwnership sourceBucket;
     private final LogItems source;
@@ -304,7 +307,8 @@ public final class LogCopy {
                         to.objects(),
                         new RetryingItemStore(to.items(), environment),
                         environment.clock(),
-                        environment.executor())
+                        environment.executor(),
+                        isDeep ? 1 : PARTITIONS_AUDITED_AT_ONCE)
                 .runAtEndOfCopy(scope));
         mark.remove();
         return audit;
